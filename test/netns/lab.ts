@@ -153,9 +153,15 @@ export class Lab {
   }
 
   /** Drops the packets that match these expressions of nftables: those that arrive, and those that leave. */
-  async drop(host: string, input: string, output = ""): Promise<void> {
+  drop(host: string, input: string, output = ""): Promise<void> {
+    return this.block(host, "drop", input, output);
+  }
+
+  /** As `drop`, but it can also reject TCP, which the sender notices at once. */
+  async block(host: string, how: "drop" | "reject", input: string, output = ""): Promise<void> {
+    const verdict = how === "drop" ? "drop" : "reject with tcp reset";
     const chain = (hook: string, rule: string): string =>
-      `chain ${hook} {\n type filter hook ${hook} priority 0\n ${rule && `${rule} drop`}\n}\n`;
+      `chain ${hook} {\n type filter hook ${hook} priority 0\n ${rule && `${rule} ${verdict}`}\n}\n`;
     const rules = `table inet trouble {\n${chain("input", input)}${chain("output", output)}}\n`;
     const { code, stderr } = await this.exec(host, "nft", ["-f", this.write(host, "trouble.nft", rules)]);
     if (code !== 0) throw new Error(stderr);

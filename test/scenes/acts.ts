@@ -3,13 +3,14 @@ import assert from "node:assert";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Agent, Cluster } from "./cluster.ts";
-import type { ActKind } from "./scene.ts";
-import { awaitGossip, settle } from "./truth.ts";
+import type { Act, ActKind } from "./scene.ts";
+import { awaitGossip, settle, Unstable } from "./truth.ts";
 
-type Perform = (cluster: Cluster, agents: readonly Agent[]) => Promise<void> | void;
+type Perform = (cluster: Cluster, agents: readonly Agent[], how?: Act["how"]) => Promise<void> | void;
 
 /** Long enough for Raft to try all its open connections. */
 const RESET_MS = 5_000;
+const ELECTIONS_MAX = 5;
 
 /** `Play` puts the observer to sleep, because only it runs Lanekeeper. */
 export const ACTS: Record<Exclude<ActKind, "sleepObserver">, Perform> = {
@@ -37,18 +38,55 @@ export const ACTS: Record<Exclude<ActKind, "sleepObserver">, Perform> = {
 
   /** The first of them that doesn't lead gets no more entries, but still reaches the others. */
   async stallFollower(cluster, candidates) {
-    const port = cluster.product.raft?.port ?? 0;
-    const leader = await cluster.json<string>(cluster.witness, "/v1/status/leader");
-    const follower = candidates.find((agent) => `${cluster.ip(agent)}:${port}` !== leader) as Agent;
-    await cluster.lab.drop(follower.host, `iifname eth0 tcp dport ${port}`);
+    const leader = await findLeader(cluster);
+    const follower = candidates.find((agent) => agent !== leader) as Agent;
+    await cluster.lab.drop(follower.host, `iifname eth0 ${toRpc(cluster)}`);
     follower.blocked.add("rpc");
   },
 
-  async blockRpc({ lab, product }, agents) {
-    const port = `tcp dport ${product.raft?.port ?? 0}`;
+  async blockRpc(cluster, agents) {
+    const port = toRpc(cluster);
     for (const agent of agents) {
-      await lab.drop(agent.host, `iifname eth0 ${port}`, `oifname eth0 ${port}`);
+      await cluster.lab.drop(agent.host, `iifname eth0 ${port}`, `oifname eth0 ${port}`);
       agent.blocked.add("rpc");
+    }
+  },
+
+  /** They can call no server. A server among them still follows, because the leader calls it. */
+  async blockRpcFrom(cluster, agents, how = "drop") {
+    await electOtherThanWitness(cluster);
+    for (const { host } of agents) await cluster.lab.block(host, how, "", `oifname eth0 ${toRpc(cluster)}`);
+  },
+
+  /** Nobody can call the leader, but it calls its followers, and so stays in office. */
+  async blockRpcAtLeader(cluster, _servers, how = "drop") {
+    const { host } = await electOtherThanWitness(cluster);
+    await cluster.lab.block(host, how, `iifname eth0 ${toRpc(cluster)}`);
+  },
+
+  async blockRpcBetween(cluster, servers, how = "drop") {
+    for (const server of servers)
+      await cluster.lab.block(server.host, how, `${fromFarEnd(cluster, server, servers)} ${toRpc(cluster)}`);
+  },
+
+  /** The third datacenter and the operator still reach both ends. */
+  async cutLink(cluster, servers) {
+    for (const server of servers) {
+      await cluster.lab.drop(server.host, fromFarEnd(cluster, server, servers));
+      server.blocked.add("wan");
+    }
+  },
+
+  /** Its servers reach only each other. */
+  async cutOffDatacenter(cluster, servers) {
+    const inside = addressSet(cluster, servers);
+    for (const server of servers) {
+      await cluster.lab.drop(
+        server.host,
+        `iifname eth0 ip saddr != ${inside}`,
+        `oifname eth0 ip daddr != ${inside}`,
+      );
+      server.blocked.add("wan");
     }
   },
 
@@ -130,6 +168,34 @@ export const ACTS: Record<Exclude<ActKind, "sleepObserver">, Perform> = {
     for (const { name } of foreign) await cluster.shell(cluster.witness, `serf force-leave -prune ${name}`);
   },
 };
+
+async function findLeader(cluster: Cluster): Promise<Agent | undefined> {
+  const address = await cluster.json<string>(cluster.witness, "/v1/status/leader");
+  return cluster.runningServers.find((server) => address?.startsWith(`${cluster.ip(server)}:`));
+}
+
+/** A witness that leads needs no path to the leader. */
+async function electOtherThanWitness(cluster: Cluster): Promise<Agent> {
+  for (let count = 0; count < ELECTIONS_MAX; count += 1) {
+    const leader = await findLeader(cluster);
+    if (leader !== undefined && leader !== cluster.witness) return leader;
+    await ACTS.restart(cluster, [cluster.witness]);
+  }
+  throw new Unstable("no server but the witness was elected");
+}
+
+function toRpc({ product }: Cluster): string {
+  return `tcp dport ${product.raft?.port ?? 0}`;
+}
+
+function fromFarEnd(cluster: Cluster, near: Agent, bothEnds: readonly Agent[]): string {
+  const far = bothEnds.filter(({ site }) => site !== near.site);
+  return `ip saddr ${addressSet(cluster, far)}`;
+}
+
+function addressSet(cluster: Cluster, agents: readonly Agent[]): string {
+  return `{ ${agents.map((agent) => cluster.ip(agent)).join(", ")} }`;
+}
 
 function signal({ lab }: Cluster, agents: readonly Agent[], name: "SIGSTOP" | "SIGCONT"): void {
   for (const agent of agents) {

@@ -1,5 +1,6 @@
 /** What a command answered, read from its JSON fields and never from its wording. */
 import type { Source } from "./rules.ts";
+import type { ActKind } from "./scene.ts";
 
 export type Unchecked =
   | "raft"
@@ -16,6 +17,8 @@ export interface Assessment {
   readonly outcome: "merged" | "trouble" | "unknown" | "well";
   readonly reasons: readonly string[];
   readonly unchecked: readonly Unchecked[];
+  readonly status?: string;
+  readonly headline?: string;
   readonly checks?: readonly { readonly check: string; readonly status: string }[];
 }
 
@@ -25,6 +28,8 @@ export interface Answer {
   readonly code?: number;
   /** Empty if the command gave no answer. */
   readonly json: string;
+  /** The ordinary operation that was under way. Absent if it was asked after the last act. */
+  readonly during?: ActKind;
 }
 
 /** The verdicts of `check-pool` and `diagnose`. */
@@ -57,9 +62,11 @@ export function assess({ json }: Answer): Assessment {
 }
 
 export function describeAnswer(answer: Answer): string {
-  const { outcome, reasons, unchecked } = assess(answer);
+  const { outcome, reasons, unchecked, headline } = assess(answer);
   const parts = [`${answer.sources.join("+")}: ${outcome}`];
   if (reasons.length > 0) parts.push(`(${reasons.join(", ")})`);
   if (unchecked.length > 0) parts.push(`without ${unchecked.join(", ")}`);
+  if (answer.during !== undefined) parts.push(`during ${answer.during}`);
+  if (headline !== undefined) parts.push(`“${headline}”`);
   return parts.join(" ");
 }

@@ -3,12 +3,9 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { CapturedApi } from "../support/agents/captured.ts";
 import type { Gathered } from "./replay.ts";
-import type { Source, Trouble } from "./rules.ts";
-import type { Scene } from "./scene.ts";
+import type { Source, Truth } from "./rules.ts";
 
-export interface Capture {
-  readonly scene: Scene;
-  readonly troubles: readonly Trouble[];
+export interface Capture extends Truth {
   /** The names of the files that `diagnose` gets. */
   readonly pastes: Partial<Record<Source, string>>;
   /** By IP address and route. */

@@ -5,6 +5,7 @@ import { Lab } from "../netns/lab.ts";
 import { eventually, findAgent } from "../support/agents/agents.ts";
 import { curl, type HttpAnswer } from "../support/agents/curl.ts";
 import { PROTECTIONS, Security, startSecured } from "../support/agents/secured.ts";
+import { datacentersOf } from "./places.ts";
 import { GOSSIP_KEY, PRODUCTS, type Product } from "./products.ts";
 import type { PlannedAgent, Scene, Site } from "./scene.ts";
 import { Visitors } from "./visitors.ts";
@@ -15,7 +16,7 @@ export interface Agent extends PlannedAgent {
   isUp: boolean;
   /** Whether its certificate has expired. */
   isExpired?: boolean;
-  readonly blocked: Set<"udp" | "tcp" | "rpc">;
+  readonly blocked: Set<"udp" | "tcp" | "rpc" | "wan">;
 }
 
 /** The host that Lanekeeper runs on. */
@@ -57,7 +58,7 @@ export class Cluster {
   }
 
   private async startCluster(agents: readonly Agent[]): Promise<void> {
-    const [first] = agents;
+    const first = agents.find(({ isServer }) => isServer);
     if (this.security === undefined || first === undefined) return this.start(agents);
     await startSecured(this.security, {
       servers: agents.filter(({ isServer }) => isServer),
@@ -100,19 +101,25 @@ export class Cluster {
   async shell(agent: Agent, command: string, token = this.security?.managementToken): Promise<string> {
     const { stdout } = await this.lab.exec(agent.host, "sh", ["-c", `timeout 30 ${command} 2>&1`], {
       PATH: this.path,
-      ...this.security?.variables(this.ip(agent), token),
+      ...this.variables(agent, token),
     });
     return stdout;
+  }
+
+  /** Those of a shell that asks this agent; by default with the reading token. */
+  variables(agent: Agent, token?: string): Record<string, string> | undefined {
+    const ip = this.ip(agent);
+    return agent.isServer ? this.security?.variables(ip, token) : this.security?.clientVariables(ip, token);
   }
 
   /** A GET, or with a body a PUT; by default with the management token. */
   http(
     agent: Agent,
     route: string,
-    { body, token }: { body?: object; token?: string | undefined } = {},
+    { body, token, limitS }: { body?: object; token?: string | undefined; limitS?: number } = {},
   ): Promise<HttpAnswer> {
     const words = this.security?.curlWords(token) ?? [];
-    return curl(this.url(agent) + route, { words, namespace: this.lab.namespace(agent.host), body });
+    return curl(this.url(agent) + route, { words, namespace: this.lab.namespace(agent.host), body, limitS });
   }
 
   async json<Body>(agent: Agent, route: string, token?: string): Promise<Body | undefined> {
@@ -128,13 +135,19 @@ export class Cluster {
     return this.agents.filter((agent) => agent.site === site);
   }
 
+  /** The other datacenters join this one. */
+  get firstServer(): Agent {
+    return this.agents.find(({ isServer }) => isServer) as Agent;
+  }
+
   get runningServers(): Agent[] {
     return this.at("own").filter(({ isServer, isUp }) => isServer && isUp);
   }
 
   /** The agents that belong in the witness's member list. Nomad's regions share one pool. */
   get pool(): Agent[] {
-    const isListed = { own: true, remote: this.scene.product === "nomad", foreign: this.isMerged };
+    const isNomad = this.scene.product === "nomad";
+    const isListed = { own: true, remote: isNomad, third: isNomad, foreign: this.isMerged };
     return this.agents.filter(({ site }) => isListed[site]);
   }
 
@@ -176,7 +189,7 @@ export class Cluster {
     return new Security({
       product,
       folder: this.file("tls"),
-      datacenters: product === "consul" ? ["dc1", "dc2"] : ["global", "west"],
+      datacenters: datacentersOf(this.scene),
       without: PROTECTIONS.filter((protection) => !this.has(protection)),
       gossipKey: GOSSIP_KEY,
     });

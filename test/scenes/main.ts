@@ -12,7 +12,7 @@ import { PRODUCTS } from "./products.ts";
 import { gather, replay, type Target } from "./replay.ts";
 import { findFailures } from "./rules.ts";
 import { describeScene, drawScene, type Scene } from "./scene.ts";
-import { Unstable } from "./truth.ts";
+import { describeTruth, Unstable } from "./truth.ts";
 
 interface Options {
   readonly seed: readonly number[];
@@ -101,11 +101,11 @@ async function playAll(): Promise<void> {
 }
 
 function report(folder: string, answers: readonly Answer[]): void {
-  const { scene, troubles } = readCapture(folder);
-  const failures = findFailures(troubles, answers);
+  const truth = readCapture(folder);
+  const failures = findFailures(truth, answers);
   tally[failures.length === 0 ? "passed" : "failed"] += 1;
-  console.log(describeScene(scene));
-  printRow("truth", troubles.join(", ") || "well");
+  console.log(describeScene(truth.scene));
+  printRow("truth", describeTruth(truth));
   for (const answer of answers) {
     const rule = failures.find((failure) => failure.answer === answer)?.rule;
     if (rule !== undefined || options.all) printRow(rule ?? "ok", describeAnswer(answer));

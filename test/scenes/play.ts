@@ -6,14 +6,24 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { Outcome } from "../netns/lab.ts";
 import { ACTS } from "./acts.ts";
-import type { Answer } from "./answer.ts";
+import { describeAnswer, type Answer } from "./answer.ts";
 import { ANSWERS_FILE, CAPTURE_FILE, pasteQuestions, type Capture } from "./capture.ts";
 import { Cluster, OPERATOR } from "./cluster.ts";
-import { GOSSIP_KEY, HEALTH_ROUTE, statusRoutes } from "./products.ts";
+import { datacentersOf } from "./places.ts";
+import { CONSISTENT_ROUTE, GOSSIP_KEY, HEALTH_ROUTE, PATIENCE_S, statusRoutes } from "./products.ts";
 import type { Gathered, Target } from "./replay.ts";
 import type { Source } from "./rules.ts";
-import type { Scene } from "./scene.ts";
-import { assertNotStarved, awaitGossip, awaitStart, findTroubles, settle, Unstable } from "./truth.ts";
+import { isOrdinary, type Act, type Scene } from "./scene.ts";
+import {
+  assertNotStarved,
+  awaitGossip,
+  awaitPaths,
+  awaitStart,
+  describeTruth,
+  findTruth,
+  settle,
+  Unstable,
+} from "./truth.ts";
 
 /** Long enough for Autopilot to give a new server its vote, and for a blocked port to show in logs. */
 const BETWEEN_ACTS_MS = 20_000;
@@ -27,12 +37,17 @@ const STALL_MS_MAX = 1_500;
 const CIDR = "10.77.0.0/16";
 /** Autopilot renews its figures every 2 s. */
 const SECOND_READING_MS = 3_000;
+/** Reads overlap, as many may time out. Starting them all at once would stall the other scenes. */
+const BETWEEN_READS_MS = 300;
+/** The pause between questions during an ordinary operation. */
+const ASK_AGAIN_MS = 2_000;
 
 type Variables = Readonly<Record<string, string>>;
 
 export class Play {
   readonly cluster: Cluster;
   private readonly watches: Source[] = [];
+  private readonly answersDuring: Answer[] = [];
 
   constructor(
     scene: Scene,
@@ -54,7 +69,7 @@ export class Play {
       await cluster.stop(cluster.agents);
       for (const { sources, files } of pasteQuestions(capture))
         answers.push(await this.ask(sources, ["diagnose", ...files]));
-      this.save(ANSWERS_FILE, JSON.stringify(answers));
+      this.save(ANSWERS_FILE, JSON.stringify([...this.answersDuring, ...answers]));
       this.save(CAPTURE_FILE, JSON.stringify(capture));
     } catch (error) {
       for (const { name } of cluster.agents) this.save(`${name}.unjudged.log`, cluster.lab.log(name));
@@ -69,14 +84,39 @@ export class Play {
     const { cluster } = this;
     await cluster.build();
     await awaitStart(cluster);
-    for (const { kind, names } of cluster.scene.acts) {
+    await awaitPaths(cluster);
+    for (const act of cluster.scene.acts) {
       await pause(BETWEEN_ACTS_MS);
-      const agents = cluster.agents.filter(({ name }) => names.includes(name));
-      await (kind === "sleepObserver" ? this.sleep() : ACTS[kind](cluster, agents));
-      await settle(cluster);
+      await (isOrdinary(cluster.scene) ? this.actWhileAsking(act) : this.act(act));
     }
     if (this.watches.length > 0) await this.wake();
     await pause(BEFORE_ASKING_MS);
+  }
+
+  private async act({ kind, names, how }: Act): Promise<void> {
+    const { cluster } = this;
+    const agents = cluster.agents.filter(({ name }) => names.includes(name));
+    await (kind === "sleepObserver" ? this.sleep() : ACTS[kind](cluster, agents, how));
+    await settle(cluster);
+  }
+
+  /** Checks again and again, during the act and its aftermath. */
+  private async actWhileAsking(act: Act): Promise<void> {
+    const over = new AbortController();
+    const asking = this.urlChecks.map(async ({ sources, words }) => {
+      while (!over.signal.aborted) {
+        const { code, stdout } = await this.node(
+          [this.command, ...words, "--format", "json"],
+          this.access.variables,
+        );
+        const answer = { sources, code, json: stdout, during: act.kind };
+        this.answersDuring.push(answer);
+        this.save("answers.txt", `# ${new Date().toISOString()} ${describeAnswer(answer)}\n`);
+        await pause(ASK_AGAIN_MS);
+      }
+    });
+    const acting = this.act(act).then(() => pause(BETWEEN_ACTS_MS));
+    await Promise.all([acting.finally(() => over.abort()), ...asking]);
   }
 
   /** Starts a watch by gossip and one by API, and freezes them once they know the pool. */
@@ -119,7 +159,7 @@ export class Play {
     // Logs are taken first, so that they don't show the questions.
     const logs = this.saveLogs();
     await awaitGossip(cluster, 0);
-    const troubles = await findTroubles(cluster);
+    const truth = await findTruth(cluster);
     const [outputs, http] = await Promise.all([this.saveOutputs(), this.readApis()]);
     const stalls = monitorEventLoopDelay();
     stalls.enable();
@@ -129,10 +169,10 @@ export class Play {
       throw new Unstable("starved: the machine stalled during the questions");
     assertNotStarved(cluster);
     await awaitGossip(cluster, 0);
-    const later = await findTroubles(cluster);
-    if (later.join() !== troubles.join()) throw new Unstable(`[${troubles.join()}] became [${later.join()}]`);
+    const [before, after] = [truth, await findTruth(cluster)].map(describeTruth);
+    if (before !== after) throw new Unstable(`[${before}] became [${after}]`);
     const pastes = { ...outputs, ...logs };
-    return { capture: { scene: cluster.scene, troubles, pastes, http, gathered }, answers };
+    return { capture: { ...truth, pastes, http, gathered }, answers };
   }
 
   /** The arguments and variables that lead to the witness. */
@@ -142,19 +182,30 @@ export class Play {
     const gossip = [cluster.gossipAddress(cluster.witness), "--cidr", CIDR];
     if (cluster.has("key")) gossip.push("--key-file", cluster.file("key.txt"));
     const api = cluster.scene.product === "serf" ? ["--rpc", new URL(url).host] : ["--http", url];
-    return { gossip, api, variables: cluster.security?.variables(cluster.ip(cluster.witness)) };
+    return { gossip, api, variables: cluster.variables(cluster.witness) };
+  }
+
+  private get urlChecks(): { sources: Source[]; words: string[] }[] {
+    const { cluster } = this;
+    if (cluster.product.raft === undefined) return [];
+    const words = ["check-pool", cluster.url(cluster.witness)];
+    return [
+      { sources: ["url"], words },
+      { sources: ["urlAndGossip"], words: [...words, ...this.access.gossip] },
+    ];
   }
 
   private async askLive(): Promise<Answer[]> {
     const { gossip, api, variables } = this.access;
     const observe = ["observe", "--once", "--alarm-on", "trouble"];
-    return [
+    const answers = [
       await this.ask(["gossip"], [...observe, ...gossip]),
       await this.ask(["api"], [...observe, ...api], variables),
       await this.ask(["check"], ["check-pool", ...gossip]),
       ...(variables === undefined ? [] : [await this.ask(["usual"], ["check-pool"], variables)]),
-      ...(await Promise.all(this.watches.map((source) => this.endWatch(source)))),
     ];
+    for (const { sources, words } of this.urlChecks) answers.push(await this.ask(sources, words, variables));
+    return [...answers, ...(await Promise.all(this.watches.map((source) => this.endWatch(source))))];
   }
 
   /** Asks twice: for the JSON that is judged, and for the text that a person reads. */
@@ -179,28 +230,32 @@ export class Play {
     };
     const bundle = fileURLToPath(import.meta.url);
     const { code, stdout, stderr } = await this.node([bundle, "--gather", JSON.stringify(target)]);
-    if (code !== 0) throw new Error(stderr);
+    if (code !== 0) throw new Error(`gathering ended with exit code ${code}: ${stderr}`);
     return JSON.parse(stdout) as Gathered;
   }
 
   private async readApis(): Promise<Capture["http"]> {
     const { cluster } = this;
     const requests = [
-      ...cluster.product.routes.map((route) => ({ agent: cluster.witness, route })),
+      ...cluster.product
+        .routes(datacentersOf(cluster.scene))
+        .map((route) => ({ agent: cluster.witness, route })),
       ...cluster.pool
         .filter(({ isServer, isUp }) => isServer && isUp)
         .flatMap((agent) => statusRoutes().map((route) => ({ agent, route }))),
     ];
-    const token = cluster.security?.readingToken;
     const http: Capture["http"] = {};
-    for (const { agent, route } of requests) {
+    const reads = requests.map(async ({ agent, route }, at) => {
+      await pause(at * BETWEEN_READS_MS);
+      const token = route.startsWith(CONSISTENT_ROUTE) ? "" : cluster.security?.readingToken;
       const ip = cluster.ip(agent);
-      const ask = () => cluster.http(agent, route, { token });
+      const ask = () => cluster.http(agent, route, { token, limitS: PATIENCE_S });
       const first = await ask();
       const answer =
         route === HEALTH_ROUTE ? { ...first, later: await pause(SECOND_READING_MS).then(ask) } : first;
       http[ip] = { ...http[ip], [route]: answer };
-    }
+    });
+    await Promise.all(reads);
     return http;
   }
 

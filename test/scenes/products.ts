@@ -1,6 +1,7 @@
 /** How each product is started and asked. All timings and log levels are the product's defaults. */
 import { findAgent, withTemplates, type AgentProgram } from "../support/agents/agents.ts";
 import type { Agent, Cluster } from "./cluster.ts";
+import { datacenterAt } from "./places.ts";
 import type { ProductName } from "./scene.ts";
 
 export const GOSSIP_KEY = Buffer.alloc(32, 7).toString("base64");
@@ -19,16 +20,21 @@ export interface Product {
   /** The commands whose output a person would paste. */
   readonly outputs: { readonly members: string; readonly detailed?: string; readonly peers?: string };
   /** The routes of the witness that are captured. */
-  readonly routes: readonly string[];
+  routes(datacenters: readonly string[]): string[];
   readonly raft?: {
     readonly port: number;
     /** The folder with `raft` and `node-id`, in the data folder. */
     readonly folder: string;
     readonly writeRoute: string;
+    /** The parameter that sends a request to another datacenter. */
+    readonly forwardBy: string;
   };
 }
 
 export const HEALTH_ROUTE = "/v1/operator/autopilot/health";
+export const CONSISTENT_ROUTE = "/v1/catalog/node/none?consistent";
+/** Longer than the 7 s for which Consul holds a request that finds no leader, and its 10 s for a connection. */
+export const PATIENCE_S = 12;
 
 const RAFT_ROUTES = [
   "/v1/agent/members",
@@ -49,7 +55,7 @@ const consul: Product = {
   apiPort: 8500,
   config: (cluster, agent) => ({
     node_name: agent.name,
-    datacenter: agent.site === "remote" ? "dc2" : "dc1",
+    datacenter: datacenterAt(cluster.scene, agent.site),
     primary_datacenter: "dc1",
     data_dir: cluster.file(agent.name),
     bind_addr: cluster.ip(agent),
@@ -57,7 +63,7 @@ const consul: Product = {
     disable_update_check: true,
     retry_join: cluster.joinAddresses(agent),
     ...(agent.isServer && { server: true, bootstrap_expect: cluster.bootstrapExpect(agent) }),
-    ...(agent.site === "remote" && { retry_join_wan: [cluster.ip(cluster.witness)] }),
+    ...(["remote", "third"].includes(agent.site) && { retry_join_wan: [cluster.ip(cluster.firstServer)] }),
   }),
   command: () => ["consul", "agent", "-config-file=agent.json"],
   async aliveIps(cluster, agent) {
@@ -71,8 +77,14 @@ const consul: Product = {
     detailed: "consul members -detailed",
     peers: "consul operator raft list-peers -stale",
   },
-  routes: [...RAFT_ROUTES, "/v1/agent/members?wan=1", "/v1/catalog/datacenters", ...statusRoutes("&dc=dc2")],
-  raft: { port: 8300, folder: ".", writeRoute: "/v1/kv" },
+  routes: (datacenters) => [
+    ...RAFT_ROUTES,
+    "/v1/agent/members?wan=1",
+    "/v1/catalog/datacenters",
+    CONSISTENT_ROUTE,
+    ...datacenters.flatMap((name) => [...statusRoutes(`&dc=${name}`), `${CONSISTENT_ROUTE}&dc=${name}`]),
+  ],
+  raft: { port: 8300, folder: ".", writeRoute: "/v1/kv", forwardBy: "dc" },
 };
 
 const nomad: Product = {
@@ -81,7 +93,7 @@ const nomad: Product = {
   apiPort: 4646,
   config: (cluster, agent) => ({
     name: agent.name,
-    region: agent.site === "remote" ? "west" : "global",
+    region: datacenterAt(cluster.scene, agent.site),
     data_dir: cluster.file(agent.name),
     bind_addr: cluster.ip(agent),
     disable_update_check: true,
@@ -105,8 +117,14 @@ const nomad: Product = {
     detailed: "nomad server members -verbose",
     peers: "nomad operator raft list-peers -stale",
   },
-  routes: [...RAFT_ROUTES, "/v1/regions", "/v1/nodes?stale", ...statusRoutes("&region=west")],
-  raft: { port: 4647, folder: "server", writeRoute: "/v1/var" },
+  routes: () => [
+    ...RAFT_ROUTES,
+    "/v1/regions",
+    "/v1/nodes?stale",
+    ...statusRoutes("&region=west"),
+    "/v1/status/leader?region=west",
+  ],
+  raft: { port: 4647, folder: "server", writeRoute: "/v1/var", forwardBy: "region" },
 };
 
 const serf: Product = {
@@ -125,7 +143,7 @@ const serf: Product = {
   aliveIps: async (cluster, agent) => ipsIn(await cluster.shell(agent, "serf members -status=alive")),
   join: "serf join",
   outputs: { members: "serf members", detailed: "serf members -detailed" },
-  routes: [],
+  routes: () => [],
 };
 
 const alertmanager: Product = {
@@ -143,7 +161,7 @@ const alertmanager: Product = {
   ],
   aliveIps: async (cluster, agent) => ipsIn((await cluster.http(agent, "/api/v2/status")).body),
   outputs: { members: "curl -s localhost:9093/api/v2/status" },
-  routes: ["/api/v2/status"],
+  routes: () => ["/api/v2/status"],
 };
 
 export const PRODUCTS: Record<ProductName, Product> = { consul, nomad, serf, alertmanager };

@@ -38,7 +38,7 @@ describe("the capture of a real cluster", () => {
     "%s has exactly its known failures",
     async (name) => {
       const folder = path.join(FOLDER, name);
-      const failures = findFailures(readCapture(folder).troubles, await replay(folder));
+      const failures = findFailures(readCapture(folder), await replay(folder));
       const found = failures.map(({ rule, answer }) => `${rule} ${answer.sources.join("+")}`);
       expect(found.sort()).toEqual(KNOWN[name] ?? []);
     },

@@ -1,13 +1,27 @@
 import { describe, expect, it } from "vitest";
 import type { Answer, Assessment } from "./answer.ts";
-import { findFailures, type Source, type Trouble } from "./rules.ts";
+import { findFailures, type Source, type Trouble, type Truth } from "./rules.ts";
+import type { Scene } from "./scene.ts";
+
+const SCENE: Scene = {
+  seed: 0,
+  product: "consul",
+  settings: ["federation"],
+  bootstrapExpect: 1,
+  agents: (["own", "remote", "third"] as const).map((site) => ({ name: `${site}-1`, site, isServer: true })),
+  acts: [],
+};
 
 function answer(sources: Source[], said: Partial<Assessment>): Answer {
   return { sources, json: JSON.stringify({ assessment: { reasons: [], unchecked: [], ...said } }) };
 }
 
 function broken(troubles: Trouble[], ...answers: Answer[]): string[] {
-  return findFailures(troubles, answers).map(({ rule }) => rule);
+  return brokenIn({ scene: SCENE, troubles }, ...answers);
+}
+
+function brokenIn(truth: Truth, ...answers: Answer[]): string[] {
+  return findFailures(truth, answers).map(({ rule }) => rule);
 }
 
 describe("the rules of a scene", () => {
@@ -32,6 +46,40 @@ describe("the rules of a scene", () => {
     [["serverDown"], "gossip", { outcome: "trouble", reasons: ["quorumLost", "failed"] }, ["falseAlarm"]],
   ])("with the troubles %j, %s saying %j breaks %j", (troubles, source, said, rules) => {
     expect(broken(troubles, answer([source], said))).toEqual(rules);
+  });
+
+  it.each<[string, Source, string[]]>([
+    ["dc1", "api", ["wrongAllClear"]],
+    ["dc1", "members", []],
+    ["dc2", "url", ["wrongAllClear"]],
+    ["dc2", "urlAndGossip", ["wrongAllClear"]],
+    ["dc2", "api", []],
+  ])("while writes to %s fail, a qualified all-clear by %s breaks %j", (datacenter, source, rules) => {
+    const trouble = datacenter === "dc1" ? "leaderUnreachable" : "datacenterUnreachable";
+    const said = answer([source], { outcome: "well", unchecked: ["raft", "otherDatacenters"] });
+    expect(brokenIn({ scene: SCENE, troubles: [trouble], failingWrites: [datacenter] }, said)).toEqual(rules);
+  });
+
+  it.each([
+    [["remote-1", "third-1"], "dc2 doesn't reach dc3", []],
+    [["remote-1", "third-1"], "Broken link in dc1, dc2 and dc3", ["wrongPlace"]],
+    [["third-1"], "dc1 doesn't reach dc3", []],
+    [["third-1"], "dc1 is cut off", ["wrongPlace"]],
+    [["third-1"], "UDP is blocked at remote-1.", ["wrongPlace"]],
+  ])("after an act on %j, the headline %j breaks %j", (names, headline, rules) => {
+    const scene: Scene = { ...SCENE, acts: [{ kind: "cutLink", names }] };
+    const said = answer(["url"], { outcome: "trouble", status: "warning", reasons: ["linkCut"], headline });
+    expect(brokenIn({ scene, troubles: ["wanCut"] }, said)).toEqual(rules);
+  });
+
+  it("allow a warning during an ordinary operation, but no error", () => {
+    const during = (status: string): string[] =>
+      broken(
+        [],
+        { ...answer(["url"], { outcome: "trouble", status }), during: "restart" },
+        answer(["url"], { outcome: "well" }),
+      );
+    expect([during("warning"), during("error")]).toEqual([[], ["needlessError"]]);
   });
 
   it("don't let a log spoil the right answer of a list", () => {

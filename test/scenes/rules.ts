@@ -1,15 +1,19 @@
 /** Which source can show which truth, and the rules that every answer is held to. */
 import { assess, type Answer, type Assessment, type Unchecked } from "./answer.ts";
+import { blamesBystander, datacenterAt } from "./places.ts";
+import type { Scene } from "./scene.ts";
 
 /**
- * Those before `members` are live, the others pasted. `usual` is `check-pool` with only the usual variables. A watch has
- * slept through the acts. `log` is the witness's.
+ * Those before `members` are live, the others pasted. `usual` is `check-pool` with only the usual variables, `url` has
+ * the witness's URL, and `urlAndGossip` its gossip address too. A watch has slept through the acts. `log` is the witness's.
  */
 export type Source =
   | "gossip"
   | "api"
   | "check"
   | "usual"
+  | "url"
+  | "urlAndGossip"
   | "gossipWatch"
   | "apiWatch"
   | "members"
@@ -27,12 +31,16 @@ interface Row {
   readonly excuses: readonly Unchecked[];
 }
 
-const APIS = ["api", "usual", "apiWatch"] as const;
+/** These read the other datacenters too. */
+const API_CHECKS = ["usual", "url", "urlAndGossip"] as const;
+const APIS = [...API_CHECKS, "api", "apiWatch"] as const;
 const WITH_TAGS = [...APIS, "gossip", "gossipWatch", "check", "detailed"] as const;
 const LISTS = [...WITH_TAGS, "members"] as const;
 
 const MERGE = ["merge", "pools", "raft", "P", "R"];
 const NO_WRITES = ["quorumLost", "noLeader"];
+const NO_PATH = ["leaderUnreachable", "forwardingFails"];
+const CUT = ["wanUnreachable", "linkCut"];
 const DOWN = ["failed", "vanished", "cutOff", "networkDown", "noAnswer", "nothingListens"];
 
 const TROUBLES = {
@@ -43,6 +51,16 @@ const TROUBLES = {
   noLeader: { shownBy: [...APIS, "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
   /** No write succeeds, and no API can be trusted, because the certificates of all servers have expired. */
   allExpired: { shownBy: ["log"], names: ["certificate", ...NO_WRITES], excuses: ["raft"] },
+  /** A write succeeds, but not through the witness. */
+  leaderUnreachable: { shownBy: APIS, names: NO_PATH, excuses: ["raft", "followers"] },
+  /** No write through the witness gets to one of the other datacenters. */
+  datacenterUnreachable: {
+    shownBy: API_CHECKS,
+    names: [...NO_PATH, ...CUT],
+    excuses: ["otherDatacenters", "raft"],
+  },
+  /** No packet passes between two datacenters. */
+  wanCut: { shownBy: ["urlAndGossip"], names: CUT, excuses: ["otherDatacenters", "probes"] },
   /** A write succeeds, but a running server doesn't get it. */
   notFollowing: { shownBy: APIS, names: ["notFollowing", "splitRaft"], excuses: ["raft", "followers"] },
   serverDown: { shownBy: LISTS, names: ["serversDown", ...DOWN], excuses: ["members"] },
@@ -57,12 +75,24 @@ const TROUBLES = {
 
 export type Trouble = keyof typeof TROUBLES;
 
+export interface Truth {
+  readonly scene: Scene;
+  /** The worst first; none if the cluster is well. */
+  readonly troubles: readonly Trouble[];
+  /** The datacenters to which every write through the witness failed. Older captures lack it. */
+  readonly failingWrites?: readonly string[];
+}
+
 /** The rows of the report that no source may call ok. */
 const ROWS: Readonly<Record<Trouble, readonly string[]>> = {
   merged: ["merges"],
   quorumLost: ["servers", "leader"],
   noLeader: ["servers", "leader"],
   allExpired: ["servers", "leader"],
+  // A source that takes another path rightly finds a leader, and live members.
+  leaderUnreachable: [],
+  datacenterUnreachable: [],
+  wanCut: [],
   notFollowing: ["servers"],
   serverDown: ["servers"],
   memberDown: ["members"],
@@ -75,6 +105,9 @@ const ROWS: Readonly<Record<Trouble, readonly string[]>> = {
 
 export interface Failure {
   readonly rule:
+    | "wrongAllClear"
+    | "needlessError"
+    | "wrongPlace"
     | "notNamed"
     | "silentAllClear"
     | "wrongRow"
@@ -85,21 +118,37 @@ export interface Failure {
   readonly answer: Answer;
 }
 
-/** At most one failure for each answer. `troubles` has the worst first. */
-export function findFailures(troubles: readonly Trouble[], answers: readonly Answer[]): Failure[] {
+/** At most one failure for each answer. */
+export function findFailures(truth: Truth, answers: readonly Answer[]): Failure[] {
+  const settled = answers.filter(({ during }) => during === undefined);
+  const ruleOf = (answer: Answer): Failure["rule"] | undefined => {
+    if (answer.during !== undefined) return assess(answer).status === "error" ? "needlessError" : undefined;
+    if (isWrongAllClear(truth, answer)) return "wrongAllClear";
+    return isWorseWithMore(truth.troubles, answer, settled) ? "worseWithMore" : brokenRule(truth, answer);
+  };
   return answers.flatMap((answer) => {
-    const rule = isWorseWithMore(troubles, answer, answers) ? "worseWithMore" : brokenRule(troubles, answer);
+    const rule = ruleOf(answer);
     return rule === undefined ? [] : [{ rule, answer }];
   });
 }
 
-function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule"] | undefined {
+/** Nothing excuses a source that takes the same path as the writes. */
+function isWrongAllClear({ scene, failingWrites = [] }: Truth, answer: Answer): boolean {
+  const { outcome, status } = assess(answer);
+  const onPath = failingWrites.includes(datacenterAt(scene, "own")) ? APIS : API_CHECKS;
+  const isAllClear = outcome === "well" || status === "ok" || answer.code === 0;
+  return failingWrites.length > 0 && overlap(answer.sources, onPath) && isAllClear;
+}
+
+function brokenRule({ scene, troubles }: Truth, answer: Answer): Failure["rule"] | undefined {
   const isRightlyRefused =
     troubles.includes("allExpired") && overlap(answer.sources, APIS) && answer.code !== 0;
   if (answer.json === "") return isRightlyRefused ? undefined : "noOutput";
   const said = assess(answer);
   const isAmong = (sources: readonly Source[]): boolean => overlap(answer.sources, sources);
   if (isFalseAlarm(troubles, said)) return "falseAlarm";
+  const isBlaming = said.status === "error" || said.status === "warning";
+  if (isBlaming && troubles.length > 0 && blamesBystander(scene, said.headline ?? "")) return "wrongPlace";
   const okRows = (said.checks ?? []).filter(({ status }) => status === "ok").map(({ check }) => check);
   if (troubles.some((trouble) => overlap(okRows, ROWS[trouble]))) return "wrongRow";
   if (troubles.length === 0 && isAmong(LISTS) && said.outcome !== "well") return "notNamed";
@@ -131,7 +180,8 @@ function isWorseWithMore(troubles: readonly Trouble[], whole: Answer, answers: r
 function names(said: Assessment, trouble: Trouble | undefined): boolean {
   if (trouble === undefined) return said.outcome === "well";
   // Only its owner knows whether an Alertmanager is meant to be alone, so that needs no alarm.
-  const isHeard = trouble === "alone" ? said.outcome !== "well" : isAlarm(said);
+  // Pings between datacenters test only UDP, so a warning will do.
+  const isHeard = trouble === "alone" || trouble === "wanCut" ? said.outcome !== "well" : isAlarm(said);
   return isHeard && overlap(said.reasons, TROUBLES[trouble].names);
 }
 

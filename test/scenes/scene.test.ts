@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { PROTECTIONS } from "../support/agents/secured.ts";
 import { ACTS } from "./acts.ts";
 import { findCaptures, readCapture } from "./capture.ts";
-import { drawScene, FIRST_SEED_OF_ALL_ACTS } from "./scene.ts";
+import { datacentersOf } from "./places.ts";
+import { drawScene, FIRST_SEED_OF_ALL_ACTS, FIRST_SEED_OF_PATHS, isOrdinary } from "./scene.ts";
+
+const pathScenes = Array.from({ length: 20 }, (_, index) => drawScene(FIRST_SEED_OF_PATHS + index));
 
 describe("the scenes of 500 seeds", () => {
   const scenes = Array.from({ length: 500 }, (_, index) => drawScene(FIRST_SEED_OF_ALL_ACTS + index));
@@ -17,9 +20,29 @@ describe("the scenes of 500 seeds", () => {
     expect(secured.length / all.length).toBeCloseTo(2 / 3, 1);
   });
 
-  it("use every act", () => {
-    const kinds = scenes.flatMap(({ acts }) => acts.map(({ kind }) => kind));
+  it("use every act, together with those about paths", () => {
+    const kinds = [...scenes, ...pathScenes].flatMap(({ acts }) => acts.map(({ kind }) => kind));
     expect(new Set(kinds)).toEqual(new Set([...Object.keys(ACTS), "sleepObserver"]));
+  });
+});
+
+describe("20 scenes about paths", () => {
+  it.each(["blockRpcFrom", "blockRpcAtLeader", "blockRpcBetween"])(
+    "end with %s in both ways, and ask both roles",
+    (kind) => {
+      const scenes = pathScenes.filter(({ acts }) => acts.at(-1)?.kind === kind);
+      expect(new Set(scenes.map(({ acts }) => acts[0]?.how))).toEqual(new Set(["drop", "reject"]));
+      expect(new Set(scenes.map(({ agents }) => agents[0]?.isServer))).toEqual(new Set([true, false]));
+    },
+  );
+
+  it("cut four links, each among three datacenters", () => {
+    const cuts = pathScenes.filter(({ acts }) => acts.at(-1)?.kind === "cutLink");
+    expect(cuts.map((scene) => datacentersOf(scene).length)).toEqual([3, 3, 3, 3]);
+  });
+
+  it("include four of ordinary operations", () => {
+    expect(pathScenes.filter(isOrdinary)).toHaveLength(4);
   });
 });
 

@@ -4,8 +4,8 @@ import { PROTECTIONS, type Protection } from "../support/agents/secured.ts";
 
 export type ProductName = "consul" | "nomad" | "serf" | "alertmanager";
 
-/** `own` is the cluster that is asked about, `remote` its second datacenter, and `foreign` an unrelated cluster. */
-export type Site = "own" | "remote" | "foreign";
+/** `own` is the cluster that is asked about, `remote` and `third` its other datacenters, and `foreign` an unrelated cluster. */
+export type Site = "own" | "remote" | "third" | "foreign";
 
 export interface PlannedAgent {
   readonly name: string;
@@ -23,15 +23,19 @@ type Fault =
   | "stallFollower"
   | "expireCertificate"
   | "wrongJoin";
+/** These break a path, while every agent runs and every datacenter keeps its leader. */
+type PathFault = "blockRpcFrom" | "blockRpcAtLeader" | "blockRpcBetween" | "cutLink" | "cutOffDatacenter";
 type Cure = "start" | "thaw" | "unblock" | "renewCertificate" | "recover" | "expel";
 type Maintenance = "restart" | "wipe" | "wipeRaft" | "move";
 /** These last until the end of the scene, and change no truth. */
 type Circumstance = "sleepObserver" | "churnClients";
-export type ActKind = Fault | Cure | Maintenance | Circumstance;
+export type ActKind = Fault | PathFault | Cure | Maintenance | Circumstance;
 
 export interface Act<Kind = ActKind> {
   readonly kind: Kind;
   readonly names: readonly string[];
+  /** What a firewall does with calls to the RPC port. By default it drops them. */
+  readonly how?: "drop" | "reject";
 }
 
 export interface Scene {
@@ -63,10 +67,11 @@ const CURES: Record<Fault, Cure> = {
   wrongJoin: "expel",
 };
 
-const PREFIXES: Record<Site, string> = { own: "prod", remote: "west", foreign: "stage" };
+const PREFIXES: Record<Site, string> = { own: "prod", remote: "west", third: "east", foreign: "stage" };
 
 /** Lower seeds keep their scenes, because captures and the manual name them. */
 export const FIRST_SEED_OF_ALL_ACTS = 10_000;
+export const FIRST_SEED_OF_PATHS = 20_000;
 
 class Dice extends SeededRandom {
   pick<const Item>(items: readonly Item[]): Item {
@@ -75,6 +80,8 @@ class Dice extends SeededRandom {
 }
 
 export function drawScene(seed: number): Scene {
+  if (seed >= FIRST_SEED_OF_PATHS) return drawPathScene(seed);
+
   const dice = new Dice(seed);
   const product = dice.pick(["consul", "consul", "consul", "nomad", "nomad", "serf", "alertmanager"]);
   const drawn = SETTINGS[product].filter(() => dice.below(3) === 0);
@@ -165,6 +172,57 @@ function varyActs(
   return dice.pick(choices);
 }
 
+/** Consul only. Ten stories take turns. In four rounds, each is asked at a server and a client, dropped and rejected. */
+function drawPathScene(seed: number): Scene {
+  const dice = new Dice(seed);
+  const servers = planAgents("own", "server", 3);
+  const clients = planAgents("own", "client", 2);
+  const remote = planAgents("remote", "server", dice.pick([1, 3]));
+  const third = planAgents("third", "server", dice.pick([1, 1, 3]));
+  const round = Math.floor(seed / 10);
+  const own = [1, 2].includes(round % 4) ? [...clients, ...servers] : [...servers, ...clients];
+  const other = dice.pick([remote, third]);
+  const how = (seed + round) % 2 === 0 ? "drop" : "reject";
+
+  const faults: Act<PathFault>[] = [
+    { kind: "blockRpcFrom", names: namesOf(own.slice(0, 1)), how },
+    { kind: "blockRpcAtLeader", names: namesOf(servers), how },
+    { kind: "blockRpcBetween", names: namesOf([...servers, ...other]), how },
+    { kind: "cutLink", names: namesOf([...servers, ...other]) },
+    { kind: "cutLink", names: namesOf([...remote, ...third]) },
+    { kind: "cutOffDatacenter", names: namesOf(other) },
+  ];
+  const cured = dice.pick(faults);
+  const stories: Act[][] = [
+    ...faults.map((fault) => [fault]),
+    [cured, { kind: "unblock", names: cured.names }],
+    [{ kind: dice.pick(["crash", "freeze", "blockRpc"]), names: namesOf(servers.slice(1)) }],
+    [{ kind: "restart", names: namesOf(own.slice(1)) }],
+    [
+      { kind: "churnClients", names: [] },
+      { kind: "restart", names: namesOf(servers.slice(1)) },
+    ],
+  ];
+  const acts = stories[seed % stories.length] ?? [];
+
+  const abroad = [...remote, ...third];
+  const isFederated = abroad.some(({ name }) => acts[0]?.names.includes(name)) || dice.below(2) === 0;
+  const protections = dice.below(3) > 0 ? PROTECTIONS : PROTECTIONS.filter(() => dice.below(3) === 0);
+  return {
+    seed,
+    product: "consul",
+    settings: isFederated ? [...protections, "federation"] : protections,
+    bootstrapExpect: servers.length,
+    agents: isFederated ? [...own, ...abroad] : own,
+    acts,
+  };
+}
+
+/** Whether all its acts are what operators do every day. */
+export function isOrdinary({ acts }: Scene): boolean {
+  return acts.every(({ kind }) => kind === "restart" || kind === "churnClients");
+}
+
 function planAgents(site: Site, role: string, count: number): PlannedAgent[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `${PREFIXES[site]}-${role}-${index + 1}`,
@@ -178,7 +236,9 @@ function namesOf(agents: readonly PlannedAgent[]): string[] {
 }
 
 export function describeScene({ seed, product, settings, agents, acts }: Scene): string {
-  const setup = [product, `${agents.length} agents`, ...settings].join(", ");
-  const story = acts.map(({ kind, names }) => [kind, ...names].join(" ")).join("; ");
+  const setup = [product, `${agents.length} agents`, ...settings, `asking ${agents[0]?.name}`].join(", ");
+  const story = acts
+    .map(({ kind, names, how }) => [how ? `${kind} (${how})` : kind, ...names].join(" "))
+    .join("; ");
   return `seed ${seed} (${setup}): ${story || "nothing happens"}`;
 }

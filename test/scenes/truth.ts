@@ -7,19 +7,33 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Agent, Cluster } from "./cluster.ts";
-import type { Trouble } from "./rules.ts";
+import { datacenterAt, datacentersOf } from "./places.ts";
+import { PATIENCE_S } from "./products.ts";
+import type { Trouble, Truth } from "./rules.ts";
 
 /** The longest suspicion in a small pool with WAN timings, such as Nomad's. */
 const GOSSIP_MS_MAX = 180_000;
 const ELECTION_MS_MAX = 45_000;
 const REPLICATION_MS = 1_000;
 const POLL_MS = 2_000;
+/** An agent turns to another server after a failure, so this gives each of three a turn. */
+const WRITE_TRIES = 3;
+const VALUE = { Items: { written: "yes" } };
 
 /** The scene didn't go as its acts say, so nobody knows the right answer. */
 export class Unstable extends Error {}
 
-/** The worst first; none if the cluster is well. */
-export async function findTroubles(cluster: Cluster): Promise<Trouble[]> {
+export async function findTruth(cluster: Cluster): Promise<Truth> {
+  const failingWrites = cluster.isMerged ? [] : await findFailingWrites(cluster);
+  return { scene: cluster.scene, troubles: await findTroubles(cluster, failingWrites), failingWrites };
+}
+
+export function describeTruth({ troubles, failingWrites = [] }: Truth): string {
+  const writes = failingWrites.length > 0 ? `; writes to ${failingWrites.join(", ")} fail` : "";
+  return (troubles.join(", ") || "well") + writes;
+}
+
+async function findTroubles(cluster: Cluster, failingWrites: readonly string[]): Promise<Trouble[]> {
   const hasMemory = cluster.scene.product !== "alertmanager";
   const up = cluster.pool.filter(({ isUp }) => isUp);
   const down = cluster.pool.filter(({ isUp }) => !isUp);
@@ -31,7 +45,11 @@ export async function findTroubles(cluster: Cluster): Promise<Trouble[]> {
   if (reached === "none" && cluster.witness.isExpired) return ["allExpired"];
   if (cluster.witness.isExpired) throw new Unstable("Raft's connections outlived their certificates");
   if (reached === "none") troubles.push(hasMajority(cluster) ? "noLeader" : "quorumLost");
+  const own = datacenterAt(cluster.scene, "own");
+  if (reached !== "none" && failingWrites.includes(own)) troubles.push("leaderUnreachable");
   if (reached === "some") troubles.push("notFollowing");
+  if (failingWrites.some((name) => name !== own)) troubles.push("datacenterUnreachable");
+  if (cluster.agents.some(({ blocked }) => blocked.has("wan"))) troubles.push("wanCut");
   if (down.some(({ isServer }) => isServer)) troubles.push("serverDown");
   if (!hasMemory && up.length === 1) troubles.push("alone");
   if (down.some(({ isServer }) => !isServer)) troubles.push(hasMemory ? "memberDown" : "peerGone");
@@ -40,13 +58,30 @@ export async function findTroubles(cluster: Cluster): Promise<Trouble[]> {
   return troubles;
 }
 
+async function findFailingWrites(cluster: Cluster): Promise<string[]> {
+  const datacenters = datacentersOf(cluster.scene);
+  const passed = await Promise.all(datacenters.map((name) => writeThroughWitness(cluster, name)));
+  return datacenters.filter((_, at) => !passed[at]);
+}
+
+async function writeThroughWitness(cluster: Cluster, datacenter: string): Promise<boolean> {
+  const { raft } = cluster.product;
+  if (raft === undefined) return true;
+  const route = `${raft.writeRoute}/${randomUUID()}?${raft.forwardBy}=${datacenter}`;
+  for (let count = 0; count < WRITE_TRIES; count += 1) {
+    const { status } = await cluster.http(cluster.witness, route, { body: VALUE, limitS: PATIENCE_S });
+    if (status === 200) return true;
+  }
+  return false;
+}
+
 /** Writes through the first of the servers that accepts it, and tells how many of them then have the value. */
 async function write(cluster: Cluster, servers = cluster.runningServers): Promise<"all" | "some" | "none"> {
   const { raft } = cluster.product;
   if (raft === undefined) return "all";
   const route = `${raft.writeRoute}/${randomUUID()}`;
   for (const server of servers) {
-    const { status } = await cluster.http(server, route, { body: { Items: { written: "yes" } } });
+    const { status } = await cluster.http(server, route, { body: VALUE });
     if (status !== 200) continue;
     await pause(REPLICATION_MS);
     const reads = await Promise.all(servers.map((reader) => cluster.http(reader, `${route}?stale`)));
@@ -65,6 +100,12 @@ export async function awaitStart(cluster: Cluster): Promise<void> {
   for (const servers of [cluster.runningServers, cluster.at("foreign")])
     if (servers.length > 0 && !(await awaitWrite(cluster, servers)))
       throw new Unstable("a new cluster took no write");
+}
+
+/** Another datacenter needs time to join, to elect, and to get the tokens. */
+export async function awaitPaths(cluster: Cluster): Promise<void> {
+  if (!(await holdsWithin(GOSSIP_MS_MAX, async () => (await findFailingWrites(cluster)).length === 0)))
+    throw new Unstable("a new datacenter took no write through the witness");
 }
 
 /** Waits until the agents have noticed an act, and have had time for an election. */

@@ -30,7 +30,7 @@ export class Visitors {
     for (let count = 0; !this.isOver; count += 1) {
       const number = FIRST_HOST + count;
       const visitor: Agent = {
-        name: `prod-${cluster.witness.isServer ? "client" : "node"}-${number}`,
+        name: `prod-${cluster.product.raft ? "client" : "node"}-${number}`,
         host: `a${number}`,
         site: "own",
         isServer: false,

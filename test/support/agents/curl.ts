@@ -14,10 +14,24 @@ interface Request {
   readonly namespace?: string | undefined;
   /** Makes it a PUT. */
   readonly body?: object | undefined;
+  readonly limitS?: number | undefined;
 }
 
-export async function curl(url: string, { words = [], namespace, body }: Request): Promise<HttpAnswer> {
-  const command = ["curl", "--silent", "--include", "--noproxy", "*", "--max-time", "3", ...words, url];
+export async function curl(
+  url: string,
+  { words = [], namespace, body, limitS = 3 }: Request,
+): Promise<HttpAnswer> {
+  const command = [
+    "curl",
+    "--silent",
+    "--include",
+    "--noproxy",
+    "*",
+    "--max-time",
+    `${limitS}`,
+    ...words,
+    url,
+  ];
   if (body !== undefined) command.push("--request", "PUT", "--data", JSON.stringify(body));
   if (namespace !== undefined) command.unshift("ip", "netns", "exec", namespace);
 

@@ -118,6 +118,15 @@ export class Security {
     };
   }
 
+  /** The same for a client of Consul, whose certificate is from Connect. */
+  clientVariables(ip: string, token?: string): Record<string, string> {
+    return {
+      ...this.variables(ip, token),
+      ...this.variablesFor(ip, "ca-and-connect.pem"),
+      ...(this.has("tls") && { CONSUL_TLS_SERVER_NAME: "localhost" }),
+    };
+  }
+
   /** The words with which curl gets into any agent of the cluster. It doesn't verify the agent. */
   curlWords(token = this.managementToken): string[] {
     const certificate = ["--insecure", "--cert", this.file("client.pem"), "--key", this.file("client.key")];
