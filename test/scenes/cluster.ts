@@ -156,7 +156,8 @@ export class Cluster {
   }
 
   joinAddresses({ site }: Agent): string[] {
-    const seeds = this.at(site).slice(0, 3);
+    const core = this.at(site).filter(({ isServer }) => isServer || this.product.raft === undefined);
+    const seeds = core.slice(0, 3);
     if (site === "foreign" && this.isMerged) seeds.push(this.witness);
     return seeds.map((seed) => this.gossipAddress(seed));
   }
