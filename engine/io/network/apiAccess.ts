@@ -6,6 +6,7 @@ import { withoutPort } from "../../base/hostPort.ts";
 import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
+import { rootCertificates } from "node:tls";
 import { pathToFileURL } from "node:url";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../base/products.ts";
@@ -305,17 +306,31 @@ async function tlsIdentity(
   }
 
   const folder = environment[`${prefix}_CAPATH`] ?? "";
-  if (identity["ca"] !== undefined || folder === "") return ok(identity);
+  if (identity["ca"] !== undefined) return ok(identity);
+  if (folder === "") return ok({ ...identity, ...(await systemCa(environment)) });
   const ca = await certificatesIn(folder);
   return ca.ok ? ok({ ...identity, ca: ca.value }) : fail(`${prefix}_CAPATH: ${ca.error}`);
 }
 
-/** All certificates in a folder, which is used if no CA file is named. Source: go-rootcerts, LoadCACerts. */
+/** Go trusts SSL_CERT_FILE besides the system's folders, and skips it if it is missing. Source: crypto/x509 root_unix.go. */
+async function systemCa({ SSL_CERT_FILE = "", NODE_EXTRA_CA_CERTS = "" }: Environment): Promise<TlsIdentity> {
+  const named = await certificatesOf([SSL_CERT_FILE]);
+  if (named.length === 0) return {};
+
+  // Any `ca` replaces what Node trusts by itself.
+  return { ca: [...rootCertificates, ...(await certificatesOf([NODE_EXTRA_CA_CERTS])), ...named].join("\n") };
+}
+
+async function certificatesOf(files: readonly string[]): Promise<string[]> {
+  const texts = await Promise.all(files.map((file) => readFile(file, "utf8").catch(() => "")));
+  return texts.filter((text) => text.includes("-----BEGIN CERTIFICATE-----"));
+}
+
+/** All certificates below a folder, which is used if no CA file is named. Source: go-rootcerts, LoadCACerts. */
 async function certificatesIn(folder: string): Promise<Result<string, string>> {
   try {
-    const files = (await readdir(folder)).map((name) => path.join(folder, name));
-    const texts = await Promise.all(files.map((file) => readFile(file, "utf8").catch(() => "")));
-    const found = texts.filter((text) => text.includes("-----BEGIN CERTIFICATE-----"));
+    const files = (await readdir(folder, { recursive: true })).map((name) => path.join(folder, name));
+    const found = await certificatesOf(files);
     return found.length === 0 ? fail(`no file in ${folder} holds a PEM certificate`) : ok(found.join("\n"));
   } catch (error) {
     return fail(`cannot read ${folder}: ${reasonOf(error)}`);

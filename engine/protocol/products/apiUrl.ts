@@ -72,7 +72,11 @@ export function parseApiUrl(
     );
 
   const usedScheme = isTlsAsked ? "https" : written;
-  const parsed = parseHostPort(authority, usual[usedScheme]);
+  // As in Go, `:8500` is on this machine.
+  const parsed = parseHostPort(
+    /^:\d+$/.test(authority) ? `127.0.0.1${authority}` : authority,
+    usual[usedScheme],
+  );
   if (!parsed.ok) return parsed;
 
   const { host, port } = parsed.value;

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { rootCertificates } from "node:tls";
 import { afterAll, expect, it } from "vitest";
 import { resolveApiTarget } from "../../../../engine/io/network/apiAccess.ts";
 
@@ -149,6 +150,34 @@ it("trusts all certificates of CONSUL_CAPATH, unless a file is named", async () 
     { ...environment, CONSUL_CAPATH: path.join(authorities, "older") },
   );
   expect(empty.ok ? "" : empty.error).toContain("CONSUL_CAPATH");
+});
+
+const PEM = "-----BEGIN CERTIFICATE-----\nown\n-----END CERTIFICATE-----";
+
+async function caWith(environment: Record<string, string>): Promise<string | undefined> {
+  const target = await resolveApiTarget({ http: "https://a:8501" }, environment);
+  return target.ok && target.value?.api.kind === "consulHttp"
+    ? target.value.api.tls?.ca
+    : expect.unreachable();
+}
+
+it("finds certificates in subfolders of CONSUL_CAPATH", async () => {
+  mkdirSync(path.join(folder, "nested", "fra"), { recursive: true });
+  file(path.join("nested", "fra", "ca.pem"), PEM);
+  expect(await caWith({ CONSUL_CAPATH: path.join(folder, "nested") })).toBe(PEM);
+});
+
+it("trusts SSL_CERT_FILE besides the usual authorities, unless a CA is named", async () => {
+  const SSL_CERT_FILE = file("system.pem", PEM);
+  expect(await caWith({ SSL_CERT_FILE })).toBe([...rootCertificates, PEM].join("\n"));
+  expect(await caWith({ SSL_CERT_FILE, CONSUL_CACERT: file("named.pem", "named") })).toBe("named");
+  expect(await caWith({ SSL_CERT_FILE: path.join(folder, "missing.pem") })).toBeUndefined();
+});
+
+it("takes an address without a host for this machine", async () => {
+  expect(await resolveApiTarget({ http: true }, { CONSUL_HTTP_ADDR: ":8500" })).toMatchObject({
+    value: { address: "http://127.0.0.1:8500" },
+  });
 });
 
 it("takes the token from Consul's variable if its token file is empty", async () => {
