@@ -48,7 +48,9 @@ export class HealthSummary {
         ({ finding, names }) =>
           finding !== undefined || names.length === 0 || !names.every((name) => sickNames.has(name)),
       )
-      .map(({ sentence }) => sentence);
+      .map(({ kind, sentence }) =>
+        kind === "question" ? t`${sentence} If they are, say so with --one-pool.` : sentence,
+      );
     const withoutFindings =
       problems.length === 0 ? t`No unhealthy member found in ${duration}.` : t`After ${duration}:`;
     const headline =

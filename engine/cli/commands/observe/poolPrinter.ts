@@ -227,7 +227,8 @@ function printReport(
   const wan = options.federation !== true && {
     wan: isCompared ? t`observe it by itself, with --federation` : t`add --federation`,
   };
-  const report = makeReport({ cluster }, { ...words.hints(own), ...separation(own, words), ...wan });
+  const onePool = `lanekeeper observe ${words.observing()}${options.once === true ? " --once" : ""} --one-pool`;
+  const report = makeReport({ cluster }, { ...words.hints(own), ...separation(own, words), ...wan, onePool });
   const others =
     options.verbose === true ? report.problems.filter(({ finding }) => finding === undefined) : [];
   printBelow([
