@@ -166,3 +166,8 @@ export function subnetOf(ip: string): string {
   if (!ip.includes(":")) return `${ip.slice(0, ip.lastIndexOf("."))}.0/24`;
   return parseIp(ip).ok ? `${networkBase(ip, 64)}/64` : ip;
 }
+
+/** Docker's default bridge network. Every host has the same range, and can't reach it on another host. */
+export function isDockerBridge(ip: string): boolean {
+  return /^172\.17\.0\.\d+$/.test(ip);
+}

@@ -22,7 +22,9 @@ export const FACTS: Readonly<Record<Check, (seen: Seen, how: Hints) => Facts>> =
   rings,
   merges,
   network: ({ pinged }, { network = CLI.checkNetwork }) =>
-    pinged === undefined ? notChecked(network) : { status: "ok", facts: pinged },
+    pinged === undefined
+      ? notChecked(network)
+      : { status: "ok", facts: clauses(pinged, msg`only gossip was tested`) },
 };
 
 export function notChecked(how: Message): Facts {
@@ -44,6 +46,7 @@ function members(seen: Seen): Facts {
     failed.length === 0 ? "" : msg`${listed(failed)} failed`,
     suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
     PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
+    seen.isOnePartition === true ? msg`other admin partitions weren't read` : "",
   );
 
   if (down.length > 0) return { status: "warning", facts };
@@ -153,7 +156,8 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
         seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts,
       ),
     };
-  if (remote.length === 0 && clusters.length <= 1) return { status: "ok", facts: msg`no other datacenter` };
+  if (remote.length === 0 && clusters.length <= 1)
+    return { status: "ok", facts: msg`no other datacenter; peerings aren't checked` };
 
   const facts = remote.length > 0 ? others.facts : msg`${listed(clusters)} are federated`;
   // A server that is down here is missing from the WAN pool too.

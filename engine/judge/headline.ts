@@ -48,6 +48,7 @@ const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
     count === 0 ? msg`UDP is blocked between members of ${place}` : msg`UDP is blocked at ${who} in ${place}`,
   tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
   clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
+  notReporting: ({ place, who }) => msg`${who} may no longer reach the servers of ${place}`,
   cutOff: ({ place, who }) => msg`${who} runs, but is probably cut off from ${place}`,
 } satisfies Partial<Record<FindingKind, (words: Words) => Message>>;
 
@@ -98,6 +99,9 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     );
   if (isUnchecked(rows, "members", "merges", "rings"))
     return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+
+  if (seen.isOnePartition === true)
+    return { status: "ok", headline: msg`This partition of ${place} is healthy` };
 
   const headline =
     seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;

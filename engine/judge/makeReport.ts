@@ -5,6 +5,7 @@
  */
 import { msg } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
+import { isWanOff } from "../view/federation.ts";
 import type { EarlierPings, Examined, Gap, Hints } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
 import type { Report } from "../view/report/report.ts";
@@ -37,8 +38,10 @@ export interface Readings {
   readonly gaps?: readonly Gap[] | undefined;
 }
 
-export function makeReport(readings: Readings, hints: Hints = {}): Report {
+export function makeReport(readings: Readings, given: Hints = {}): Report {
   const { cluster, pings, gaps = [] } = readings;
+  const hints =
+    cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: msg`no server has a WAN port` } : given;
   const { reasons, seen } = withServers(withLinks(gather(readings), readings.links));
   const current = { reasons: [...reasons, ...gaps], seen };
   const all = pings === undefined ? current : withEarlierPings(current, pings);

@@ -3,7 +3,7 @@ import { msg, type Message } from "../base/message.ts";
 import { hasRaft, hasWanPool } from "../base/products.ts";
 import { serversOf } from "../view/federation.ts";
 import { durationText } from "../view/formatting.ts";
-import { isIncomplete, isRaftOnly, lastAnswerMs } from "../view/poolFacts.ts";
+import { isRaftOnly, lastAnswerMs, mayLackMembers } from "../view/poolFacts.ts";
 import type { Effect } from "../view/report/parts.ts";
 import { isApiOf } from "../view/sameCluster.ts";
 import { isLeaderRead } from "../view/servers.ts";
@@ -35,13 +35,14 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD };
   if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
 
-  if (isIncomplete(view) && !hasListByGossip) {
+  if (mayLackMembers(view) && !hasListByGossip) {
     const sentence = msg`Can't tell whether pools have merged, because members may be missing from this list.`;
     yield { kind: "incomplete", sentence, ...row };
   }
 
   for (const { kind, message: sentence, advice } of view.problems) {
-    if (kind === "partial" && !isIncomplete(view)) yield { kind: "gap", sentence, effect: effectOfGap(view) };
+    if (kind === "partial" && !mayLackMembers(view))
+      yield { kind: "gap", sentence, effect: effectOfGap(view) };
     if (kind === "severalAgents")
       yield {
         kind: "gap",
@@ -104,6 +105,9 @@ function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
 function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reason[] {
   const question = view.census?.question;
   if (question === undefined || meant.some(({ finding }) => finding === question.id)) return [];
+
+  // A question without sides counts voters, and only a datacenter's own pool can tell those from standbys.
+  if (question.sides.length === 0 && isWanBeside(view, cluster)) return [];
 
   // The WAN pool has the same servers, and so the same question.
   const asker = cluster.pools.find((pool) => pool.view.census?.question?.id === question.id);

@@ -3,7 +3,7 @@ import { memoize } from "../base/collections.ts";
 import { hasWanPool, productOfRole } from "../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { isInPool } from "../view/memberStates.ts";
-import { isRaftOnly, leadershipIn } from "../view/poolFacts.ts";
+import { isOnePartition, isRaftOnly, leadershipIn } from "../view/poolFacts.ts";
 import { ALERTMANAGER, isRingView, systemOf } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
@@ -43,6 +43,7 @@ export const seenIn = memoize((view: PoolView): Seen => {
     poolTypes: [info.poolType],
     ...placesOf([ownDatacenter(view), ...own], servers),
     unlistedAt: view.count === 0 && isRaftOnly(view) ? view.reporters[0]?.address : undefined,
+    isOnePartition: isOnePartition(view),
     alive: countStates(view).alive,
     down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
     servers,
@@ -101,6 +102,7 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
       servers,
     ),
     withoutClients: remote,
+    isOnePartition: lans.some((pool) => isOnePartition(pool.view)),
     alive: remote.length === 0 ? joined.alive : aliveOutside(remote, view),
     servers,
   };

@@ -64,3 +64,9 @@ export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<st
 export function isPort(port: number): boolean {
   return Number.isInteger(port) && port > 0 && port < 65_536;
 }
+
+/** Whether the servers of a LAN pool have no WAN port, as with `ports.serf_wan = -1`. */
+export function isWanOff(view: PoolView): boolean {
+  const servers = view.info.poolType === "lan" ? serversOf(view) : [];
+  return servers.length > 0 && servers.every(({ tags }) => tags["wan_join_port"] === undefined);
+}

@@ -162,6 +162,12 @@ export const KINDS = {
     severity: "trouble",
     step: "ownAddress",
   },
+  rpcAddress: {
+    title: msg`Unreachable RPC address`,
+    check: "servers",
+    severity: "trouble",
+    step: "advertiseRpc",
+  },
   renamed: { title: msg`An old name is left`, check: "members", severity: "trouble", step: "removeOldName" },
   reusedAddress: {
     title: msg`A pod address was reused`,
@@ -273,6 +279,14 @@ export const KINDS = {
     check: "members",
     endsAtOnce: true,
     step: "checkClients",
+  },
+  notReporting: {
+    ...HEALTH,
+    title: msg`Servers not reached`,
+    check: "members",
+    severity: "information",
+    endsAtOnce: true,
+    step: "reachServers",
   },
   cutOff: { ...HEALTH, title: msg`Cut off`, check: "network", step: "reconnectMember" },
   crashLoop: { ...HEALTH, title: msg`Crash loop`, check: "members", step: "readLastLog" },

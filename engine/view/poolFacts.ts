@@ -60,14 +60,24 @@ export function returnedIds(
 }
 
 /** Whether members may be missing: ACLs filtered every list, a list was truncated, or some pods are in no list. */
-export function isIncomplete({ reporters, problems }: Pick<PoolView, "reporters" | "problems">): boolean {
+export function mayLackMembers({ reporters, problems }: Pick<PoolView, "reporters" | "problems">): boolean {
   if (problems.some(({ kind }) => kind === "unlistedPods" || kind === "tooLarge")) return true;
-  return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
+  const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
+  return isPartial && !isOnePartition({ problems });
+}
+
+/** An admin partition is a whole pool, but firewall rules need the members of the other partitions too. */
+export function isIncomplete(view: Pick<PoolView, "reporters" | "problems">): boolean {
+  return mayLackMembers(view) || isOnePartition(view);
+}
+
+export function isOnePartition({ problems }: Pick<PoolView, "problems">): boolean {
+  return problems.some(({ kind }) => kind === "onePartition");
 }
 
 /** Whether no member may be missing, and Kubernetes has refused nothing. */
 export function isSeenWhole(view: PoolView): boolean {
-  return !isIncomplete(view) && !view.problems.some(({ kind }) => kind === "rights");
+  return !mayLackMembers(view) && !view.problems.some(({ kind }) => kind === "rights");
 }
 
 /** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */

@@ -15,6 +15,8 @@ export interface Seen {
   readonly withoutClients?: readonly string[] | undefined;
   /** The API that gave no list, and so no name of a datacenter. */
   readonly unlistedAt?: string | undefined;
+  /** The members are those of one admin partition of Consul Enterprise. */
+  readonly isOnePartition?: boolean;
   readonly alive: number;
   readonly down: readonly DownMember[];
   /** Each datacenter or region has a Raft of its own. One may have several entries, from several member lists. */

@@ -164,6 +164,8 @@ export interface PoolProblem {
     | "tls"
     | "notAgent"
     | "partial"
+    /** The list has all members of one admin partition, and no others. */
+    | "onePartition"
     /** The token may not read Raft's IDs and votes. Leader and peers are known. */
     | "votersRefused"
     /** The API gives no member list, but servers still say who leads. */

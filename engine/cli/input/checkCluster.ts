@@ -15,7 +15,7 @@ import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observ
 import { gap, UNLISTED } from "../../observe/check/gaps.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import { asOnePool } from "../../view/meant.ts";
-import { isIncomplete, isRaftOnly } from "../../view/poolFacts.ts";
+import { isRaftOnly, mayLackMembers } from "../../view/poolFacts.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { PoolProblem } from "../../view/view.ts";
@@ -161,7 +161,7 @@ function notesOn({ named, notes, gaps }: WatchedCluster, reading: SessionReading
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && reading?.whole.own.info.attach !== "api") return [];
     return view.problems.filter(
-      ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || isIncomplete(view)),
+      ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || mayLackMembers(view)),
     );
   });
   return [

@@ -1,19 +1,20 @@
 /** Members that advertise one address, or one that others can't reach. */
-import { isLoopback, isUnspecified } from "../../base/address.ts";
+import { isDockerBridge, isLoopback, isUnspecified } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
+import { hasWanPool, poolKindOf } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { isInPool } from "../../view/memberStates.ts";
 import { hostOf } from "../../view/ring.ts";
 import { laterArrivals } from "../evidence/arrivals.ts";
-import { isClient, isPresent, type Member } from "../evidence/member.ts";
+import { isPasted } from "../evidence/evidence.ts";
+import { clusterName, isClient, isPresent, type Member } from "../evidence/member.ts";
 import type { MemberEvent } from "../evidence/memberEvents.ts";
 import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped, isRing, type Pool, type Pools } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
 
-/** Docker's default bridge network. Every host has the same range, and can't reach it on another host. */
-const DOCKER = /^172\.17\.0\./;
 /** Every machine of VirtualBox has this address. */
 const VIRTUALBOX = "10.0.2.15";
 
@@ -36,7 +37,7 @@ export const sharedAddress: Detector = {
   *inLog({ from, facts }) {
     const events = facts
       .filter((fact): fact is MemberEvent => "name" in fact && "ip" in fact && fact.poolType !== "wan")
-      .filter(({ ip }) => isUnspecified(ip) || DOCKER.test(ip))
+      .filter(({ ip }) => isUnspecified(ip) || isDockerBridge(ip))
       // Consul's servers join the WAN pool as `node.dc`, from the same address.
       .map(({ name, ip }) => ({ name: name.split(".", 1)[0] ?? "", ip }));
     for (const [ip, sharing] of grouped(events, (event) => event.ip)) {
@@ -76,8 +77,23 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
   // We saw web-9 arrive or move here, while the address's last owner is still listed.
   if (laterArrivals(pool, members).length > 0 || members.some(({ hasMoved }) => hasMoved)) return;
 
+  const isOfOneHost = !isRing(pool) && !isDockerBridge(ip) && !isLoopback(ip) && ip !== VIRTUALBOX;
+
+  // srv-1.fra and srv-1.ams have one pod address. A live pool shows by itself whether they reach each other.
+  if (isOfOneHost && mayBeBehindGateways(members, pool)) {
+    if (isPasted(all.evidence))
+      yield {
+        ...badAddress(ip, pool.from),
+        certainty: "possible",
+        subject: aboutMembers(members),
+        sentence: msg`${namesOf(members)} advertise one address, ${ip}. That is right only if mesh gateways connect their datacenters.`,
+        checks: [msg`run ${CLI.checkPool} with the URL of a server`],
+        members,
+      };
+    return;
+  }
+
   // web-4 and web-7 were terminated, and web-9 got their address.
-  const isOfOneHost = !isRing(pool) && !DOCKER.test(ip) && !isLoopback(ip) && ip !== VIRTUALBOX;
   const isTakenOver = isOfOneHost && living.length === 1;
   if (isTakenOver && failed.every((old) => isClient(old) && !isInTheWay(old, living, all))) return;
 
@@ -105,6 +121,15 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
   };
 }
 
+/** Mesh gateways route by name, so the networks of two datacenters may overlap. */
+function mayBeBehindGateways(members: readonly Member[], { program, poolType }: Pool): boolean {
+  return (
+    hasWanPool(poolKindOf(program)) &&
+    poolType === "wan" &&
+    new Set(members.map(clusterName)).size === members.length
+  );
+}
+
 /** Whether the new name has the node ID of the old one, or a log complains about that: "Member 'web-old' has…". */
 function isInTheWay(old: Member, [living]: readonly Member[], { evidence }: Pools): boolean {
   if (old.agent.nodeId !== "" && old.agent.nodeId === living?.agent.nodeId) return true;
@@ -118,7 +143,7 @@ function isRingRestart(pool: Pool, members: readonly Member[], ip: string): bool
   if (!isRing(pool)) return false;
   const hosts = new Set(members.map(({ name }) => hostOf(name))).size;
   const isAlertmanager = pool.program === "alertmanager";
-  if ((DOCKER.test(ip) || isLoopback(ip)) && hosts > (isAlertmanager ? 2 : 1)) return false;
+  if ((isDockerBridge(ip) || isLoopback(ip)) && hosts > (isAlertmanager ? 2 : 1)) return false;
   return isAlertmanager || pool.ring === "instances" || hosts < members.length;
 }
 

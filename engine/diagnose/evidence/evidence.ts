@@ -193,3 +193,7 @@ export function joinEvidence(parts: readonly Evidence[]): Evidence {
   const joined = kinds.map((kind) => [kind, parts.flatMap<unknown>((part) => part[kind])]);
   return Object.fromEntries(joined) as Evidence;
 }
+
+export function isPasted({ signals }: Evidence): boolean {
+  return signals.length === 0;
+}

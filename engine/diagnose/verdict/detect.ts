@@ -27,6 +27,7 @@ import { reusedAddress, stuckPods, twoReleases } from "../detectors/releases.ts"
 import { ringInstances } from "../detectors/ringInstances.ts";
 import { ringLogs } from "../detectors/ringLogs.ts";
 import { ringMembers } from "../detectors/ringMembers.ts";
+import { rpcAddress } from "../detectors/rpcAddress.ts";
 import { serverSets } from "../detectors/serverSets.ts";
 import { sharedAddress } from "../detectors/sharedAddress.ts";
 import { sharedNodeId } from "../detectors/sharedNodeId.ts";
@@ -42,6 +43,7 @@ import { clientsDown } from "../health/clientsDown.ts";
 import { aloneInList, excluded } from "../health/cutOff.ts";
 import { networkDown, serversDown } from "../health/down.ts";
 import { missingKey } from "../health/missingKey.ts";
+import { notReporting } from "../health/notReporting.ts";
 import { notJoined, split, viewsDiffer } from "../health/partitions.ts";
 import { brokenPaths, commitsStalled, repeatedElections } from "../health/failingWrites.ts";
 import { deadPeers, noLeader, notFollowing } from "../health/raftTroubles.ts";
@@ -94,6 +96,7 @@ const DETECTORS: readonly (Detector | Cause)[] = [
   reusedAddress,
   joinService,
   sharedAddress,
+  rpcAddress,
   stuckPods,
   failedConnections,
   missingKey, //            can't decrypt its peers, or is failed and uses another key than they do
@@ -127,6 +130,7 @@ const DETECTORS: readonly (Detector | Cause)[] = [
   largePacketsDropped, //   answers small pings only
   flapping, //              fails or is suspected again and again
   clientsDown, //           a large share of the clients has failed
+  notReporting, //          gossips, but its updates no longer reach the servers
   alwaysSuspected, //       has been suspected since its start, long before it was observed
   unreachableFromHere, //   answers the pool, but not this machine
   strayRaftPeer,

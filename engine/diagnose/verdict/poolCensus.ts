@@ -8,7 +8,7 @@ import type { CensusQuestion, CensusView } from "../../view/census.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { hasTwoServerSets } from "../census/census.ts";
 import { describe, summarizeCensus } from "./censusSummary.ts";
-import { ALL_READ, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
+import { ALL_READ, isPasted, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
@@ -70,10 +70,6 @@ export function censusOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[] 
   return question === undefined ? census : { ...census, question };
 }
 
-function isPasted({ signals }: Evidence): boolean {
-  return signals.length === 0;
-}
-
 /** srv-1 to srv-6 look alike, but they are enough for two clusters. So is an upgrade, so nothing here is urgent. */
 function askAboutServers(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): CensusQuestion | undefined {
   const sets = doubledSets(pool, evidence).filter((set) => !areInOneLane(lanes, set) && !areOneRelease(set));
@@ -105,7 +101,7 @@ function doubledSets({ program, present }: Pool, evidence: Evidence): (readonly 
     return isPasted(evidence) && !isCounted && present.length > USUAL_ALERTMANAGERS ? [present] : [];
   }
 
-  const peers = evidence.raft.flatMap((raft) => raft.peers);
+  const peers = evidence.raft.flatMap((raft) => (raft.hasOnlyAddresses ? [] : raft.peers));
   const sets = groupBy(present.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
   return [...sets.values()].filter((servers) => hasTwoServerSets(servers, peers, isPasted(evidence)));
 }

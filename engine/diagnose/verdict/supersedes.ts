@@ -63,7 +63,7 @@ const SPLIT = {
 } as const;
 
 // An unhealthy member shows more than one symptom, and accuses healthy ones. Each group includes the one above it.
-const UNSTEADY = ["flapping", "clientsDown"] as const;
+const UNSTEADY = ["flapping", "clientsDown", "notReporting"] as const;
 const ON_PATHS = ["linkCut", "tcpBlocked", "largePacketsDropped", ...UNSTEADY] as const;
 const UNRELIABLE = [
   "highLatency",
@@ -116,6 +116,7 @@ export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>>
   splitRaft: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown", "repeatedElections"] }],
   foreignJoin: [EFFECTS, ITS_LINES],
   sharedAddress: [EFFECTS, ITS_LINES, UNREACHABLE],
+  rpcAddress: [EFFECTS],
   renamed: [EFFECTS, ITS_LINES, UNREACHABLE],
   raftStranger: [EFFECTS],
   sharedNodeId: [EFFECTS, ITS_LINES],

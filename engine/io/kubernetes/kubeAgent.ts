@@ -114,7 +114,8 @@ export class KubeAgent implements ApiAgent {
       ...rings.flatMap(({ instances }) => instances.map(({ ip }) => ip)),
       ...services.flatMap(({ strangers }) => strangers),
     ]);
-    const missing = reading.partial === undefined ? unlistedPods(alwaysMembers(this.pool), members) : [];
+    const isUnfiltered = reading.partial === undefined || reading.partial.kind === "onePartition";
+    const missing = isUnfiltered ? unlistedPods(alwaysMembers(this.pool), members) : [];
     return ok({
       ...reading,
       pods: { from: name, pods: [...ownPods.value, ...pods], isWhole, rings, services },

@@ -12,6 +12,7 @@ import {
   filteredByHeader,
   notInWan,
   onePartition,
+  partitionMayBeFiltered,
   wholenessUnknown,
 } from "../../observe/client/connection/apiProblems.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
@@ -152,9 +153,11 @@ export class ConsulAgent implements ApiAgent {
   ): PoolProblem | undefined {
     const { url } = this.http;
     const partition = this.partition(self);
-    if (partition !== "")
-      return onePartition(url, members.length, partition, this.http.partition !== undefined);
     if (isFiltered === true) return filteredByHeader(url, members.length);
+    if (partition !== "")
+      return isFiltered === undefined && members.some(({ tags }) => (tagValue(tags, "acls") ?? "0") !== "0")
+        ? partitionMayBeFiltered(url, members.length, partition)
+        : onePartition(url, members.length, partition, this.http.partition !== undefined);
     if (counted !== undefined)
       return members.length < counted ? fewerThanCounted(url, members.length, counted) : undefined;
     return self.ok || isFiltered === false ? undefined : wholenessUnknown(url, members.length, self.error);

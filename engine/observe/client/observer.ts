@@ -7,6 +7,7 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { listedState } from "../../diagnose/input/cells.ts";
@@ -178,6 +179,8 @@ export class Observer {
     this.raft.handleApis(nowMs, rest.views ?? [{ reporter, self, ...rest }, ...(rest.otherReports ?? [])]);
     this.findings.handleReading(nowMs, rest);
 
+    // A Serf agent has only the coordinates that it has heard itself.
+    if (hasRaft(info.kind)) this.findings.signals.coordinates.handleReading(nowMs, rest.coordinates);
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.viewBuilder.table.find(name);
       if (id !== undefined) this.viewBuilder.setCoordinate(id, coordinate);

@@ -87,7 +87,7 @@ const PROBLEM_KINDS = [
   ...["unresolved", "noListener", "unreachable", "timeout", "notGossip", "wrongKey", "keyNeeded"],
   ...["keyNotNeeded", "labelMismatch", "garbage", "tooLarge", "stalled", "udpBlocked", "quarantined"],
   ...["refused", "overLimit", "forbidden", "tls", "notAgent", "partial", "internal"],
-  ...["tunnel", "tunnelOnly", "via", "login"],
+  ...["tunnel", "tunnelOnly", "via", "login", "onePartition"],
   ...["kubectl", "rights", "unlistedPods", "votersRefused", "raftOnly", "severalAgents"],
 ] as const;
 const problem = v.object({ kind: v.picklist(PROBLEM_KINDS), message: text, advice: text });

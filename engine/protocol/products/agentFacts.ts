@@ -2,6 +2,7 @@
  * Reads what a member's tags say about it, in one form for Consul, Nomad and Serf. Nothing is guessed from
  * names or ports.
  */
+import { parseIp } from "../../base/address.ts";
 import { textFromBytes } from "../../base/bytes.ts";
 import { hideIn } from "../../base/hideSecrets.ts";
 import { productOfRole, type Product } from "../../base/products.ts";
@@ -35,6 +36,8 @@ export interface AgentFacts {
   /** A server that follows Raft, but never votes: a read replica. */
   readonly isNonVoter?: true;
   readonly rpcPort: number;
+  /** Where a Nomad server tells its clients to call it. */
+  readonly rpcIp?: string;
   /** A Consul server that has a CA, and may refuse plain RPC. */
   readonly usesTls?: true;
   /**
@@ -183,10 +186,12 @@ export function lastElection(state: SerfPushPull): { leader: string; time: numbe
  * name `node.region`. Source: nomad nomad/server.go, setupSerf; nomad/util.go, isNomadServer.
  */
 function nomadFacts(tags: TagRecord): AgentFacts {
+  const rpcIp = parseIp(tags["rpc_addr"] ?? "");
   return {
     ...sharedFacts(tags),
     product: "nomad",
     role: numberTag(tags, "port") > 0 ? "server" : "unknown",
     region: tags["region"] ?? "",
+    ...(rpcIp.ok ? { rpcIp: rpcIp.value } : {}),
   };
 }

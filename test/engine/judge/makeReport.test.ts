@@ -53,7 +53,7 @@ it("takes a few failed clients for a warning", () => {
       [WARN] Members  40 alive; web-0 and web-1 failed
       [ OK ] Servers  3 of 3 run; one may fail
       [ OK ] Leader   srv-2
-      [ OK ] WAN      no other datacenter
+      [ OK ] WAN      no other datacenter; peerings aren't checked
       [ OK ] Merges   none seen
       [ ?? ] Network  not checked: give \`lanekeeper check-pool\` a gossip address and --cidr
 

@@ -171,7 +171,7 @@ it("doesn't take its own leader for that of another datacenter", () => {
 });
 
 it("asks no longer whether groups are one pool, once another pool shows their merge", () => {
-  const census = { by: [], groups: [], question: { id: "q", sentence: "", sides: [], caution: "" } };
+  const census = { by: [], groups: [], question: { id: "q", sentence: "", sides: ["a", "b"], caution: "" } };
   const wan = { ...poolOf("wan", { east: "east-s1 east-s2" }), census };
   const kinds = [EAST, withFinding(EAST, "raft", /s2/)].map((lan) =>
     reportOn(lan, wan).problems.map(({ kind }) => kind),

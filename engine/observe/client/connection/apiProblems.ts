@@ -241,11 +241,18 @@ export function filteredByHeader(url: string, count: number): PoolProblem {
 /** Consul Enterprise lists the members of one admin partition at a time. */
 export function onePartition(url: string, count: number, partition: string, isAsked: boolean): PoolProblem {
   return problem(
-    "partial",
+    "onePartition",
     msg`${url} lists ${count}{one member|# members} of the partition ${partition}; members of other partitions are missing.`,
     isAsked
       ? msg`Set CONSUL_PARTITION to each of the others in turn to see theirs.`
       : msg`Set CONSUL_PARTITION to see those of another partition.`,
+  );
+}
+
+/** An agent's own count may be of another partition, and it says only to a token whether it has filtered a list. */
+export function partitionMayBeFiltered(url: string, count: number, partition: string): PoolProblem {
+  return partial(
+    msg`${url} lists ${count}{one member|# members} of the partition ${partition}, but didn't say whether ACLs hide others.`,
   );
 }
 

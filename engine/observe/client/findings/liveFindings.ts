@@ -12,6 +12,7 @@ import { outagesAfter } from "../../../diagnose/health/outages.ts";
 import { examine } from "../../../diagnose/verdict/examine.ts";
 import { poolsOf } from "../../../diagnose/verdict/pools.ts";
 import { hasTwoSides } from "../../../view/findingKinds.ts";
+import { isOnePartition } from "../../../view/poolFacts.ts";
 import type { MemberId, PoolView } from "../../../view/view.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
@@ -154,7 +155,10 @@ export class LiveFindings {
 
     const { rows } = this;
     const reporters = this.viewBuilder.get("reporters");
-    const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
+    const isPartial =
+      reporters.length > 0 &&
+      reporters.every(({ partial }) => partial !== undefined) &&
+      !isOnePartition({ problems: this.viewBuilder.get("problems") });
     const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses: this.contact.pauses };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;

@@ -15,12 +15,13 @@ import {
   type Signal,
 } from "../../../diagnose/evidence/signals.ts";
 import type { PoolEvent } from "../../../view/event.ts";
-import { isIncomplete, isRaftOnly } from "../../../view/poolFacts.ts";
+import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
+import { StoredCoordinates } from "./storedCoordinates.ts";
 import { isAboutKey } from "../connection/problems.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
@@ -49,6 +50,7 @@ interface Gathered {
 export class LiveSignals {
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
+  readonly coordinates: StoredCoordinates;
   private recorded: Recorded[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
@@ -59,6 +61,7 @@ export class LiveSignals {
     private readonly contact: Contact,
     private readonly listMembers: () => readonly Member[],
   ) {
+    this.coordinates = new StoredCoordinates(viewBuilder);
     this.disagreements = new Disagreements(viewBuilder);
   }
 
@@ -149,6 +152,7 @@ export class LiveSignals {
     const signals = [
       ...this.keyRefusals(listed),
       ...this.alwaysSuspected(nowMs, listed),
+      ...this.coordinates.still().map((member): Signal => ({ kind: "stillCoordinate", member })),
       ...this.disagreements.signals(nowMs),
       ...(isWide ? this.disagreements.doubts() : []),
       ...this.trials,
@@ -157,7 +161,7 @@ export class LiveSignals {
     const raft = this.viewBuilder.get("raftAnswers") ?? [];
     const reporters = this.viewBuilder.get("reporters");
     const problems = this.viewBuilder.get("problems");
-    const isComplete = !isIncomplete({ reporters, problems }) && !isRaftOnly({ problems });
+    const isComplete = !mayLackMembers({ reporters, problems }) && !isRaftOnly({ problems });
     const pods = podReporters(info, reporters).map(({ member, address }) => [member, address] as const);
 
     // The members' ages matter only in relation to each other, once the latest change has settled.

@@ -25,6 +25,21 @@ const REUSED = [...OWN, "web-1  10.1.0.5:8301  alive  client", "web-2  10.1.0.5:
 
 describe("a list", () => {
   it.each([
+    ["ams", "10.244.1.5", "possible"],
+    ["fra", "10.244.1.5", "certain"],
+    ["ams", "172.17.0.2", "certain"],
+  ])("of a WAN pool where servers of fra and %s share %s shows a fault that is %s", (dc, ip, certainty) => {
+    const rows = ["fra", dc].map(
+      (own, at) => `srv-${at}.${own}  ${ip}:8302  alive  server  1.18.1  2  ${own}`,
+    );
+    const { evidence } = readPaste(
+      ["Node  Address  Status  Type  Build  Protocol  DC", ...rows].join("\n"),
+      "wan.txt",
+    );
+    expect(examine(evidence).findings).toMatchObject([{ kind: "sharedAddress", certainty }]);
+  });
+
+  it.each([
     ["raft possible", [...OWN, ...servers("wiki-consul", 2)]],
     ["sharedAddress certain", REUSED],
     ["sharedAddress likely", [...OWN, "web-1  127.0.0.1:8301  alive  client"]],
