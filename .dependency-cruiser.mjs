@@ -57,8 +57,8 @@ const CONTRACT = "^webview/(protocol|channel)\\.ts$";
 /** Texts that the dashboard shares with VS Code's own views. */
 const SHARED_TEXTS = "^webview/(l10n|words)\\.ts$";
 
-/** The table of products is plain data, which every part may read. */
-const PRODUCTS = "^engine/base/products\\.ts$";
+/** The table of products and the parser of ports need no library, so every part may use them. */
+const SHARED_BASE = "^engine/base/(products|hostPort)\\.ts$";
 
 /** The one function that makes a report. Its file exports no other. */
 const MAKE_REPORT = "^engine/judge/makeReport\\.ts$";
@@ -132,7 +132,7 @@ export default {
     forbid(
       "extension-uses-the-entry-points",
       { path: "^extension/" },
-      { path: "^engine/", pathNot: ["^engine/((index|tools)\\.ts$|view/)", PRODUCTS, MAKE_REPORT] },
+      { path: "^engine/", pathNot: ["^engine/((index|tools)\\.ts$|view/)", SHARED_BASE, MAKE_REPORT] },
     ),
     forbid(
       "tools-are-loaded-late",
@@ -149,7 +149,7 @@ export default {
       { path: "^webview/" },
       {
         path: "^(extension|engine)/",
-        pathNot: ["^engine/view/", PRODUCTS, MAKE_REPORT, "^engine/base/hostPort\\.ts$"],
+        pathNot: ["^engine/view/", SHARED_BASE, MAKE_REPORT],
       },
     ),
     forbid("no-cycles", {}, { circular: true }),

@@ -67,7 +67,7 @@ export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
-export { distinctProblems, isAnswering, mergedSides } from "./view/poolFacts.ts";
+export { distinctProblems, isAnswering } from "./view/poolFacts.ts";
 export * from "./view/meant.ts";
 export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
@@ -112,4 +112,3 @@ export type {
   WorkerCommand,
   WorkerReply,
 } from "./view/poolProtocol.ts";
-export { isDown } from "./view/memberStates.ts";

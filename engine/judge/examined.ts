@@ -4,7 +4,7 @@ import { clockText } from "../view/formatting.ts";
 import type { EarlierPings, Examined } from "../view/report/inputs.ts";
 import type { Seen } from "../view/seen.ts";
 import { areOneCut } from "../view/subject.ts";
-import { WholeCluster } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
 import { ofDown, ofFinding, type Gathered, type Reason } from "./reason.ts";
 import { rate } from "./severity.ts";
 

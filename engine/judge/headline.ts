@@ -4,6 +4,7 @@ import { listed, msg, type Message } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
 import { titleOf, type FindingKind } from "../view/findingKinds.ts";
 import type { Check } from "../view/report/parts.ts";
+import { isCompared } from "../view/report/places.ts";
 import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
 import { placeOf, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
@@ -139,6 +140,7 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
   if (finding !== undefined) {
     const { kind, certainty } = finding;
     const isCertain = certainty === "certain";
+    if (problem.live !== undefined && isCompared(problem.live)) return sentence;
     if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
     if (kind === "wanUnreachable" && subject.kind !== "members") return sentence;
     if (kind === "forwardingFails" && subject.kind === "link")
@@ -164,9 +166,8 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
   }
   if (kind === "split") return msg`Gossip in ${place} is split in two`;
   if (kind !== "gap" || check === "wan") return sentence;
-  return check === "servers"
-    ? msg`The servers of ${place} give different answers`
-    : msg`Some members of ${place} don't answer reliably`;
+  if (check === "servers") return msg`The servers of ${place} give different answers`;
+  return seen.hasLogs ? sentence : msg`Some members of ${place} don't answer reliably`;
 }
 
 function merged(

@@ -12,7 +12,7 @@ import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { isTest } from "../view/view.ts";
-import { WholeCluster } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { headlineOf } from "./headline.ts";
 import { nextStep } from "./nextStep.ts";

@@ -44,8 +44,8 @@ function stepOf({ step = [] }: Problem): Step {
   return step;
 }
 
-function withSource(part: StepPart, { source = "" }: Hints): StepPart {
-  const { needsSource, commands = [] } = part;
+function withSource(part: StepPart, hints: Hints): StepPart {
+  const { needsSource, commands = [], source = hints.source ?? "" } = part;
   return needsSource && source !== ""
     ? { ...part, commands: commands.map((line) => msg`${line} ${source}`) }
     : part;

@@ -3,7 +3,8 @@ import { msg } from "../base/message.ts";
 import { serversOf } from "../view/federation.ts";
 import { countsServers } from "../view/findingKinds.ts";
 import type { MemberId } from "../view/view.ts";
-import { stateAt, WholeCluster, type Place, type PoolFinding } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { stateAt, type Place, type PoolFinding } from "../view/wholeCluster.ts";
 import { lanThatCounts } from "./poolFindings.ts";
 import { namedAt, ofMembers, type Reason } from "./reason.ts";
 

@@ -12,7 +12,8 @@ import { CERTAINTIES } from "../view/kindRow.ts";
 import { isIncomplete, isOver, mergedSides } from "../view/poolFacts.ts";
 import { distinctDatacenters, type Subject } from "../view/subject.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../view/view.ts";
-import { stateAt, WholeCluster, type PoolFinding } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { stateAt, type PoolFinding } from "../view/wholeCluster.ts";
 import { isAbout, ofFinding, type Reason } from "./reason.ts";
 
 export function findingsThatCount(cluster: WholeCluster): PoolFinding[] {
@@ -44,7 +45,15 @@ export function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason 
   const members = shown.members.map((row) => memberName(cluster.view, row));
   const names = finding.brief?.names ?? finding.members.map((id) => shownName(view, id));
   const subject = finding.subject ?? recordedSubject(live, names);
-  return { ...ofFinding({ ...shown, members }, isOver(view, finding)), subject, names, live, pool: view };
+  const reason = ofFinding({ ...shown, members }, isOver(view, finding));
+
+  // The address that the user typed leads to another datacenter.
+  const datacenter = ownDatacenter(view);
+  const isElsewhere =
+    view.info.poolType === "lan" && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
+  const source = `URL_OF_A_SERVER_IN_${datacenter.replace(/[^\w-]/g, "_")}`;
+  const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
+  return { ...reason, step, subject, names, live, pool: view };
 }
 
 /** An older recording has only the finding's members. */
@@ -107,6 +116,10 @@ function followsFrom(wan: PoolFinding, lan: PoolFinding, cluster: WholeCluster):
 
 /** Whether a finding adds nothing to `known`. The two pools of a merge each name the other's members. */
 function repeats({ finding, shown }: PoolFinding, known: PoolFinding, cluster: WholeCluster): boolean {
+  // One pool has the peers by name, and another by address.
+  if (finding.kind === "noLeader" && known.finding.kind === "noLeader" && shown.members.length === 0)
+    return finding.subject?.kind === "datacenter" && isAbout(known.finding, finding.subject.name);
+
   const isSurer = CERTAINTIES.indexOf(finding.certainty) < CERTAINTIES.indexOf(known.finding.certainty);
   if (finding.kind !== known.finding.kind || isSurer) return false;
   if (shown.members.length === 0) return finding.id === known.finding.id;

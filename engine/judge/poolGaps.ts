@@ -8,7 +8,8 @@ import type { Effect } from "../view/report/parts.ts";
 import { isApiOf } from "../view/sameCluster.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { stateOf, tagRecord, type PoolView } from "../view/view.ts";
-import { WholeCluster, type ClusterPool } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { type ClusterPool } from "../view/wholeCluster.ts";
 import type { Reason } from "./reason.ts";
 import { isSilent, seenIn } from "./seenInPools.ts";
 

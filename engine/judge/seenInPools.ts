@@ -18,7 +18,8 @@ import {
   tagRecord,
   type PoolView,
 } from "../view/view.ts";
-import { WholeCluster, type ClusterPool } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { type ClusterPool } from "../view/wholeCluster.ts";
 
 export const seenIn = memoize((view: PoolView): Seen => {
   const { info, columns } = view;

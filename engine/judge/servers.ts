@@ -16,7 +16,7 @@ export function withServers({ reasons, seen }: Gathered): Gathered {
 
 /** fra's API says that ams has no leader, and another pool says which servers of ams are down. */
 function tellsMore(one: Reason, { finding, subject, pool }: Reason): boolean {
-  if (one.kind !== "problem" || one.finding?.kind !== "quorumLost" || one.finding.members.length === 0)
+  if (one.kind !== "problem" || !one.finding?.members.length || !isOutage(one) || !countsServers(one.finding))
     return false;
   if (pool === one.pool || finding === undefined || subject?.kind !== "datacenter") return false;
   return countsServers(finding) && finding.members.length === 0 && isAbout(one, subject.name);

@@ -1,7 +1,8 @@
 /** Which of a cluster's reasons concern one of its pools. JSON and the metrics have an answer for each pool. */
 import { isMerge } from "../view/findingKinds.ts";
 import { shownName, type PoolView } from "../view/view.ts";
-import { WholeCluster, type ClusterPool } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { type ClusterPool } from "../view/wholeCluster.ts";
 import { silence } from "./poolGaps.ts";
 import { isAbout, type Gathered, type Reason } from "./reason.ts";
 import { isSilent, seenIn } from "./seenInPools.ts";
@@ -24,13 +25,13 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   const isWan = view.info.poolType === "wan";
   if (kind === "offWan" || finding?.kind === "wanUnreachable") return isWan;
 
-  // A LAN pool has its own datacenter, and what its API says about the leaders of the others.
+  // A pool has what an API says about the leaders of all datacenters, and a LAN pool all about its own.
   const { clusters, servers } = seenIn(view);
   const troubled = servers
     .filter(({ leader, failure }) => leader === "" || failure !== undefined)
     .map(({ cluster }) => cluster);
-  const known = subject.kind === "datacenter" ? [...clusters, ...troubled] : clusters;
-  if (!isWan) return known.length === 0 || known.some((name) => isAbout(reason, name));
+  if (subject.kind === "datacenter" && troubled.includes(subject.name)) return true;
+  if (!isWan) return clusters.length === 0 || clusters.some((name) => isAbout(reason, name));
 
   // The WAN pool has the servers of all.
   const named = new Set(names);

@@ -1,11 +1,13 @@
 /** Gathers what the watched pools of a cluster show: their findings, their gaps, and the states of their members. */
 import { msg } from "../base/message.ts";
-import { isMissed, shownDatacenter } from "../view/datacenters.ts";
+import { isMissed, isServer, shownDatacenter } from "../view/datacenters.ts";
 import { isGone } from "../view/memberStates.ts";
 import { hasCrashed, hasServerJustLeft, opposingReporters, returnedIds } from "../view/poolFacts.ts";
+import { rpcAddressOf } from "../view/role.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import { idsWith, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view/view.ts";
-import { WholeCluster, type ClusterPool, type Place } from "../view/wholeCluster.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { stateAt, type ClusterPool, type Place } from "../view/wholeCluster.ts";
 import { offWan } from "./offWan.ts";
 import { findingsThatCount, ofPoolFinding } from "./poolFindings.ts";
 import { gapsOf } from "./poolGaps.ts";
@@ -80,11 +82,26 @@ function memberStates(cluster: WholeCluster, isExplained: (place: Place) => bool
   const left = rowsIn("left");
   const crashed = left.filter((row) => hasCrashed(view, row, nowMs) && !isMissed(view, row));
   const justLeft = left.filter((row) => hasServerJustLeft(view, row, nowMs) && !hasCrashed(view, row, nowMs));
+  const removed = rowsIn("leaving").filter((row) => isOutOfRaft(cluster.placeOf(row)));
+  const returned = pools
+    .filter((pool) => !cluster.isOutdated(pool.view))
+    .flatMap((pool) => returnedIds(pool.view, nowMs).map((id) => ({ view: pool.view, id })))
+    .flatMap((place) => (isExplained(place) ? [] : (cluster.rowOf(place) ?? [])))
+    .filter((row) => stateAt({ view, id: row }) === "alive");
+
   return [
     ...ofMembers("failed", named(rowsIn("failed"))),
     ...ofMembers("suspect", named(rowsIn("suspect"))),
     ...ofMembers("serverCrashed", named(crashed)),
-    ...ofMembers("serverLeft", named(justLeft)),
-    ...ofMembers("returned", named(returnedIds(view, nowMs))),
+    ...ofMembers("serverLeft", named([...justLeft, ...removed])),
+    ...ofMembers("returned", named([...new Set(returned)])),
   ];
+}
+
+/** Autopilot removes a dead server long before the WAN pool misses it. Until then, it is listed there as leaving. */
+function isOutOfRaft({ view, id }: Place): boolean {
+  const answer = view.raftAnswers?.find(({ forwardedTo }) => forwardedTo === shownDatacenter(view, id));
+  return (
+    isServer(view, id) && answer?.peers.every(({ address }) => address !== rpcAddressOf(view, id)) === true
+  );
 }

@@ -8,6 +8,16 @@ export default {
         PrivateIdentifier: (node) => context.report({ node, message: "Write `private`." }),
       }),
     },
+    // The import rules can't follow a value that one statement imports and another exports.
+    "export-from": {
+      create: (context) => ({
+        ExportNamedDeclaration(node) {
+          if (node.source || node.exportKind === "type") return;
+          if (node.specifiers.some(({ exportKind }) => exportKind !== "type"))
+            context.report({ node, message: "Write `export … from`, or export the declaration." });
+        },
+      }),
+    },
     // `const [a, b] = [x, y]` makes the reader pair names and values by counting.
     "no-tuple-declaration": {
       create: (context) => ({

@@ -12,7 +12,7 @@ import type { Member } from "./member.ts";
 import type { PodList } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";
 
-export { ALL_READ, type Coverage, type TextLine };
+export { ALL_READ, type Coverage, type TextLine } from "./logFact.ts";
 
 /** A time in which a watched pool wasn't read: from the last answer to the next, ms since 1970. */
 export interface Pause {

@@ -115,7 +115,8 @@ export function networkDown(tally: Tally): Found[] {
 export function serversDown(tally: Tally): Found[] {
   return missingServers(tally.pool).flatMap((servers) => {
     const { raft, tolerance, down, size, running } = servers;
-    if (!isLasting(servers)) return [];
+    // Of another datacenter, a LAN pool knows the peers, but not which of them run.
+    if (running.length + down.length === 0 || !isLasting(servers)) return [];
 
     // A load balancer passed the request for the list to a server that is cut off from the leader.
     if (raft?.answers.some(({ isOfSeveral }) => isOfSeveral) && down.some(({ name }) => name === raft.leader))
@@ -199,7 +200,8 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
     subject: aboutDatacenter(cluster),
     members: sortedNames(down),
     ...whomToStart(tally, servers),
-    deadPeer: raft?.leader ? raft.missing[0] : undefined,
+    // A server that the WAN pool misses may still run and vote.
+    deadPeer: raft?.leader && !isWanPool(tally.pool.kind, tally.pool.poolType) ? raft.missing[0] : undefined,
     missing: standingOfMissing(servers),
     host: sortedNames(servers.running)[0] ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.

@@ -13,7 +13,7 @@ import { compareNames } from "../../view/nameOrder.ts";
 import type { Examined } from "../../view/report/inputs.ts";
 import { leaderSentences } from "../../view/servers.ts";
 import { countStates, type MemberState } from "../../view/view.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { evidenceOf } from "./evidence.ts";
 import { gap, notChecked, unexplained, UNPINGED, unprovedLinks } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";

@@ -61,6 +61,8 @@ export interface StepPart {
   readonly caution?: "always" | "urgent";
   /** Its commands are Lanekeeper's, and lack the arguments that reach the cluster. */
   readonly needsSource?: true;
+  /** Those arguments, if they aren't the ones that the user typed. */
+  readonly source?: string;
   /** The failed clients may be force-left, but `commands` doesn't have them all. A page offers a button. */
   readonly offersForceLeave?: boolean;
 }

@@ -6,6 +6,7 @@ import { liveAmong } from "../../../engine/view/report/places.ts";
 import { outcomeOf, toCheckVerdict, toObserveCode } from "../../../engine/view/report/released.ts";
 import { findingsIn } from "../../../engine/view/report/report.ts";
 import { uncheckedBy } from "../../../engine/view/report/unchecked.ts";
+import { rpcAddressOf } from "../../../engine/view/role.ts";
 import { countStates, memberName, memberRow } from "../../../engine/view/view.ts";
 import type { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import { askedAt, namesakeOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";
@@ -234,4 +235,38 @@ it("gives a dead server one finding, and both of its pools a share in it", () =>
   const report = reportOn(lan, withFinding(poolOf("wan", servers), "serversDown", /s2/));
   expect(liveAmong(report.problems).map(({ live }) => live.view)).toEqual([lan]);
   expect([...report.shares.values()].map(({ status }) => status)).toEqual(["error", "error"]);
+});
+
+it("isn't well while a server of another datacenter is leaving, and no longer in its Raft", () => {
+  const wan = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1 west-s2:leaving" });
+  const outcomeWith = (...ids: number[]): string => {
+    const peers = ids.map((id) => ({
+      id: "",
+      node: "",
+      address: rpcAddressOf(wan, id),
+      voter: true,
+      leader: false,
+    }));
+    return outcomeOf(reportOn(EAST, { ...wan, raftAnswers: [{ from: "", peers, forwardedTo: "west" }] }));
+  };
+  expect([outcomeWith(2), outcomeWith(2, 3)]).toEqual(["unknown", "well"]);
+});
+
+it("has one problem for a datacenter that two pools find without a leader", () => {
+  const subject = { kind: "datacenter", name: "west" } as const;
+  const wan = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });
+  const { problems } = reportOn(
+    withFinding(EAST, "noLeader", /^$/, { subject, id: "by address" }),
+    withFinding(wan, "noLeader", /^$/, { subject, id: "by name" }),
+  );
+  expect(problems).toMatchObject([{ subject, tone: "outage" }]);
+});
+
+it("doesn't give the typed address to a command about another datacenter", () => {
+  const brief = { names: [], step: [{ text: "", commands: ["recover"], needsSource: true }] } as const;
+  const west = withFinding(poolOf("lan", { west: "west-s1 west-s2:failed" }), "quorumLost", /s2/, { brief });
+  const commands = [wholeOf(EAST, west), wholeOf(west, EAST)].map((cluster) =>
+    textOf(makeReport({ cluster }, { source: "TYPED" }).step[0]?.commands?.[0] ?? ""),
+  );
+  expect(commands).toEqual(["recover URL_OF_A_SERVER_IN_west", "recover TYPED"]);
 });

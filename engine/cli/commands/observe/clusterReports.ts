@@ -7,9 +7,9 @@ import { asOnePool } from "../../../view/meant.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/view.ts";
 import { WholeCluster } from "../../../view/wholeCluster.ts";
-import { PoolWords } from "../../input/accessArguments.ts";
-import { LocalSession } from "../../input/localSession.ts";
-import { WatchedCluster } from "../../input/watchedCluster.ts";
+import type { PoolWords } from "../../input/accessArguments.ts";
+import type { LocalSession } from "../../input/localSession.ts";
+import type { WatchedCluster } from "../../input/watchedCluster.ts";
 
 export interface ReportedCluster {
   readonly whole: WholeCluster;

@@ -14,7 +14,7 @@ import { problemText, warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterReports } from "./clusterReports.ts";
 import { PoolAlarm } from "./poolAlarm.ts";
-import { PoolMetrics } from "./poolMetrics.ts";
+import type { PoolMetrics } from "./poolMetrics.ts";
 import {
   ComparisonPrinter,
   PoolPrinter,
