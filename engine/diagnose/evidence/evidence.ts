@@ -7,7 +7,7 @@ import type { Facts } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { MemberId, PoolType, PoolView, StrayInstance } from "../../view/view.ts";
 import type { Failure } from "./failure.ts";
-import { ALL_READ, type AgentLog, type Coverage, type RepeatedLine, type TextLine } from "./logFact.ts";
+import { type AgentLog, type Coverage, type RepeatedLine } from "./logFact.ts";
 import type { Member } from "./member.ts";
 import type { PodList } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";

@@ -239,7 +239,8 @@ it("asks the members that others call failed, and so finds a split", () => {
 it("asks for an address of the other side when gossip has forgotten them all", () => {
   const scene = new Scene().after({ kind: "partition", from: HALF, to: ["all"], isOneWay }, 180_000);
   const report = scene.check();
-  expect(report.verdict).toBe("unknown");
+  expect(report.verdict).toBe("problem");
+  expect(report.findings).toEqual([]);
   expect(gapsOf(report)).toMatch(/no longer has the address: .*dc1-client-5/);
   expect(causes(scene.check([n(1), n(5)]))).toEqual(["split"]);
   expect(causes(scene.check([n(1)], { lastSeen: new Map([[n(5), scene.address(n(5))]]) }))).toEqual([
@@ -343,9 +344,8 @@ it("blames no healthy member, and not this machine, for a member that flaps", ()
     const flap = { kind: "flap", targets, stoppedMs: 15_000, runningMs: 10_000 } as const;
     const report = new Scene(8).after(flap, afterMs).check();
     expect([report.verdict, ...causes(report)], printedCheck(report)).toEqual(["unknown"]);
-    expect(textOf(report.summary)).toMatch(
-      /^(Stopped or restarted during this check|Not running): dc1-client-3/,
-    );
+    expect(textOf(report.summary)).toContain(n(3));
+    expect(gapsOf(report)).toMatch(/^(Stopped or restarted during this check|Not running): dc1-client-3/m);
   }
 });
 
