@@ -53,8 +53,16 @@ function pingedCuts(tally: Tally): Found[] {
   );
   const links = cut.filter((trial) => !datacentersAt(trial).some((name) => cutOff.includes(name)));
 
+  const found = cutOff.map((name) => toFound(tally, linksOf(name), name));
+
+  // Links are tried in turn, so those of one datacenter fail one by one.
+  const commonEnd = links
+    .flatMap(datacentersAt)
+    .find((name) => links.every((trial) => datacentersAt(trial).includes(name)));
+  if (links.length > 1 && commonEnd !== undefined) return [...found, toFound(tally, links, commonEnd)];
+
   return [
-    ...cutOff.map((name) => toFound(tally, linksOf(name), name)),
+    ...found,
     ...links.map((trial) => {
       const far = farEnd(trial);
       const near = datacentersAt(trial).find((name) => name !== far);
@@ -90,9 +98,14 @@ function mayHaveStopped(tally: Tally, end: LinkEnd | undefined): boolean {
   );
 }
 
-/** Without `near`, `far` is cut off from all others. */
+/** Without `near`, `far` is at one end of all `trials`. */
 function toFound(tally: Tally, trials: readonly LinkTrial[], far: string, near?: string): Found {
-  const others = near ?? msg`the other datacenters`;
+  const ends = trials.flatMap(datacentersAt).filter((name) => name !== far);
+  const areAll = tally
+    .all("linkTrial")
+    .flatMap(datacentersAt)
+    .every((name) => name === far || ends.includes(name));
+  const others = near ?? (areAll ? msg`the other datacenters` : listed(ends));
   const misses = trials.flatMap(missesIn);
   const pairs = new Set(misses.map(({ from, to }) => `${from} → ${to}`));
 

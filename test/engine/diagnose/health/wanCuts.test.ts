@@ -68,7 +68,8 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   const readers = Object.entries({ api, guest: guest.observer, cluster: pool["observer"] }).map(
     ([name, observer]) => ({ name, observer, changes: [""] }),
   );
-  for (let second = 0; second < 200; second += 1) {
+  // A server that is cut off can take over 200 s to list anyone as failed.
+  for (let second = 0; second < 270; second += 1) {
     runtime.runFor(1_000);
     if (second % 5 === 0) {
       readApi();
