@@ -80,7 +80,7 @@ it.skipIf(skip("interop", hasAll, "consul, nomad or serf is not installed"))(
     );
     expect(withoutIds).toBe(hideSecrets(withoutIds));
     expect(diagnose([{ name: "here.txt", text: stdout }], [])).toMatchObject({
-      verdict: { outcome: "well" },
+      report: { problems: [], notes: [] },
       read: { lists: 4, raftConfigurations: expect.toBeOneOf([3, 4]), logs: 1 },
       unread: [],
     });

@@ -166,6 +166,7 @@ export function httpRefusal(
     if (status === 500 && RPC_FAILURE.test(text))
       return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc" };
 
+    // Stays English: these are the agent's words.
     const isAbsent = status === 501 || text.includes("raft_protocol set to 3");
     return {
       ...problem("stalled", message, msg`See the agent's log.`),
