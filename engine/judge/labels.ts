@@ -6,6 +6,7 @@ import { mergeLabel, NAMED_MAX } from "../view/poolStatus.ts";
 import type { ProblemKind } from "../view/report/parts.ts";
 import type { Problem } from "../view/report/report.ts";
 import { datacentersIn } from "../view/subject.ts";
+import { memberDatacenter, type PoolView } from "../view/view.ts";
 
 type Unlabeled = Omit<Problem, "label">;
 
@@ -28,12 +29,19 @@ export function labelOf(problem: Unlabeled): Message {
   if (finding === undefined) return LABELS[kind]?.(series(names, NAMED_MAX)) ?? msg`not fully checked`;
 
   if (kind === "merge" || kind === "pastMerge") {
-    const others = live === undefined ? [] : mergedSides(live.view).slice(1);
+    const others = live === undefined ? [] : otherSides(live.view);
     return mergeLabel(kind === "merge" ? finding.certainty : undefined, others.join(", "));
   }
 
   const label = findingLabel(finding.kind, problem);
   return finding.certainty === "possible" ? msg`${label}?` : label;
+}
+
+/** A pool is named after the member that was asked, which may be on either side. */
+function otherSides(view: PoolView): string[] {
+  const sides = mergedSides(view);
+  const asked = memberDatacenter(view, view.reporters[0]?.member ?? -1);
+  return sides.includes(asked) ? sides.filter((name) => name !== asked) : sides.slice(1);
 }
 
 function findingLabel(kind: string, { subject, names, tone }: Unlabeled): Message {
