@@ -270,7 +270,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
 
   it("shows from the other datacenter that all of the typed one is down, also after a reload", async () => {
     for (const name of NAMES[0] ?? []) await agents.get(name)?.stop();
-    await headline(/^fra-server.* are down, or out of reach over the WAN/);
+    await headline(/^All servers of fra are down/);
     await page.locator(".foot", { hasText: "3 failed" }).waitFor();
     await look("8-datacenter", "0 of 3 servers");
     await reload();
