@@ -1,8 +1,9 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
-import { memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
+import { byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PageBlock, PingResult } from "../../engine/view/checkResult.ts";
 import { listed } from "../../engine/view/formatting.ts";
-import { hasProblem, shareOf } from "../../engine/view/report/report.ts";
+import { hasProblem, shareOf, toneOf } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { showResult } from "../documents.ts";
@@ -57,7 +58,10 @@ export function registerCheckHealth(services: Services): void {
 }
 
 function blocksOf(results: readonly PoolResult[], skipped: readonly string[]): PageBlock[] {
-  const all = results.flatMap(({ name, blocks }): PageBlock[] => [
+  const worstFirst = results
+    .map((result) => ({ ...result, tone: toneOf(makeReport({ examined: result.examined }).problems) }))
+    .sort(byTone);
+  const all = worstFirst.flatMap(({ name, blocks }): PageBlock[] => [
     { kind: "title", texts: [name] },
     ...blocks,
   ]);
