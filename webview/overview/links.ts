@@ -183,8 +183,11 @@ function wanLink(from: Group, to: Group, whole: WholeCluster, report: Report): D
   return { from, to, kind: TONE_KINDS[worst.tone], ...wanWords(worst, end) };
 }
 
-function wanWords({ subject, finding, tone }: Problem, { title }: Group): Pick<Link, "label" | "detail"> {
-  const unreachable = tone === "doubt" ? t`unreachable?` : t`unreachable`;
+function wanWords(
+  { subject, finding, status, tone }: Problem,
+  { title }: Group,
+): Pick<Link, "label" | "detail"> {
+  const unreachable = status !== "error" ? t`unreachable?` : t`unreachable`;
   if (subject.kind === "link") return { label: unreachable, detail: subject.between[1] };
   if (subject.kind === "sides") return { label: t`split`, detail: "" };
   if (subject.kind === "datacenter" && finding?.kind === "wanUnreachable")
