@@ -2,6 +2,7 @@
 import { joinMessages, msg } from "../base/message.ts";
 import { leadershipOf } from "../view/seen.ts";
 import type { Leadership } from "../view/servers.ts";
+import { areOneCut } from "../view/subject.ts";
 import { isAbout, type Gathered, type Reason } from "./reason.ts";
 import { isOutage } from "./severity.ts";
 
@@ -16,29 +17,15 @@ export function withFailedRequests({ reasons, seen }: Gathered): Gathered {
 function explains(one: Reason, other: Reason): boolean {
   if (one.kind !== "problem") return false;
   if (one.finding?.kind === "forwardingFails")
-    return other.kind === "doubt" && isCut(other) && overlap(one, other);
+    return other.kind === "doubt" && isCut(other) && areOneCut(one.subject, other.subject);
   if (other.finding?.kind !== "forwardingFails") return false;
 
-  if (isCut(one)) return overlap(one, other);
+  if (isCut(one)) return areOneCut(one.subject, other.subject);
   return isOutage(one) && other.subject?.kind === "link" && isAbout(one, other.subject.between[1]);
 }
 
 function isCut(reason: Reason): boolean {
   return reason.subject?.kind === "link" || (reason.finding?.kind === "wanUnreachable" && isOutage(reason));
-}
-
-function endsOf({ subject }: Reason): readonly string[] {
-  if (subject?.kind === "link") return subject.between;
-  return subject?.kind === "datacenter" ? [subject.name] : [];
-}
-
-function overlap(a: Reason, b: Reason): boolean {
-  return liesWithin(a, b) || liesWithin(b, a);
-}
-
-/** The link from fra to ams lies within a trouble of that link, of all links of fra, or of all links of ams. */
-function liesWithin(narrow: Reason, wide: Reason): boolean {
-  return endsOf(wide).length > 0 && endsOf(wide).every((name) => endsOf(narrow).includes(name));
 }
 
 function gapOf(servers: Leadership, reasons: readonly Reason[], own: readonly string[]): Reason[] {
@@ -48,7 +35,7 @@ function gapOf(servers: Leadership, reasons: readonly Reason[], own: readonly st
   const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
   const isOnPath = (reason: Reason): boolean =>
     reason.subject?.kind === "link"
-      ? endsOf(reason).includes(cluster)
+      ? reason.subject.between.includes(cluster)
       : [cluster, ...own].some((name) => isAbout(reason, name));
   const isTold = (reason: Reason): boolean =>
     reason.kind === "gap"

@@ -10,10 +10,9 @@ import {
 } from "../view/findingKinds.ts";
 import { CERTAINTIES } from "../view/kindRow.ts";
 import { isIncomplete, isOver, mergedSides } from "../view/poolFacts.ts";
-import { distinctDatacenters, type Subject } from "../view/subject.ts";
+import { distinctDatacenters, urlPlaceholder, type Subject } from "../view/subject.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../view/view.ts";
-import type { WholeCluster } from "../view/wholeCluster.ts";
-import { stateAt, type PoolFinding } from "../view/wholeCluster.ts";
+import { stateAt, type PoolFinding, type WholeCluster } from "../view/wholeCluster.ts";
 import { isAbout, ofFinding, type Reason } from "./reason.ts";
 
 export function findingsThatCount(cluster: WholeCluster): PoolFinding[] {
@@ -51,7 +50,7 @@ export function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason 
   const datacenter = ownDatacenter(view);
   const isElsewhere =
     view.info.poolType === "lan" && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
-  const source = `URL_OF_A_SERVER_IN_${datacenter.replace(/[^\w-]/g, "_")}`;
+  const source = urlPlaceholder(datacenter);
   const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
   return { ...reason, step, subject, names, live, pool: view };
 }

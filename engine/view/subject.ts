@@ -43,3 +43,8 @@ export function areOneCut(a: Subject | undefined, b: Subject | undefined): boole
 export function distinctDatacenters(names: Iterable<string>): string[] {
   return [...new Set(names)].filter((name) => name !== "").sort();
 }
+
+/** Stands for the address in a command about another datacenter. The name comes from the network, so it is made plain. */
+export function urlPlaceholder(datacenter: string): string {
+  return `URL_OF_A_SERVER_IN_${datacenter.replace(/[^\w.-]/g, "_")}`;
+}

@@ -9,6 +9,7 @@ import {
   type ProductId,
 } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { urlPlaceholder } from "../../view/subject.ts";
 import { isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "./checks.ts";
 import type { Situation } from "./finding.ts";
@@ -43,7 +44,7 @@ export function recover(condition: Message, situation: Situation): Parts {
     KEEP_SERVERS,
     target === undefined
       ? { ...say(condition, term("lanekeeper peers-json")), needsSource: true }
-      : say(condition, `lanekeeper peers-json URL_OF_A_SERVER_IN_${target}`),
+      : say(condition, `lanekeeper peers-json ${urlPlaceholder(target)}`),
     detail(NEVER_RETURN),
   ];
 }
