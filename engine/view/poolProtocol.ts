@@ -121,6 +121,8 @@ export interface AttachRequest {
   readonly label: string;
   /** Gossip keys of 16, 24 or 32 bytes, the primary first; empty means: not encrypted. */
   readonly keys: readonly Uint8Array[];
+  /** Where they came from. It is read again when none of them fits. */
+  readonly keyFile?: string;
   /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
   readonly confirmedCidrs: readonly string[];
   /** Whether the servers are asked who leads: by a guest on their RPC ports, by a watch of an API on its port. */

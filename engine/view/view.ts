@@ -182,8 +182,11 @@ export interface PoolProblem {
   readonly advice: Message;
   /** Set if connecting through a bastion may help. A terminal then names its flag, and the editor has a button. */
   readonly mayNeedVia?: true;
-  /** `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed. */
-  readonly cause?: "absent" | "rpc";
+  /**
+   * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
+   * `ownKey`: most members refuse our gossip key.
+   */
+  readonly cause?: "absent" | "rpc" | "ownKey";
   /** What a TLS connection lacked, so that the editor can ask for just that. */
   readonly needs?: "https" | "ca" | "serverName" | "clientCertificate";
   /** The names in the agent's certificate, if the user's own CA has signed it and only its name was unexpected. */

@@ -25,6 +25,13 @@ export async function readKeyFile(file: string): Promise<Result<Secret[], string
   return keys.ok ? keys : fail(`${file}: ${keys.error}`);
 }
 
+/** The keys that the file has now. None if it is a pipe, which can be read only once, or is being rewritten. */
+export async function readKeysAgain(file: string | undefined): Promise<Secret[]> {
+  if (file === undefined || !(await stat(file).catch(() => undefined))?.isFile()) return [];
+  const keys = await readKeyFile(file);
+  return keys.ok ? keys.value : [];
+}
+
 export async function readTokenFile(file: string, what = "token"): Promise<Result<string, string>> {
   const text = await readText(file, what, readFile(file));
   if (!text.ok) return text;

@@ -7,6 +7,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, t } from "../../base/message.ts";
 import { CONSUL, productOfRole, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
+import { readKeysAgain } from "../files/secretFiles.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
@@ -76,9 +77,13 @@ async function attachAtAnyMember(
 
 /** Attaches as a guest; `trace` gets a line for each packet and stream. */
 export async function attachGuest(
-  request: AttachRequest,
+  given: AttachRequest,
   trace?: (line: string) => void,
 ): Promise<Result<GuestPool, PoolProblem>> {
+  // A watch attaches to further pools long after its start.
+  const keys = (await readKeysAgain(given.keyFile)).map((key) => key.reveal());
+  const request = keys.length === 0 ? given : { ...given, keys };
+
   const tunnel = await openTunnel(request);
   if (!tunnel.ok) return tunnel;
   return firstThatAnswers(request, async (ip) => {
@@ -267,6 +272,7 @@ function createGuestPool(
   trace?: (line: string) => void,
 ): GuestPool {
   return new GuestPool({
+    keyFile: request.keyFile,
     info: poolInfo(request, request.keys.length > 0),
     seed: { ip, port: request.seed.port },
     seedName: request.seed.host,

@@ -54,7 +54,10 @@ export interface ClusterAccess {
 /** An API with its CA and token, or a gossip address with its keys and label. */
 type Way = ApiTarget | GossipAddress;
 
-interface GossipAddress extends Pick<AttachRequest, "kind" | "seed" | "seedMember" | "keys" | "label"> {
+interface GossipAddress extends Pick<
+  AttachRequest,
+  "kind" | "seed" | "seedMember" | "keys" | "keyFile" | "label"
+> {
   readonly address: string;
   readonly api?: never;
 }
@@ -163,6 +166,7 @@ async function parseGossipAddress(
     seed: seed.value,
     seedMember: member,
     keys: keys.value.map((key) => key.reveal()),
+    ...(keyFile !== undefined && { keyFile }),
     label,
   });
 }

@@ -21,6 +21,7 @@ import { handleGuestEvent } from "../../observe/client/guest/guestEvents.ts";
 import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
 import type { SharedRaft } from "../../view/sameCluster.ts";
+import { readKeysAgain } from "../files/secretFiles.ts";
 import { Driver } from "./driver.ts";
 import { TracedMachine, type WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool } from "./poolFeed.ts";
@@ -36,6 +37,7 @@ export interface GuestPoolOptions {
   /** The host name that `seed` was resolved from. */
   readonly seedName?: string;
   readonly security: PacketSecurity;
+  readonly keyFile?: string | undefined;
   /** Ranges that the user confirmed. */
   readonly confirmed: readonly Cidr[];
   /** The minimum time between two push/pulls, ms. */
@@ -206,6 +208,8 @@ export class GuestPool extends FedPool implements PoolSource {
   private recordResult(address: string, problem: PoolProblem | undefined): void {
     this.onAnswer(problem);
     void this.seedName?.recordResult(address, problem);
+    if (problem?.kind === "wrongKey")
+      void readKeysAgain(this.options.keyFile).then((keys) => this.driver.command({ kind: "keys", keys }));
   }
 
   protected override vitals(): Vitals {

@@ -72,8 +72,9 @@ export class Contact {
   /** The member at `by` gave no list. `mayOthersAnswer`: another one did, when it was last asked. */
   failed(nowMs: number, by: string, problem: PoolProblem, mayOthersAnswer: boolean): void {
     this.unanswered += 1;
+    const isTooEarly = mayOthersAnswer && this.unanswered < UNANSWERED_MAX && problem.cause !== "ownKey";
     // A pool that has never answered has not fallen silent.
-    if (this.answeredAtMs === undefined || (mayOthersAnswer && this.unanswered < UNANSWERED_MAX)) return;
+    if (this.answeredAtMs === undefined || isTooEarly) return;
     const isCause = waitsForUser(problem);
     if (this.isSilent && (!isCause || this.causesNamed.has(problem.kind))) return;
 

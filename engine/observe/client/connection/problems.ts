@@ -208,6 +208,13 @@ const CHECK_KEY = msg`Compare your key with the one in an agent's config, or in 
 const CHECK_LABEL = msg`Give the label from the agents' config${CLI.label}.`;
 const CHECK_RING = msg`If it is a pool of Loki, Tempo or Mimir, choose that${CLI.ring}. Lanekeeper asks them in another way.`;
 
+export const OUTDATED_KEY: PoolProblem = {
+  kind: "wrongKey",
+  cause: "ownKey",
+  message: msg`The members refuse Lanekeeper's gossip key, so it is probably out of date.`,
+  advice: msg`Give Lanekeeper the pool's new key; a key file is read again by itself. Leave the agents as they are.`,
+};
+
 /** Says which keys were tried, in the form in which the linter shows the keys of configs. */
 export function withTriedKeys(found: PoolProblem, keys: readonly Uint8Array[]): PoolProblem {
   if (found.kind !== "wrongKey") return found;

@@ -47,7 +47,11 @@ interface Gathered {
   readonly pools: readonly PoolSignals[];
 }
 
+/** In a large pool, more than this many members that accept our key stand for most. */
+const KEY_WITNESSES = 4;
+
 export class LiveSignals {
+  private readonly refusals = { count: 0, sinceMs: 0 };
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
   readonly coordinates: StoredCoordinates;
@@ -150,7 +154,7 @@ export class LiveSignals {
 
     const recorded = this.recordedSignals();
     const signals = [
-      ...this.keyRefusals(listed),
+      ...this.keyRefusals(nowMs, listed),
       ...this.alwaysSuspected(nowMs, listed),
       ...this.coordinates.still().map((member): Signal => ({ kind: "stillCoordinate", member })),
       ...this.disagreements.signals(nowMs),
@@ -215,11 +219,20 @@ export class LiveSignals {
       : recorded;
   }
 
-  private keyRefusals(members: readonly Member[]): Signal[] {
-    const refusing = this.viewBuilder
-      .get("reporters")
-      .flatMap(({ problem, address }) => (problem !== undefined && isAboutKey(problem) ? [address] : []));
+  /** The first to refuse our key may only be the first that was asked after a rotation. So others must accept it since. */
+  private keyRefusals(nowMs: number, members: readonly Member[]): Signal[] {
+    const reporters = this.viewBuilder.get("reporters");
+    const refusing = reporters.flatMap(({ problem, address }) =>
+      problem && isAboutKey(problem) ? address : [],
+    );
+    if (refusing.length > this.refusals.count) this.refusals.sinceMs = nowMs;
+    this.refusals.count = refusing.length;
     if (refusing.length === 0) return [];
+
+    const accepting = reporters.filter((each) => !each.problem && each.answeredAtMs >= this.refusals.sinceMs);
+    const half = members.filter(({ state }) => state !== "left").length / 2;
+    if (accepting.length <= Math.max(refusing.length, Math.min(half, KEY_WITNESSES))) return [];
+
     return members
       .filter((member) => member.state !== "left" && refusing.includes(formatAddress(member)))
       .map(({ name }) => ({ kind: "keyRefused", member: name }));

@@ -8,6 +8,7 @@ import { formatAddress, type Address } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
 import type { Input, Machine, Outbox } from "../../../base/machine.ts";
 import type { Random } from "../../../base/random.ts";
+import type { Secret } from "../../../base/secret.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
 import { MESSAGE_TYPE } from "../../../protocol/wire/messages.ts";
 import { openPacket } from "../../../protocol/wire/packet.ts";
@@ -24,6 +25,8 @@ export type GuestCommand =
   | { readonly kind: "probe"; readonly probeId: number; readonly probe: MemberProbe }
   /** The host name that the user gave has a new address. */
   | { readonly kind: "seed"; readonly address: Address }
+  /** The keys that the key file has now. */
+  | { readonly kind: "keys"; readonly keys: readonly Secret[] }
   /** Stops the guest permanently. */
   | { readonly kind: "stop" };
 
@@ -120,12 +123,22 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       case "seed":
         transport.addSeed(command.address);
         return rounds.begin(command.address);
+      case "keys":
+        return this.addKeys(command.keys);
       case "stop":
         this.isStopped = true;
         return this.pushPulls.closeAll(out);
       default:
         return unreachable(command);
     }
+  }
+
+  /** The next answer shows which of them the pool uses. */
+  private addKeys(keys: readonly Secret[]): void {
+    const { keyring } = this.context.options.security;
+    const known = keyring?.all.length;
+    for (const key of keys) keyring?.add(key);
+    if (keyring?.all.length !== known) this.context.reads.forgetKeyRefusals();
   }
 
   private due(now: Instant, out: Outbox<GuestEvent>): void {

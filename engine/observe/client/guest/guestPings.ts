@@ -75,6 +75,7 @@ export class GuestPings {
 
     const slowdown = poolProblems.isUdpBlocked ? BLOCKED_SLOWDOWN : 1;
     this.nextAt = now + options.budget.pingIntervalMs * slowdown;
+    if (this.context.reads.isKeyOutdated) return;
 
     const linkPing = this.context.links?.next(now, out);
     if (linkPing !== undefined) return this.sendOnLink(now, linkPing, out);
@@ -100,7 +101,7 @@ export class GuestPings {
     else transport.send({ kind: "indirectPing", ...request, target: target.endpoint }, endpoint, out);
   }
 
-  stop(): void {
+  private stop(): void {
     this.nextAt = NEVER;
   }
 

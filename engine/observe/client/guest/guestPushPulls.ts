@@ -16,6 +16,7 @@ import {
   isAboutKey,
   labelAppeared,
   noState,
+  OUTDATED_KEY,
   quarantined,
   waitsForUser,
   wireProblem,
@@ -41,15 +42,12 @@ type Out = Outbox<PushPullEvent>;
 
 /** After this many answers that don't belong to the pool, an address is no longer asked. */
 const MISFITS_MAX = 2;
-/** After this many members in a row have rejected the key, all requests stop: each leaves an error in a log. */
-const KEY_REFUSALS_MAX = 3;
 /** By this time, ms, TCP has tried twice to connect. */
 const OPEN_MS_MAX = 2_500;
 
 export class GuestPushPulls {
   /** There is usually one, but a silent member doesn't hold up requests to the others. */
   private readonly open = new Map<StreamId, OpenRead>();
-  private keyRefusals = 0;
   /** Members whose error made the guest switch keys, until they answer. */
   private readonly keyFollowed = new Set<string>();
   /** Whether the pool could be given a label later. Serf and Consul have no labels. */
@@ -58,7 +56,7 @@ export class GuestPushPulls {
 
   constructor(
     private readonly context: GuestContext,
-    private readonly pings: Pick<GuestPings, "tcpAnswered" | "stop">,
+    private readonly pings: Pick<GuestPings, "tcpAnswered">,
   ) {}
 
   get deadline(): Instant {
@@ -179,7 +177,6 @@ export class GuestPushPulls {
     if (!rounds.fits(rows.value)) return this.misfit(now, read, out);
 
     const wasFailing = reads.isFailing;
-    this.keyRefusals = 0;
     this.misfits.delete(endpoint.text);
     this.keyFollowed.delete(endpoint.text);
     reads.answered(endpoint, read.receivedBytes);
@@ -246,12 +243,12 @@ export class GuestPushPulls {
     // A lasting fault shows again at the member's turn, but a member that is given up has no more turns.
     if (read.isExtra && !isGivenUp) return;
 
-    if (isAboutKey(problem)) this.keyRefusals += 1;
-    if (this.keyRefusals >= KEY_REFUSALS_MAX) {
-      reads.stop();
-      this.pings.stop();
-    }
-
-    out.event({ kind: "unanswered", address: read.endpoint.text, problem });
+    if (isAboutKey(problem)) reads.keyRefused(now, read.endpoint);
+    const isOurKey = reads.isKeyOutdated && problem.kind === "wrongKey";
+    out.event({
+      kind: "unanswered",
+      address: read.endpoint.text,
+      problem: isOurKey ? OUTDATED_KEY : problem,
+    });
   }
 }

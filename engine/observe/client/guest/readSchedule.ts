@@ -34,6 +34,7 @@ class Asked {
   failedAt: Instant = -Infinity;
   hasFailedExtra = false;
   isGivenUp = false;
+  refusesKey = false;
 
   /** `isNew`: it appeared or came back while the pool was observed, and hasn't had a turn yet. */
   constructor(
@@ -74,6 +75,10 @@ const SILENCES_MAX = 4;
 /** A member that misses this many pings in a row gets an early turn. */
 const MISSED_PINGS_MAX = 3;
 const EARLY_TURN_MS = 20_000;
+/** After this many members in a row have refused our key, it is taken to be out of date. */
+const KEY_REFUSALS_MAX = 3;
+/** One of those that refuse our key is asked again this often. Each try leaves an error in its log. */
+const KEY_RETRY_MS = 30_000;
 
 export class ReadSchedule {
   private readonly asked = new Map<string, Asked>();
@@ -87,7 +92,10 @@ export class ReadSchedule {
   private hintedUntil: Instant = -Infinity;
   /** The last turn went to a member that may be down, and no list has come since. */
   private needsStandIn = false;
-  private isStopped = false;
+  private keyRefusals = 0;
+  private keyRetryAt: Instant = NEVER;
+  /** While it is, nobody is asked but for the retries. The few that still accept it would call all others failed. */
+  isKeyOutdated = false;
   /** Failed turns since the last answer, and the member that last responded. */
   private misses = 0;
   private lastResponder: Asked | undefined;
@@ -96,7 +104,7 @@ export class ReadSchedule {
   constructor(private readonly budget: GuestBudget) {}
 
   get deadline(): Instant {
-    if (this.isStopped) return NEVER;
+    if (this.isKeyOutdated) return this.keyRetryAt;
     const extraAt = this.allowance.nextAt(this.lastReadAt, this.listBytes);
     const isWanted = this.budget.hasExtraReads && (this.needsStandIn || extraAt < this.hintedUntil);
     return isWanted ? earliest(this.nextTurnAt, extraAt) : this.nextTurnAt;
@@ -106,6 +114,8 @@ export class ReadSchedule {
   next(now: Instant, isFree: (endpoint: Endpoint, isExtra: boolean) => boolean): Read | undefined {
     if (now < this.deadline) return undefined;
     const isExtra = now < this.nextTurnAt;
+    if (now >= this.keyRetryAt && (this.isKeyOutdated || !isExtra)) return this.retryKey(now);
+
     const free = [...this.asked.values()].filter((one) => !one.isGivenUp && isFree(one.endpoint, isExtra));
     const chosen = isExtra ? this.chooseExtra(free) : this.takeTurn(now, free);
     if (isExtra || chosen !== undefined) this.lastReadAt = now;
@@ -114,6 +124,27 @@ export class ReadSchedule {
     chosen.readAt = now;
     if (isExtra) this.allowance.spend(now, this.listBytes);
     return { endpoint: chosen.endpoint, isExtra, expectedBytes: this.listBytes };
+  }
+
+  private retryKey(now: Instant): Read | undefined {
+    // In a large pool, a few that lack the key may have been asked in a row.
+    const isOpen = this.isKeyOutdated && !this.doMostRefuse;
+    const others = isOpen ? [...this.asked.values()].filter(({ isGivenUp }) => !isGivenUp) : [];
+    const chosen = least([...others, ...this.refusing], (one) => one.readAt);
+    this.keyRetryAt = chosen === undefined ? NEVER : now + KEY_RETRY_MS;
+    this.isKeyOutdated &&= chosen !== undefined;
+    if (chosen === undefined) return undefined;
+
+    chosen.readAt = now;
+    return { endpoint: chosen.endpoint, isExtra: false, expectedBytes: this.listBytes };
+  }
+
+  private get doMostRefuse(): boolean {
+    return this.refusing.length > Math.max(1, this.asked.size / 2);
+  }
+
+  private get refusing(): Asked[] {
+    return [...this.asked.values()].filter(({ refusesKey }) => refusesKey);
   }
 
   /** Several members may be down, so one that has answered a ping since the last read comes first. */
@@ -164,8 +195,22 @@ export class ReadSchedule {
     if (isOfServer || readScale(this.members) === 1) this.hintedUntil = now + HINT_MS;
   }
 
-  stop(): void {
-    this.isStopped = true;
+  keyRefused(now: Instant, { text }: Endpoint): void {
+    const one = this.asked.get(text);
+    if (one === undefined || one.refusesKey) return;
+    one.refusesKey = true;
+    this.keyRefusals += 1;
+    this.keyRetryAt = earliest(this.keyRetryAt, now + KEY_RETRY_MS);
+    this.isKeyOutdated ||= this.keyRefusals >= KEY_REFUSALS_MAX || this.doMostRefuse;
+  }
+
+  /** We have a new key, or the pool accepts ours again, so all that refused it get another turn. */
+  forgetKeyRefusals(): void {
+    for (const one of this.refusing)
+      Object.assign(one, { refusesKey: false, isGivenUp: false, failures: 0, turnAt: -Infinity });
+    this.isKeyOutdated = false;
+    this.keyRefusals = 0;
+    this.keyRetryAt = NEVER;
   }
 
   /** The seed is always asked, whatever the members list. */
@@ -235,6 +280,9 @@ export class ReadSchedule {
 
   answered({ text }: Endpoint, bytes: number): void {
     const one = this.asked.get(text);
+    if (one?.refusesKey) this.forgetKeyRefusals();
+    this.isKeyOutdated &&= this.doMostRefuse;
+    this.keyRefusals = 0;
     if (one !== undefined) Object.assign(one, { hasAnswered: true, failures: 0, hasFailedExtra: false });
     this.misses = 0;
     this.lastResponder = one;

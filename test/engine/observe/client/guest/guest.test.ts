@@ -62,10 +62,7 @@ const secretOf = (byte: number): Secret => new Secret(new Uint8Array(16).fill(by
 const keyringOf = (...keys: readonly Secret[]): Keyring => new Keyring(new NodeAead(), keys);
 
 /** A guest of one agent that reads and writes under `keysNow` alone. */
-function encrypted(
-  guestKeys: Keyring,
-  keysNow: () => Keyring,
-): { readonly kinds: string[]; readonly run: (ms: number) => number } {
+function encrypted(guestKeys: Keyring, keysNow: () => Keyring) {
   const security = { label: "", keyring: guestKeys };
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const options = { seed: SEED, security, budget: guestBudget(5_000), ...times };
@@ -107,7 +104,7 @@ function encrypted(
     }
     return sent - before;
   };
-  return { kinds, run };
+  return { kinds, run, step };
 }
 
 it("switches to the pool's new key after a key rotation", () => {
@@ -124,25 +121,39 @@ it("switches to the pool's new key after a key rotation", () => {
   expect(kinds).not.toContain("unanswered");
 });
 
-it("gives up a member that refuses each of its keys in turn", () => {
+it("asks only twice a minute if a member refuses each of its keys in turn", () => {
   const [old, fresh] = [secretOf(1), secretOf(2)];
   const guestKeys = keyringOf(old, fresh);
   const { kinds, run } = encrypted(guestKeys, () => keyringOf(guestKeys.primary === old ? fresh : old));
   run(60_000);
   expect(kinds).toContain("unanswered");
-  expect(run(600_000)).toBe(0);
+  expect(run(600_000)).toBe(20);
 });
 
-it("stops asking agents that can't decrypt its questions, for each one leaves an error in their logs", () => {
+it("rarely asks an agent that refuses its key, until it is given the new one", () => {
   const agentKeys = keyringOf(secretOf(1));
-  const { kinds, run } = encrypted(keyringOf(secretOf(1)), () => agentKeys);
+  const { kinds, run, step } = encrypted(keyringOf(secretOf(1)), () => agentKeys);
   run(6_000);
   agentKeys.add(secretOf(2));
   agentKeys.use(secretOf(2));
   agentKeys.remove(secretOf(1));
   run(10_000);
   expect(kinds).toContain("unanswered");
-  expect(run(600_000)).toBe(0);
+  expect(run(600_000)).toBe(20);
+
+  kinds.length = 0;
+  step({ kind: "command", command: { kind: "keys", keys: [secretOf(2)] } });
+  run(15_000);
+  expect(kinds).toContain("stateRead");
+});
+
+it("reads again when the pool goes back to the old key", () => {
+  let agentKeys = keyringOf(secretOf(2));
+  const { kinds, run } = encrypted(keyringOf(secretOf(1)), () => agentKeys);
+  run(100_000);
+  agentKeys = keyringOf(secretOf(1));
+  run(40_000);
+  expect(kinds).toContain("stateRead");
 });
 
 it("goes on at the new address of the host name that the user gave", () => {
