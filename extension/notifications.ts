@@ -1,7 +1,4 @@
-/**
- * Shows one notification per merge and per outage, however many pools and findings show it, even if it began
- * before observing did.
- */
+/** Notifies of merges and outages, even if they began before observing did. */
 import * as vscode from "vscode";
 import {
   copyNotice,
@@ -11,12 +8,12 @@ import {
   type FindingRow,
   type PoolView,
 } from "../engine/index.ts";
-import { isCompared, liveAmong } from "../engine/view/report/places.ts";
-import type { Report } from "../engine/view/report/report.ts";
+import { problemOf, type Incident } from "../engine/view/incidents/track.ts";
+import { isCompared } from "../engine/view/report/places.ts";
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, STATUS_CLICK, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { keyOf, Merges, Outages, outageText } from "./alarms.ts";
+import { interruptionFor, outageText, unannounced } from "./interruptions.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 import { showWarning, withoutLinks } from "./showMessage.ts";
@@ -28,40 +25,45 @@ const QUIET_POOLS = "lanekeeper.quietPools";
 
 export function registerNotices(services: Services, dashboards: Dashboards): vscode.Disposable {
   const { statuses, workspaceState: memento } = services;
-  const warned = new Set<string>();
-  const merges = new Merges();
-  const outages = new Outages();
-  let settling: NodeJS.Timeout | undefined;
+  /** The merges that wait for their notification, and those that had one, by the id of their incident. */
+  const settling: Incident[] = [];
+  const announced = new Map<string, Incident>();
 
   const isWanted = (view: PoolView): boolean =>
     !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
-  const clusters = () => statuses.clusters.filter(({ whole }) => whole !== undefined && isWanted(whole.own));
-  const reports = (): Report[] => clusters().map(({ report }) => report);
-
-  const announceReusedAddresses = ({ problems }: Report): void => {
-    for (const problem of liveAmong(problems)) {
-      const { view, finding } = problem.live;
-      const isWarning = finding.kind === "reusedAddress" && finding.certainty !== "possible";
-      if (!isWarning || !isWanted(view) || warned.has(keyOf(problem))) continue;
-      warned.add(keyOf(problem));
-      void warnBeforeMerge(view, finding, dashboards);
-    }
+  const currentOf = (incident: Incident) => {
+    const report = statuses.clusterOf(incident.watch)?.report;
+    const live = report && problemOf(incident, report)?.live;
+    return live === undefined ? [] : [{ incident, ...live }];
   };
 
   const announceMerges = (): void => {
-    settling = undefined;
-    for (const { live } of liveAmong(merges.takeNew(reports())))
-      if (isWanted(live.view)) void notify(live.view, live.finding, services, dashboards);
+    const merges = settling
+      .splice(0)
+      .flatMap(currentOf)
+      .filter(({ view }) => isWanted(view));
+    for (const { incident, view, finding } of unannounced(
+      merges,
+      [...announced.values()].flatMap(currentOf),
+    )) {
+      announced.set(incident.id, incident);
+      void notify(view, finding, services, dashboards);
+    }
   };
 
-  return statuses.onChange(() => {
-    if (readSettings().mergeNotices !== "notify") return;
-    if (merges.hasUnseen(reports())) settling ??= setTimeout(announceMerges, SETTLE_MS);
+  return statuses.onIncident(({ cluster: { main, whole }, event }) => {
+    if (event.kind === "ended") announced.delete(event.incident.id);
+    if (!("problem" in event) || readSettings().mergeNotices !== "notify" || !whole || !isWanted(whole.own))
+      return;
 
-    for (const { main, report } of clusters()) {
-      announceReusedAddresses(report);
-      for (const outage of outages.newIn(main.pool.id, report, Date.now()))
-        announceOutage(outageText(outage, main.pool.name, Date.now()));
+    const { incident, problem } = event;
+    const interruption = interruptionFor(event);
+    if (interruption === "merge" && settling.push(incident) === 1) setTimeout(announceMerges, SETTLE_MS);
+    if (interruption === "nearMerge" && problem.live !== undefined)
+      void warnBeforeMerge(problem.live.view, problem.live.finding, dashboards);
+    if (interruption === "outage") {
+      const name = statuses.get(main.pool.id)?.name ?? main.pool.name;
+      announceOutage(outageText(problem, name, problem.live?.finding.sinceMs ?? Date.now()));
     }
   });
 }

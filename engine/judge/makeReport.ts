@@ -11,13 +11,13 @@ import type { Check } from "../view/report/parts.ts";
 import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
-import { isTest } from "../view/view.ts";
+import { isTest, type PoolProblem } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { headlineOf } from "./headline.ts";
 import { nextStep } from "./nextStep.ts";
 import { NO_ANSWER } from "./poolGaps.ts";
-import type { Gathered } from "./reason.ts";
+import type { Gathered, Reason } from "./reason.ts";
 import { hidesMembers, rowsOf } from "./rows.ts";
 import { withServers } from "./servers.ts";
 import { isCalm, rate } from "./severity.ts";
@@ -29,6 +29,7 @@ export interface Readings {
   readonly cluster?: WholeCluster | undefined;
   /** There has been no answer, and a problem keeps the observer from asking. */
   readonly isFailing?: boolean | undefined;
+  readonly cause?: PoolProblem | undefined;
   /** Pasted text, or pings of the cluster's own pool that have just ended. */
   readonly examined?: Examined | undefined;
   /** Pings between the datacenters, of a WAN pool that wasn't checked otherwise. */
@@ -56,15 +57,19 @@ export function makeReport(readings: Readings, given: Hints = {}): Report {
   return { ...compose(all, hints, without), shares };
 }
 
-function gather({ cluster, examined, isFailing }: Readings): Gathered {
+function gather({ cluster, examined, isFailing, cause }: Readings): Gathered {
   if (cluster !== undefined) {
     const watched = gatherWatched(cluster);
     return examined === undefined ? watched : withPings(watched, gatherExamined(examined), cluster);
   }
   if (examined !== undefined) return gatherExamined(examined);
 
-  const unanswered: Gap = isFailing
-    ? { kind: "silent", sentence: NO_ANSWER }
+  const unanswered: Reason = isFailing
+    ? {
+        kind: "silent",
+        sentence: cause === undefined ? NO_ANSWER : msg`There has been no answer yet.`,
+        cause,
+      }
     : { kind: "waiting", sentence: msg`No member has answered yet.` };
   return { reasons: [unanswered], seen: NOTHING_SEEN };
 }
@@ -81,6 +86,7 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     problems,
     notes,
     step: nextStep(problems, seen, isListRead, hints),
+    steps: new Map(problems.map((first) => [first, nextStep([first, ...problems], seen, isListRead, hints)])),
     isRead:
       isListRead &&
       (!hasRaft(seen.kind) ||

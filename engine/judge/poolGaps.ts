@@ -1,13 +1,14 @@
 /** What a watched pool leaves open: it is silent, its list isn't whole, or it has a question for the user. */
 import { msg, type Message } from "../base/message.ts";
 import { hasRaft, hasWanPool } from "../base/products.ts";
+import { ownDatacenter } from "../view/datacenters.ts";
 import { serversOf } from "../view/federation.ts";
 import { durationText } from "../view/formatting.ts";
 import { isRaftOnly, lastAnswerMs, mayLackMembers } from "../view/poolFacts.ts";
 import type { Effect } from "../view/report/parts.ts";
 import { isApiOf } from "../view/sameCluster.ts";
 import { isLeaderRead } from "../view/servers.ts";
-import { stateOf, tagRecord, type PoolView } from "../view/view.ts";
+import { shownName, stateOf, tagRecord, type PoolProblem, type PoolView } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { type ClusterPool } from "../view/wholeCluster.ts";
 import type { Reason } from "./reason.ts";
@@ -17,7 +18,8 @@ const WAN_UNREAD: Effect = { check: "wan", status: "unchecked" };
 
 export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
   const { view } = pool;
-  const subject = { kind: "source", address: view.reporters[0]?.address ?? "" } as const;
+  const datacenter = view.info.poolType === "lan" ? ownDatacenter(view) : "";
+  const subject = { kind: "source", address: view.reporters[0]?.address ?? "", datacenter } as const;
   return [...questionsOf(pool, cluster), ...unread(pool, cluster)].map((gap) => ({
     subject,
     ...gap,
@@ -30,8 +32,9 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   const hasListByGossip = cluster.pools.some(
     (other) => !other.isStale && other.view.info.attach !== "api" && isApiOf(other.view, view),
   );
-  // The guest has the members, and gets all that this API says about Raft.
-  if (hasListByGossip && isRaftOnly(view)) return;
+  // The guest has the members. An API that has never listed any was added only for Raft.
+  if (hasListByGossip && isRaftOnly(view) && view.count === 0) return;
+  if (hasListByGossip && pool.isStale && hasRaft(view.info.kind)) return yield lostApi(pool);
 
   const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD };
   if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
@@ -65,6 +68,7 @@ export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
     kind: "silent",
     sentence: (isFailing ? undefined : whyNoList(view)) ?? NO_ANSWER,
     label: msg`no answer for ${durationText(nowMs - lastAnswerMs(view))}`,
+    cause: causeOf(view),
   };
 }
 
@@ -72,7 +76,24 @@ export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
 function unheard(pool: ClusterPool): Reason {
   const { view } = pool;
   const sentence = (isSilent(pool) ? undefined : whyNoList(view)) ?? unheardSentence(view);
-  return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}` };
+  return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}`, cause: causeOf(view) };
+}
+
+/** Other servers may still say who leads. Only the named agent is asked for Autopilot and the other datacenters. */
+function lostApi(pool: ClusterPool): Reason {
+  const { view } = pool;
+  const { address = view.info.name, member } = view.reporters[0] ?? {};
+  const sentence = msg`${address} no longer tells how the servers are doing.`;
+  if (!isRaftOnly(view))
+    return { ...unheard(pool), sentence, effect: { check: "leader", status: "unchecked" } };
+
+  const names = member === undefined ? [] : [shownName(view, member)];
+  return { ...unheard(pool), sentence, names, effect: { check: "servers", status: "unchecked" } };
+}
+
+function causeOf({ reporters }: PoolView): PoolProblem | undefined {
+  const problems = reporters.flatMap(({ problem }) => problem ?? []);
+  return problems.find(({ cause }) => cause === "ownKey") ?? problems[0];
 }
 
 function whyNoList({ problems }: PoolView): Message | undefined {

@@ -10,7 +10,8 @@ import type { DownMember, Seen } from "../view/seen.ts";
 import { datacentersIn, distinctDatacenters } from "../view/subject.ts";
 import { shownName, type MemberId, type PoolView } from "../view/view.ts";
 
-export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "label" | "tone">> {
+export interface Reason
+  extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "label" | "tone" | "cause">> {
   /** The watched pool that it comes from, unless it comes from the combined member list. */
   readonly pool?: PoolView;
 }
@@ -55,7 +56,7 @@ const STATES = {
   serverCrashed: (who, count) =>
     msg`${count}{Server|Servers} ${who} failed, and ${count}{is|are} now listed as left.`,
   serverLeft: (who, count) => msg`${count}{Server|Servers} ${who} ${count}{has|have} just left.`,
-  returned: (who) => msg`${who} failed and came back in the last 5 minutes.`,
+  returned: (who, count) => msg`${who} failed, and ${count}{has|have} just come back.`,
 } satisfies Partial<Record<ProblemKind, (who: Message, count: number) => Message>>;
 
 /** A list with one reason about these members; empty if there are none. */

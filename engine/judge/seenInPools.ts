@@ -3,7 +3,7 @@ import { memoize } from "../base/collections.ts";
 import { hasWanPool, productOfRole } from "../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { isInPool } from "../view/memberStates.ts";
-import { isOnePartition, isRaftOnly, leadershipIn } from "../view/poolFacts.ts";
+import { isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
 import { ALERTMANAGER, isRingView, systemOf } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
@@ -81,7 +81,12 @@ function ringsIn(view: PoolView): Seen["rings"] {
 export function seenInCluster({ pools, view }: WholeCluster): Seen {
   const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
   const links = pools.find((pool) => !pool.isStale && pool.view.links !== undefined)?.view.links;
-  const joined = { ...seenIn(view), links, poolTypes: pools.map((pool) => pool.view.info.poolType) };
+  const joined = {
+    ...seenIn(view),
+    links,
+    lists: currentLists(pools),
+    poolTypes: pools.map((pool) => pool.view.info.poolType),
+  };
   if (lans.length === 0 || !hasWanPool(joined.kind)) return joined;
 
   const local = lans.map((pool) => ownDatacenter(pool.view));
@@ -107,6 +112,17 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
     alive: remote.length === 0 ? joined.alive : aliveOutside(remote, view),
     servers,
   };
+}
+
+function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]> {
+  return pools
+    .filter(({ isStale }) => !isStale)
+    .map(({ view }) => ({
+      poolType: view.info.poolType,
+      datacenter: ownDatacenter(view),
+      isWhole: !mayLackMembers(view),
+      isByGossip: view.info.attach !== "api",
+    }));
 }
 
 /** Whether nothing of the pool is current. An API without a member list may still say that nobody leads, or that it reaches no leader. */

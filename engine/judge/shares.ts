@@ -1,5 +1,6 @@
 /** Which of a cluster's reasons concern one of its pools. JSON and the metrics have an answer for each pool. */
 import { isMerge } from "../view/findingKinds.ts";
+import { isApiOf } from "../view/sameCluster.ts";
 import { shownName, type PoolView } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { type ClusterPool } from "../view/wholeCluster.ts";
@@ -20,7 +21,10 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   if (pool === view) return true;
   if (finding !== undefined && isMerge(finding))
     return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
-  if (subject === undefined || subject.kind === "source") return pool === undefined && view === cluster.own;
+  if (subject === undefined || subject.kind === "source") {
+    const isItsApi = kind === "unheard" && pool !== undefined && isApiOf(view, pool);
+    return isItsApi || (pool === undefined && view === cluster.own);
+  }
 
   const isWan = view.info.poolType === "wan";
   if (kind === "offWan" || finding?.kind === "wanUnreachable") return isWan;

@@ -44,7 +44,7 @@ export interface PoolEvent {
   readonly incarnation: number;
   /** Further details, for people to read. */
   readonly detail: Message;
-  /** With `mixFound` and `healthFound`, the id of the finding in the view; a recording leaves it out. */
+  /** With `mixFound`, `healthFound` and `healthEnded`, the id of the finding in the view; a recording leaves it out. */
   readonly finding?: string;
   /** With `fault`: the fault's number, which the event that ends it repeats. */
   readonly fault?: number;

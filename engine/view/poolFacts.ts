@@ -17,7 +17,8 @@ import {
 const EXAMINED_AFTER_MS = 15_000;
 /** The largest pools are read about once a minute, so a member's older answer says nothing about now. */
 const OLD_AFTER_MS = 150_000;
-const RETURNED_WITHIN_MS = 300_000;
+/** A member that stays for longer has restarted. One that keeps failing becomes a finding. */
+const RETURNED_WITHIN_MS = 45_000;
 
 export function leadershipIn(view: PoolView): readonly Leadership[] {
   if (view.servers !== undefined) return view.servers;

@@ -8,6 +8,8 @@ export interface Seen {
   readonly kind: PoolKind;
   /** The pools of which it has a member list. */
   readonly poolTypes: readonly PoolType[];
+  /** In a watch, those of its lists that are current. */
+  readonly lists?: readonly CurrentList[];
   /** The datacenters or regions whose members it lists, and those of which it knows only servers. */
   readonly clusters: readonly string[];
   readonly remote: readonly string[];
@@ -33,6 +35,13 @@ export interface Seen {
   readonly pinged?: Message | undefined;
   readonly links?: LinkCount | undefined;
   readonly hasLogs: boolean;
+}
+
+interface CurrentList {
+  readonly poolType: PoolType;
+  readonly datacenter: string;
+  readonly isWhole: boolean;
+  readonly isByGossip: boolean;
 }
 
 export interface DownMember {

@@ -11,8 +11,8 @@ export type Subject =
   | { readonly kind: "link"; readonly between: readonly [string, string] }
   /** A merge or a split, in or between these datacenters. */
   | { readonly kind: "sides"; readonly datacenters: readonly string[] }
-  /** Our own way in: a key, a token, a route. `address` is "" if it is about this machine. */
-  | { readonly kind: "source"; readonly address: string };
+  /** Our own way in: a key, a token, a route. `address` is "" if it is about this machine. `datacenter` is the one that it reads. */
+  | { readonly kind: "source"; readonly address: string; readonly datacenter?: string };
 
 /** The datacenters in which the trouble is. A link blames neither of its ends. */
 export function datacentersIn(subject: Subject): readonly string[] {

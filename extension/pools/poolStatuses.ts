@@ -19,6 +19,13 @@ import {
 } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/clusterDatacenters.ts";
+import {
+  inherit,
+  startTracking,
+  track,
+  type IncidentEvent,
+  type Tracking,
+} from "../../engine/view/incidents/track.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
@@ -43,6 +50,10 @@ export class PoolStatuses implements vscode.Disposable {
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
   readonly onChange = this.changes.event;
+  /** By the id of the cluster's main pool. */
+  private trackings = new Map<string, Tracking>();
+  private readonly incidents = new vscode.EventEmitter<{ cluster: ObservedCluster; event: IncidentEvent }>();
+  readonly onIncident = this.incidents.event;
   private timer: NodeJS.Timeout | undefined;
   private readonly subscriptions: vscode.Disposable;
 
@@ -56,6 +67,7 @@ export class PoolStatuses implements vscode.Disposable {
     this.subscriptions = vscode.Disposable.from(
       refresh,
       this.changes,
+      this.incidents,
       sessions.onUpdate(({ update }) => update.kind !== "events" && refresh.soon()),
       sessions.onListChange(() => this.renew()),
     );
@@ -110,7 +122,22 @@ export class PoolStatuses implements vscode.Disposable {
       clearInterval(this.timer);
       this.timer = undefined;
     } else this.timer ??= setInterval(() => this.renew(), LOOK_MS);
+    this.trackIncidents();
     this.changes.fire();
+  }
+
+  private trackIncidents(): void {
+    const tracked = this.clusters.map((cluster) => {
+      const { id } = cluster.main.pool;
+      // An API that was observed first hands its incidents to the guest of its cluster.
+      const ofParts = cluster.parts.flatMap(({ pool }) => this.trackings.get(pool.id)?.open ?? []);
+      const before = inherit(this.trackings.get(id) ?? startTracking(id), ofParts);
+      return { cluster, ...track(before, cluster.report, Date.now()) };
+    });
+
+    this.trackings = new Map(tracked.map(({ tracking }) => [tracking.watch, tracking]));
+    for (const { cluster, events } of tracked)
+      for (const event of events) this.incidents.fire({ cluster, event });
   }
 
   /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */

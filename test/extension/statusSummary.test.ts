@@ -1,10 +1,9 @@
 import { expect, it } from "vitest";
 import { stateCode, type FindingRow, type MemberState, type PoolView } from "../../engine/view/view.ts";
-import { Merges, Outages, outageText, urgentMerges } from "../../extension/alarms.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolOf, withFinding as found } from "../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../webview/samplePool.ts";
-import { reportOn, statusAt } from "../engine/view/judged.ts";
+import { statusAt } from "../engine/view/judged.ts";
 
 const view = samplePool(500);
 const withFinding = (change: Partial<FindingRow>): PoolView => ({
@@ -30,13 +29,6 @@ function bar(
   );
   return barSummary(statuses, areMergesShown);
 }
-
-it("interrupts for pools that are merged or likely merged, also if they were so before", () => {
-  expect(urgentMerges(reportOn(view))).toHaveLength(1);
-  expect(urgentMerges(reportOn(withFinding({ certainty: "certain" })))).toHaveLength(1);
-  expect(urgentMerges(reportOn(withFinding({ certainty: "possible" })))).toEqual([]);
-  expect(urgentMerges(reportOn(withFinding({ certainty: "certain", kind: "nameConflict" })))).toEqual([]);
-});
 
 it("names the merged datacenters in the status bar, each merge once, or the pool if none is known", () => {
   const certain = withFinding({ certainty: "certain" });
@@ -91,51 +83,8 @@ it("puts an outage before a merge elsewhere, and a server that is gone before a 
   });
 });
 
-it("interrupts once for an outage, whatever its findings are, and again for a later one", () => {
-  const outages = new Outages();
-  const alarms = (kind: string, seconds: number): number =>
-    outages.newIn("fra", reportOn(found(FRA, kind, /s[12]/)), 1_000 * seconds).length;
-  expect([
-    alarms("serversDown", 0),
-    alarms("noLeader", 10),
-    alarms("quorumLost", 100),
-    alarms("quorumLost", 200),
-    alarms("quorumLost", 900),
-  ]).toEqual([0, 1, 0, 0, 1]);
-});
-
 it("is calm only about pools that have answered, and adds up no members of several", () => {
   expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", tone: "well" });
   expect(bar({ a: withStates(), b: withStates() }).text).toBe("2 pools: no member down");
   expect(bar({ a: withStates(), b: undefined }).text).toBe("asking b …");
-});
-
-it("announces a merge once, whichever pools show it, and another merge again", () => {
-  const members = { east: "a-s1 b-s1" };
-  const [lan, wan] = [poolOf("lan", members), found(poolOf("wan", members), "pools", /b-/)];
-  const merged = reportOn(found(lan, "raft", /b-/), wan);
-  const otherSide = found({ ...lan, info: { ...lan.info, id: "other" } }, "raft", /a-/);
-  const another = found(poolOf("lan", { west: "c-s1 d-s1" }), "raft", /d-/);
-
-  const merges = new Merges();
-  const rounds = [[reportOn(lan, wan)], [merged], [merged, reportOn(otherSide)], [merged, reportOn(another)]];
-  expect(rounds.map((clusters) => merges.takeNew(clusters).length)).toEqual([1, 0, 0, 1]);
-});
-
-it("names each datacenter's outage, so that one doesn't swallow the next", () => {
-  const outages = new Outages();
-  const texts = ["ams", "ams", "fra"].flatMap((name) => {
-    const report = reportOn(found(FRA, "noLeader", /^$/, { subject: { kind: "datacenter", name } }));
-    return outages.newIn("fra", report, 0).map((outage) => outageText(outage, "fra LAN", 0));
-  });
-  expect(texts.map((text) => text.split(",")[0])).toEqual(["Outage in ams", "Outage in fra"]);
-});
-
-it("announces once that two observed pools are one, with the members if either names them", () => {
-  const other = { ...FRA, info: { ...FRA.info, id: "other" } };
-  const compared = found(FRA, "pools", /^$/, { id: "onePool/fra" }).findings;
-  const named = (...views: PoolView[]) =>
-    new Merges().takeNew(views.map((each) => reportOn({ view: each, compared }))).map(({ names }) => names);
-  expect(named(FRA, other)).toEqual([[]]);
-  expect(named(FRA, found(other, "pools", /c1/))).toEqual([["fra-c1"]]);
 });

@@ -10,6 +10,7 @@ export function allClear(clusters: readonly string[]): Report {
     problems: [],
     notes: [],
     step: [],
+    steps: new Map(),
     isRead: true,
     isCalm: false,
     seen: { ...NOTHING_SEEN, clusters },

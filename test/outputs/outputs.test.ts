@@ -1,6 +1,7 @@
 /** These tests are in one file, so that each cluster is simulated only once. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { memoize } from "../../engine/base/collections.ts";
+import { alarmFailures } from "./alarms.ts";
 import { CAPTURED } from "./captured.ts";
 import type { Case, Situation } from "./case.ts";
 import { allClear, outageIn } from "./madeUp.ts";
@@ -27,7 +28,7 @@ describe("all outputs agree on what is wrong, and where", () => {
     expect(answers.length).toBeGreaterThan(0);
 
     const failures = answers.flatMap(({ name, outputs, truth }) =>
-      [...severityFailures(outputs, truth), ...placeFailures(outputs, truth)].map(
+      [...severityFailures(outputs, truth), ...placeFailures(outputs, truth), ...alarmFailures(outputs)].map(
         (failure) => `${name} | ${failure}`,
       ),
     );
@@ -50,7 +51,11 @@ describe("all outputs follow a report that contradicts the readings", () => {
     ] as const) {
       makeReport.mockReturnValue(report);
       const outputs = await outputsOf(readings);
-      expect([...severityFailures(outputs, told), ...placeFailures(outputs, told)]).toEqual([]);
+      expect([
+        ...severityFailures(outputs, told),
+        ...placeFailures(outputs, told),
+        ...alarmFailures(outputs),
+      ]).toEqual([]);
     }
   });
 });

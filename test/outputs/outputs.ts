@@ -6,6 +6,8 @@ import { jsonText } from "../../engine/base/json.ts";
 import { textOf } from "../../engine/base/message.ts";
 import { ok } from "../../engine/base/result.ts";
 import { runCheckPool } from "../../engine/cli/commands/checkPool.ts";
+import type { Alarm } from "../../engine/cli/commands/observe/alarmFormats.ts";
+import { Pager } from "../../engine/cli/commands/observe/pager.ts";
 import { clusterJson, poolJson } from "../../engine/cli/poolOutput.ts";
 import { redirectedStreams } from "../../engine/cli/terminal.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
@@ -18,11 +20,13 @@ import { toObserveCode } from "../../engine/view/report/released.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import type { PoolView } from "../../engine/view/view.ts";
 import { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { interruptionFor, outageText } from "../../extension/interruptions.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolRow } from "../../extension/trees/poolRows.ts";
 import { kindOf } from "../../webview/overview/checkMarks.ts";
 import { pageHints } from "../../webview/overview/hints.ts";
 import { pictureOf } from "../../webview/overview/picture.ts";
+import { Story } from "../engine/view/incidents/story.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { KNOWN_POOL } from "../extension/samplePool.ts";
 import type { Readings } from "./case.ts";
@@ -46,6 +50,7 @@ export async function outputsOf(readings: Readings): Promise<Outputs> {
     observe: { code: toObserveCode(report), alarmOnTroubleCode: toObserveCode(report, "trouble") },
     json: observeJson(whole, report),
     metrics: metrics(pools),
+    alarms: await alarms(report),
     ...page(whole, makeReport({ cluster: whole }, pageHints(whole))),
     ...bars(whole, report),
   };
@@ -111,6 +116,30 @@ function metrics(reported: readonly { view: PoolView; report: Report }[]): Outpu
       );
       return { pool, verdict, places, mixed: String(mixed?.value ?? "absent") };
     });
+}
+
+/** What is sent when the report lasts for half a minute. */
+async function alarms(report: Report): Promise<Outputs["alarms"]> {
+  const events = new Story().see(report, 30);
+  const pages = async (wantsTrouble: boolean): Promise<Alarm[]> => {
+    const sent: Alarm[] = [];
+    const send = (alarm: Alarm) => Promise.resolve(ok(void sent.push(alarm)));
+    const pager = new Pager(
+      { ends: "posted", wantsTrouble, send },
+      () => undefined,
+      () => 0,
+    );
+    for (const event of events) pager.handle(event, report, "pool");
+    await pager.flush();
+    return sent;
+  };
+
+  const notifications = events.flatMap((event) => {
+    const kind = interruptionFor(event);
+    if (kind === undefined || !("problem" in event)) return [];
+    return kind === "outage" ? outageText(event.problem, "cluster", 0) : textOf(event.problem.sentence);
+  });
+  return { onMerge: await pages(false), onTrouble: await pages(true), notifications };
 }
 
 function page(whole: WholeCluster, report: Report): Pick<Outputs, "page" | "boxes" | "links"> {

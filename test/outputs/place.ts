@@ -52,6 +52,7 @@ function missingVictim(outputs: Outputs, { victims, bystanders, shows, isOneClie
 
 /** The texts that say what is wrong, by output. An all-clear may name any datacenter. */
 function complaintsOf({
+  alarms,
   check,
   json,
   metrics,
@@ -62,7 +63,11 @@ function complaintsOf({
   const { status, headline } = json.cluster.assessment;
   const isTrouble = status === "error" || status === "warning";
   const printed = /^\[(?:FAIL|WARN)\] (.*)/.exec(check?.text ?? "")?.[1];
+  // An outage's page begins with its label. Its sentence may also name who has noticed.
+  const paged = alarms.onTrouble.map(({ text }) => text.split(". ")[0]).join();
   return {
+    ...(paged !== "" && { webhook: paged }),
+    ...(alarms.notifications.length > 0 && { notification: alarms.notifications.join() }),
     ...(printed !== undefined && { "check-pool": printed }),
     ...(isTrouble && { JSON: headline, metrics: metrics.flatMap(({ places }) => places).join() }),
     ...((isTrouble || isAlarming(page)) && { page: page.text }),

@@ -1,4 +1,5 @@
 /** What the outputs say, as plain data. */
+import type { Alarm } from "../../engine/cli/commands/observe/alarmFormats.ts";
 
 export interface Outputs {
   /** Undefined for two addresses, which `check-pool` takes to be of one cluster. */
@@ -12,6 +13,12 @@ export interface Outputs {
     readonly mixed: string;
     readonly places: readonly string[];
   }[];
+  /** The webhook by `--alarm-on`, and the editor. */
+  readonly alarms: {
+    readonly onMerge: readonly Alarm[];
+    readonly onTrouble: readonly Alarm[];
+    readonly notifications: readonly string[];
+  };
   readonly page: Shown;
   readonly boxes: readonly {
     readonly datacenter: string;

@@ -72,6 +72,7 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
     const send = async (certainty: string, endsAtMs: number): Promise<void> => {
       const alarm = {
         pool: "ends",
+        labels: { alertname: "GossipPoolsMixed", pool: "ends", finding: "x" },
         text: "",
         finding: { id: "x", certainty } as NamedFinding,
         startsAtMs,

@@ -81,7 +81,9 @@ export class LocalSession implements Session {
 
     this.problem = attached.ok ? undefined : attached.error;
     if (attached.ok) this.follow(attached.value);
-    if (this.isRetrying) this.retryTimer = setTimeout(() => void this.tryToAttach(), RETRY_MS);
+    // Beside a source that answers, even a wrong key or an expired certificate may be mended while we run.
+    if (this.keepsTrying && !attached.ok)
+      this.retryTimer = setTimeout(() => void this.tryToAttach(), RETRY_MS);
     this.onChange();
   }
 

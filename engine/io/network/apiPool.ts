@@ -114,7 +114,8 @@ export class ApiPool extends FedPool implements PoolSource {
     const reading = await this.agent.read(now()).catch(brokenAgent);
     if (this.isStopped) return undefined;
     this.isUndecided = reading.ok && reading.value.isUndecided === true;
-    this.failures = reading.ok ? 0 : this.failures + 1;
+    // An agent that is down logs nothing, and a long pause would make its restart look like an outage.
+    this.failures = reading.ok || reading.error.kind === "noListener" ? 0 : this.failures + 1;
 
     const problem = reading.ok ? reading.value.whyNoList : reading.error;
     if (problem !== undefined) this.handleFailure(problem, reading.ok ? reading.value : undefined);

@@ -1,13 +1,15 @@
-/** Posts JSON to a URL that the user gave. Any part of the URL may be a secret, so no error quotes it. */
+/** Exchanges JSON with a URL that the user gave. Any part of the URL may be a secret, so no error quotes it. */
 import { request as plainRequest, type Agent, type IncomingMessage } from "node:http";
 import { request as tlsRequest } from "node:https";
 import { unescape } from "node:querystring";
 import { jsonText } from "../../base/json.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { readStream } from "../files/decodeText.ts";
 import type { Environment } from "./apiAccess.ts";
 import { agentFor, VERIFIED } from "./proxy.ts";
 
 const TIMEOUT_MS = 10_000;
+const ANSWER_BYTES_MAX = 8 * 1_048_576;
 
 export interface Webhook {
   readonly url: URL;
@@ -28,8 +30,27 @@ export function parseWebhook(text: string, environment?: Environment): Result<We
   return agent.ok ? ok({ url, agent: agent.value }) : agent;
 }
 
+export function postJson(webhook: Webhook, body: unknown): Promise<Result<void, WebhookFailure>> {
+  return ask(webhook, jsonText(body), () => Promise.resolve());
+}
+
+export function getJson(
+  webhook: Webhook,
+  query: Record<string, string>,
+): Promise<Result<unknown, WebhookFailure>> {
+  const url = new URL(webhook.url);
+  for (const [name, value] of Object.entries(query)) url.searchParams.append(name, value);
+  return ask({ ...webhook, url }, undefined, async (answer): Promise<unknown> =>
+    JSON.parse(String(await readStream(answer, ANSWER_BYTES_MAX))),
+  );
+}
+
 /** Makes one attempt, and follows no redirect. A login in the URL is sent as basic authentication. */
-export function postJson({ url, agent }: Webhook, body: unknown): Promise<Result<void, WebhookFailure>> {
+function ask<Value>(
+  { url, agent }: Webhook,
+  body: string | undefined,
+  read: (answer: IncomingMessage) => Promise<Value>,
+): Promise<Result<Value, WebhookFailure>> {
   // Node would decode the login itself, and throw at a lone `%`.
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
   const hasLogin = url.username !== "" || url.password !== "";
@@ -37,11 +58,11 @@ export function postJson({ url, agent }: Webhook, body: unknown): Promise<Result
     "content-type": "application/json",
     ...(hasLogin && { authorization: `Basic ${login}` }),
   };
-  const options = { method: "POST", agent, headers, ...VERIFIED };
+  const options = { method: body === undefined ? "GET" : "POST", agent, headers, ...VERIFIED };
   const target = `${url.origin}${url.pathname}${url.search}`;
 
   return new Promise((resolve) => {
-    const end = (result: Result<void, WebhookFailure>): void => {
+    const end = (result: Result<Value, WebhookFailure>): void => {
       clearTimeout(timer);
       request.destroy();
       resolve(result);
@@ -49,11 +70,16 @@ export function postJson({ url, agent }: Webhook, body: unknown): Promise<Result
     const failed = (reason: string): void => end(fail({ reason, retryAfterMs: 0 }));
     const timer = setTimeout(() => failed(`no answer in ${TIMEOUT_MS / 1_000} s`), TIMEOUT_MS);
 
-    const request = (url.protocol === "https:" ? tlsRequest : plainRequest)(target, options, (answer) =>
-      end(resultOf(answer)),
-    );
+    const request = (url.protocol === "https:" ? tlsRequest : plainRequest)(target, options, (answer) => {
+      const status = resultOf(answer);
+      if (!status.ok) return end(status);
+      read(answer).then(
+        (value) => end(ok(value)),
+        () => failed("its answer can't be read"),
+      );
+    });
     request.on("error", ({ code }: NodeJS.ErrnoException) => failed(code ?? "the request failed"));
-    request.end(jsonText(body));
+    request.end(body);
   });
 }
 

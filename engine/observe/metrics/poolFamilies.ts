@@ -8,9 +8,9 @@ import { MARKS } from "../../base/document.ts";
 import { EVENT_KINDS } from "../../view/event.ts";
 import { isAnswering, isSeenWhole } from "../../view/poolFacts.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
-import { isCompared } from "../../view/report/places.ts";
+import { liveAmong } from "../../view/report/places.ts";
 import { outcomeOf, OUTCOMES } from "../../view/report/released.ts";
-import { mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
+import { hasProblem, mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
 import { datacentersIn } from "../../view/subject.ts";
 import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/view.ts";
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
@@ -65,7 +65,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
     family(
       "lanekeeper_up",
       "gauge",
-      "1 while at least one member answers. While 0, members and findings are not exported.",
+      "1 while at least one member answers. While 0, members are not exported, nor findings unless servers still say that nobody leads.",
       up,
     ),
     family(
@@ -80,6 +80,8 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
     problemFamily(labelled),
     infoFamily(seen),
     ...stateFamilies(current),
+    // An API that gives no list may still say that nobody leads.
+    findingFamily(seen.filter(({ report }) => !hasProblem(report, "silent"))),
     ...answerFamilies(seen),
     raftFamily(current),
     ...trafficFamilies(seen),
@@ -154,18 +156,21 @@ function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
       seen.map(({ labels, report }) => gauge(labels, mergesIn(report).length > 0 ? 1 : 0)),
     ),
     family(
-      "lanekeeper_findings",
-      "gauge",
-      "Findings by kind and certainty. Kinds P, R, W, M, H and B are merged pools; others, such as udpBlocked, name a problem.",
-      seen.flatMap(findingCounts),
-    ),
-    family(
       "lanekeeper_accusations",
       "gauge",
       "Open suspicions: one member reports that another one doesn't answer.",
       seen.map(({ labels, view }) => gauge(labels, view.accusations.length)),
     ),
   ];
+}
+
+function findingFamily(seen: readonly Seen[]): MetricFamily {
+  return family(
+    "lanekeeper_findings",
+    "gauge",
+    "Findings by kind and certainty. Kinds P, R, W, M, H and B are merged pools; others, such as udpBlocked, name a problem.",
+    seen.flatMap(findingCounts),
+  );
 }
 
 /** Who was asked, and when somebody last answered. */
@@ -345,13 +350,16 @@ function memberCounts({ labels, view }: Seen): Sample[] {
 }
 
 function findingCounts({ labels, view, report }: Seen): Sample[] {
-  // Only the report has what comparing this pool with another has shown.
-  const reported = report.problems.flatMap(({ live }) =>
-    live?.view.info.id === view.info.id && isCompared(live) ? live.finding : [],
-  );
+  // What another pool of the cluster overrules isn't in the report, and must not fire an alert.
+  const found = liveAmong(report.problems)
+    .filter(
+      ({ live }) =>
+        live.view.info.id === view.info.id || view.findings.some(({ kind }) => kind === live.finding.kind),
+    )
+    .map(({ live }) => live.finding);
 
   const counts = new Map<string, Sample>();
-  for (const { kind, certainty } of [...view.findings, ...reported]) {
+  for (const { kind, certainty } of found) {
     const key = `${kind} ${certainty}`;
     if (counts.size >= FINDINGS_MAX && !counts.has(key)) continue;
     counts.set(

@@ -121,7 +121,7 @@ const coordinate = v.object({
   height: number,
 });
 
-const subject = v.variant("kind", [
+export const subject = v.variant("kind", [
   v.object({ kind: v.literal("members"), names: v.array(text), datacenters: v.array(text) }),
   v.object({ kind: v.literal("datacenter"), name: text }),
   v.object({ kind: v.literal("link"), between: v.tuple([text, text]) }),

@@ -10,7 +10,7 @@ import { command, marked, paragraph, type Document, type Mark } from "../../base
 import { msg, textOf, type Message } from "../../base/message.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
-import type { PoolView } from "../view.ts";
+import type { PoolProblem, PoolView } from "../view.ts";
 import type { PoolFinding } from "../wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, ProblemKind, Step } from "./parts.ts";
@@ -25,6 +25,8 @@ export interface Report {
   /** What marks no row: it is out of date, or only follows from a problem. */
   readonly notes: readonly Problem[];
   readonly step: Step;
+  /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
+  readonly steps: ReadonlyMap<Problem, Step>;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
   /** Only a few clients are down, so a list of clusters keeps the mark of a healthy one. */
@@ -48,6 +50,8 @@ export interface Problem extends Effect {
   readonly step?: Step | undefined;
   /** The members that it names, as people know them. */
   readonly names: readonly string[];
+  /** Why a source gives no answer. */
+  readonly cause?: PoolProblem | undefined;
   readonly finding?: PlainFinding;
   /** The same finding in the pool that shows it, if that is watched. Buttons and alarms need it. */
   readonly live?: PoolFinding;

@@ -1,10 +1,9 @@
 /** Pools are generated, observed, and shown everywhere. No surface may come to a verdict of its own. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { ok } from "../../../engine/base/result.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
-import { PoolAlarm } from "../../../engine/cli/commands/observe/poolAlarm.ts";
+import { Story } from "./incidents/story.ts";
 import { poolJson } from "../../../engine/cli/poolOutput.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import {
@@ -174,17 +173,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
 }
 
 function isAlarmSent(view: PoolView): boolean {
-  let isSent = false;
-  const send = () => Promise.resolve(ok(void (isSent = true)));
-  const alarm = new PoolAlarm(
-    { keepsAlarms: false, send },
-    "a",
-    () => undefined,
-    () => ({ view, ...reportOn(view) }),
-  );
-  alarm.handle();
-  alarm.end();
-  return isSent;
+  return new Story().see(reportOn(view), 1).some(({ incident }) => incident.topic === "merge");
 }
 
 it("all surfaces agree with the verdict, and the verdict with what was done to the pool", () => {

@@ -138,7 +138,7 @@ describe("members", () => {
       view.columns.returnedAtMs[2] = SAMPLE_MS - agoMs;
       return read(view).headline;
     };
-    expect(after(60_000)).toBe("question: east-c2 failed and came back in the last 5 minutes.");
+    expect(after(30_000)).toBe("question: east-c2 failed, and has just come back.");
     expect(after(301_000)).toBe(read(EAST).headline);
   });
 

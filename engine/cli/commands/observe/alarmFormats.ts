@@ -1,13 +1,23 @@
 /** The body of an alarm, for each kind of receiver. */
-import { isMerge } from "../../../view/findingKinds.ts";
+import { jsonText } from "../../../base/json.ts";
+import { msg } from "../../../base/message.ts";
+import { isMerge, type FindingKind } from "../../../view/findingKinds.ts";
+import type { Incident } from "../../../view/incidents/track.ts";
+import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
 import { fromPublicKind } from "../../../view/publicNames.ts";
-import type { NamedFinding } from "../../poolOutput.ts";
+import type { ProblemKind } from "../../../view/report/parts.ts";
+import { placesOf } from "../../../view/report/places.ts";
+import type { Problem, Report } from "../../../view/report/report.ts";
+import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
 
 export interface Alarm {
   readonly pool: string;
   readonly text: string;
-  /** Undefined in a test message. */
+  /** Undefined in a test message, and in an alert that an earlier process has raised. */
   readonly finding: NamedFinding | undefined;
+  readonly incident?: Incident;
+  /** They identify an alert in Alertmanager, so they never change. */
+  readonly labels: Readonly<Record<string, string>>;
   readonly startsAtMs: number;
   /** When a receiver that keeps alarms should end this one, unless it is sent again. */
   readonly endsAtMs: number;
@@ -15,28 +25,34 @@ export interface Alarm {
 
 export interface AlarmFormat {
   body(alarm: Alarm): unknown;
-  /** Whether the receiver keeps an alarm until it ends. Others show each body as a new message. */
-  readonly keepsAlarms?: true;
+  /**
+   * `resolved`: the receiver keeps an alarm until it ends. `posted`: an end is one more message. `untold`: the receiver
+   * would take any message for an alarm.
+   */
+  readonly ends: "resolved" | "posted" | "untold";
   /** The path to post to, if the URL doesn't end with it. */
   readonly path?: string;
 }
 
 export const ALARM_FORMATS = {
   json: {
+    ends: "untold",
     body: ({ text, pool, finding }) =>
       finding === undefined ? { version: 1, text, test: true } : { version: 1, text, pool, finding },
   },
-  // Source: Alertmanager's api/v2/openapi.yaml. The labels identify an alert, so they must not change.
+  // Source: Alertmanager's api/v2/openapi.yaml.
   alertmanager: {
-    keepsAlarms: true,
+    ends: "resolved",
     path: "/api/v2/alerts",
-    body: ({ text, pool, finding, startsAtMs, endsAtMs }) => [
+    body: ({ text, labels, finding, incident, startsAtMs, endsAtMs }) => [
       {
-        labels:
-          finding === undefined
-            ? { alertname: "LanekeeperTest", severity: "info" }
-            : { alertname: alertName(finding), severity: "critical", pool, finding: finding.id },
-        annotations: { summary: text, certainty: finding?.certainty },
+        labels,
+        annotations: {
+          summary: text,
+          certainty: finding?.certainty,
+          incident: incident?.id,
+          lanekeeper: incident && storedText(incident),
+        },
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
       },
@@ -44,12 +60,14 @@ export const ALARM_FORMATS = {
   },
   // Members choose their names, and `<!channel>` would notify a whole channel.
   slack: {
+    ends: "posted",
     body: ({ text }) => ({
       text: text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
     }),
   },
   // A workflow of Teams takes an Adaptive Card. Unlike a TextBlock, a TextRun doesn't read Markdown.
   teams: {
+    ends: "posted",
     body: ({ text }) => ({
       type: "message",
       attachments: [
@@ -66,6 +84,40 @@ export const ALARM_FORMATS = {
   },
 } as const satisfies Readonly<Record<string, AlarmFormat>>;
 
-function alertName({ kind }: NamedFinding): string {
-  return isMerge({ kind: fromPublicKind(kind) }) ? "GossipPoolsMixed" : "GossipPoolTrouble";
+/** `earlierAlerts.ts` reads it back. */
+function storedText(incident: Incident): string {
+  return jsonText({ version: 1, ...incident });
+}
+
+export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;
+
+export function labelsOf(pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
+  const alertname = isMerge({ kind: fromPublicKind(kind) }) ? ALERT_NAMES.merge : ALERT_NAMES.trouble;
+  return { alertname, severity: "critical", pool, finding: id };
+}
+
+/** The released kinds of finding that stand for the problems without one. */
+const STAND_INS: Readonly<Partial<Record<ProblemKind, FindingKind>>> = {
+  election: "noLeader",
+  offWan: "wanUnreachable",
+  failed: "clientsDown",
+};
+
+/** Receivers and scripts expect a finding with every alarm. */
+export function alarmFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
+  const { live, status, subject, names } = problem;
+  if (live !== undefined) return namedFinding(live.view, live.finding);
+
+  const kind = status === "unchecked" ? "silent" : (STAND_INS[problem.kind] ?? problem.kind);
+  return {
+    id: kind === "silent" ? kind : [kind, ...placesOf(subject)].join("/"),
+    kind,
+    certainty: "likely",
+    sentence: sentenceOf(problem),
+    evidence: problem.cause === undefined ? [] : [problem.cause.message],
+    toBeCertain: msg`Check the cluster from another machine.`,
+    firstStep: stepOf(problem, report),
+    members: names,
+    sinceMs,
+  };
 }

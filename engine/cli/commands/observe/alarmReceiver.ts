@@ -1,8 +1,8 @@
 /** The receiver that `--webhook` and `--webhook-format` name, and `--webhook-test`. */
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { parseWebhook, postJson, type WebhookFailure } from "../../../io/network/webhook.ts";
+import { getJson, parseWebhook, postJson, type WebhookFailure } from "../../../io/network/webhook.ts";
 import { exitWith } from "../../terminal.ts";
-import { ALARM_FORMATS, type Alarm, type AlarmFormat } from "./alarmFormats.ts";
+import { ALARM_FORMATS, ALERT_NAMES, type Alarm, type AlarmFormat } from "./alarmFormats.ts";
 
 const TEST_LASTS_MS = 5 * 60_000;
 
@@ -16,10 +16,12 @@ export interface WebhookOptions {
 }
 
 export interface AlarmReceiver {
-  readonly keepsAlarms: boolean;
+  readonly ends: AlarmFormat["ends"];
   /** Whether it gets all troubles, and not only merges. */
   readonly wantsTrouble?: boolean;
   send(alarm: Alarm): Promise<Result<void, WebhookFailure>>;
+  /** The alerts that Alertmanager has under our names. */
+  list(): Promise<Result<unknown, WebhookFailure>>;
 }
 
 /** Undefined if the options name none. */
@@ -42,9 +44,10 @@ export function alarmReceiver({
   if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
 
   return ok({
-    keepsAlarms: format.keepsAlarms === true,
+    ends: format.ends,
     wantsTrouble: alarmOn === "trouble",
     send: (alarm) => postJson(parsed.value, format.body(alarm)),
+    list: () => getJson(parsed.value, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),
   });
 }
 
@@ -57,6 +60,7 @@ export async function sendTestAlarm({ webhook = true, ...options }: WebhookOptio
     pool: "",
     text: "This is a test of Lanekeeper's alarm for merged gossip pools. No pool was read.",
     finding: undefined,
+    labels: { alertname: "LanekeeperTest", severity: "info" },
     startsAtMs: nowMs,
     endsAtMs: nowMs + TEST_LASTS_MS,
   });

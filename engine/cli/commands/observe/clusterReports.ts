@@ -4,7 +4,7 @@ import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
 import { asOnePool } from "../../../view/meant.ts";
-import type { Problem, Report } from "../../../view/report/report.ts";
+import type { Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/view.ts";
 import { WholeCluster } from "../../../view/wholeCluster.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
@@ -65,25 +65,22 @@ export class ClusterReports {
     return this.isOnePool ? asOnePool(view) : view;
   }
 
-  /**
-   * An alarm carries the name of a pool, so each problem is sent by the one that shows it. A guest speaks for its APIs,
-   * and the second of two addresses that are one pool for both.
-   */
-  problemsSentBy(session: LocalSession): Problem[] {
-    const apis = [...this.guests].flatMap(([api, guest]) => (guest === session ? api : []));
-    const ids = [session, ...apis].map(({ view }) => view?.info.id);
-    const own = this.of(session);
-    const all = [...this.all().values()];
+  /** A cluster's report, even before its first answer. Of two addresses that are one pool, the second reports that. */
+  toTrack(main: LocalSession): Report {
+    const own = this.all().get(main);
+    if (own === undefined) return makeReport({ isFailing: main.problem !== undefined, cause: main.problem });
 
-    const { problems, notes } = own.report;
-    return [...problems, ...notes].filter(({ live }) => {
-      if (live === undefined || !ids.includes(live.view.info.id) || this.guests.has(session)) return false;
-      const [first, second] = all.filter(({ whole }) => whole.pools[0]?.compared.includes(live.finding));
+    const all = [...this.all().values()];
+    const problems = own.report.problems.filter(({ live }) => {
+      const [first, second] = all.filter(
+        ({ whole }) => live && whole.pools[0]?.compared.includes(live.finding),
+      );
       return (
         first === undefined ||
-        (second === own && first.report.problems.some((each) => each.live?.finding === live.finding))
+        (second === own && first.report.problems.some((each) => each.live?.finding === live?.finding))
       );
     });
+    return { ...own.report, problems };
   }
 
   all(): ReadonlyMap<LocalSession, ReportedCluster> {
@@ -101,7 +98,7 @@ export class ClusterReports {
       const { view } = session;
       return view === undefined || this.guests.has(session)
         ? []
-        : { session, name, view, source: words.reading(view) };
+        : { session, name, view, words, source: words.reading(view) };
     });
 
     // In Kubernetes, the pods show whether two pools are one.
@@ -120,7 +117,8 @@ export class ClusterReports {
           { view: this.viewOf(main.session), nowMs, compared: found[at] ?? [] },
           others,
         );
-        return [main.session, { whole, report: makeReport({ cluster: whole }) }];
+        const { source = "" } = main.words.hints();
+        return [main.session, { whole, report: makeReport({ cluster: whole }, { source }) }];
       }),
     );
   }

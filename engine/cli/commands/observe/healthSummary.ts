@@ -31,10 +31,6 @@ export class HealthSummary {
     for (const id of [...this.seen.keys()].slice(0, -FINDINGS_MAX)) this.seen.delete(id);
   }
 
-  hasSeen(findingId = ""): boolean {
-    return this.seen.has(findingId);
-  }
-
   /** `words` give the arguments with which the pool can be checked. */
   document(last: PoolView, { problems }: Report, pool: string, words?: PoolWords): Document {
     const lasting = last.findings.filter(isAboutHealth);

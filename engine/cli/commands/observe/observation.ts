@@ -1,4 +1,4 @@
-/** One run of `observe`. It gives each pool of the watch its printer, metrics, alarm and recording, once that pool answers. */
+/** One run of `observe`. It gives each pool of the watch its printer, metrics and recording, once that pool answers. */
 import { t } from "../../../base/message.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import type { ApiFlags } from "../../../io/network/apiAccess.ts";
@@ -13,7 +13,6 @@ import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterReports } from "./clusterReports.ts";
-import { PoolAlarm } from "./poolAlarm.ts";
 import type { PoolMetrics } from "./poolMetrics.ts";
 import {
   ComparisonPrinter,
@@ -22,6 +21,7 @@ import {
   type PrintOptions,
   type ShownPool,
 } from "./poolPrinter.ts";
+import { WatchedIncidents } from "./watchedIncidents.ts";
 
 export interface ObserveOptions extends PoolAccess, WebhookOptions, PrintOptions {
   readonly attach?: "shadow" | "member";
@@ -66,7 +66,7 @@ export class Observation {
   private readonly reports: ClusterReports;
   private readonly comparisons: ComparisonPrinter;
   private readonly printers: PoolPrinter[] = [];
-  private readonly alarms: PoolAlarm[] = [];
+  private readonly incidents: WatchedIncidents | undefined;
   private recording: RunningRecording | undefined;
   private readonly codes: number[] = [];
 
@@ -79,6 +79,8 @@ export class Observation {
   ) {
     this.reports = new ClusterReports(cluster, options.onePool === true);
     this.comparisons = new ComparisonPrinter(options);
+    if (options.once !== true)
+      this.incidents = new WatchedIncidents(cluster, this.reports, this, options, receivers.webhook);
   }
 
   /** Whether any pool is being printed, or may still answer. */
@@ -108,7 +110,7 @@ export class Observation {
   /** Returns the worst exit code of all pools. */
   end(): number {
     for (const printer of this.printers) printer.printSummary();
-    for (const alarm of this.alarms) alarm.end();
+    this.incidents?.end();
     this.recording?.stop();
 
     const { attach, yesJoin } = this.options;
@@ -135,17 +137,16 @@ export class Observation {
     if (isMain && !this.showTable(session, pool)) return;
     if (options.once === true) return;
 
+    // A merge is told at once, and before the command that separates it.
+    session.subscribe({
+      handle: (update) => update.kind === "delta" && update.delta.findings && this.incidents?.renew(),
+    });
+
     // The guest of its cluster reports the same members and the same Raft.
     const printer = new PoolPrinter(pool, options);
     if (isNamed(session.pool) && !isMain) return session.subscribe(onlySilences(printer));
     this.printers.push(printer);
     session.subscribe(printer);
-
-    if (receivers.webhook === undefined) return;
-    const read = () => ({ view: pool.view(), problems: this.reports.problemsSentBy(session) });
-    const alarm = new PoolAlarm(receivers.webhook, name, warn, read);
-    this.alarms.push(alarm);
-    session.subscribe(alarm);
   }
 
   /** Returns false if the pool can't be recorded as asked. */
@@ -172,16 +173,25 @@ export class Observation {
   }
 
   private describe(session: LocalSession): ShownPool {
-    const { cluster, reports, options } = this;
-    const tables = cluster.named.filter((named) => reports.mainOf(named) === named).length;
-    const isInKubernetes = session.pool.api?.kind === "kubernetes";
+    const { reports } = this;
     return {
-      title: tables > 1 || isInKubernetes || options.federation === true ? this.nameOf(session) : "",
+      title: this.titleOf(session),
       words: this.wordsOf(session),
-      isCompared: tables > 1 && !isInKubernetes,
+      isCompared: this.hasSeveralTables && session.pool.api?.kind !== "kubernetes",
       view: () => reports.viewOf(session),
       cluster: () => reports.of(session),
     };
+  }
+
+  private get hasSeveralTables(): boolean {
+    return this.cluster.named.filter((named) => this.reports.mainOf(named) === named).length > 1;
+  }
+
+  titleOf(session: LocalSession): string {
+    const isInKubernetes = session.pool.api?.kind === "kubernetes";
+    return this.hasSeveralTables || isInKubernetes || this.options.federation === true
+      ? this.nameOf(session)
+      : "";
   }
 
   private wordsOf(session: LocalSession): PoolWords {
@@ -193,7 +203,7 @@ export class Observation {
   }
 
   /** The pool's name in titles, metrics and alarms. */
-  private nameOf(session: LocalSession): string {
+  nameOf(session: LocalSession): string {
     const typed = this.given[this.cluster.named.indexOf(session)];
     return typed?.name ?? (session.pool.poolType === "wan" ? this.wanName : session.pool.name);
   }

@@ -11,10 +11,13 @@ import type { PoolEvent } from "../../../view/event.ts";
 import { eventSentence } from "../../../view/eventWords.ts";
 import { isMerge } from "../../../view/findingKinds.ts";
 import { clockText } from "../../../view/formatting.ts";
+import { opensIncident, type IncidentEvent } from "../../../view/incidents/track.ts";
+import { incidentSentence } from "../../../view/incidents/words.ts";
 import { leadershipIn } from "../../../view/poolFacts.ts";
 import { publicKindOf } from "../../../view/publicNames.ts";
+import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
-import { findingsIn, hasProblem, reportDocument, shareOf } from "../../../view/report/report.ts";
+import { findingsIn, hasProblem, reportDocument, shareOf, type Report } from "../../../view/report/report.ts";
 import { isRingView } from "../../../view/ring.ts";
 import { isLastElected } from "../../../view/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/servers.ts";
@@ -61,6 +64,8 @@ export class PoolPrinter implements UpdateSink {
   private readonly showLeaders: (delta: ViewDelta) => void;
   private lastPlan: string;
   private isOutOfReach = false;
+  /** The ids of the findings whose start was printed here. */
+  private readonly warnings = new Set<string>();
 
   constructor(
     private readonly pool: ShownPool,
@@ -96,21 +101,33 @@ export class PoolPrinter implements UpdateSink {
   }
 
   private printEvents(events: readonly PoolEvent[]): void {
-    const { title, isCompared } = this.pool;
-    const { output, federation = false } = this.options;
+    const { title } = this.pool;
+    const { output } = this.options;
     const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;
 
     for (const event of events) {
       const finding = view?.findings.find(({ id }) => id === event.finding);
-      const isAboutFinding = event.kind === "healthFound" || event.kind === "healthEnded";
-      const isOverruled = isAboutFinding && finding === undefined && !this.summary.hasSeen(event.finding);
-      if (federation && output === "text" && isOverruled) continue;
+      if (output === "text" && !this.isToBePrinted(event)) continue;
 
       if (output === "text" && streams().stdout.isTTY === true) printForPeople(event, title, finding);
       else print(eventText(event, output, title, view && finding && namedFinding(view, finding)));
     }
 
-    if (isCompared && events.some(({ kind }) => kind === "memberJoined")) this.followFindings();
+    if (this.pool.isCompared && events.some(({ kind }) => kind === "memberJoined")) this.followFindings();
+  }
+
+  /** In text, an error is told by its incident, and what another pool overrules isn't told at all. */
+  private isToBePrinted({ kind, finding: id }: PoolEvent): boolean {
+    if (id === undefined) return true;
+    if (kind === "healthEnded") return this.warnings.delete(id);
+
+    const finding = this.pool.view().findings.find((each) => each.id === id);
+    const problem = liveAmong(this.pool.cluster().report.problems).find(
+      ({ live }) => live.finding === finding,
+    );
+    if (problem === undefined || opensIncident(problem)) return false;
+    this.warnings.add(id);
+    return true;
   }
 
   private followFindings(): void {
@@ -133,6 +150,41 @@ export class PoolPrinter implements UpdateSink {
     const counted = [...problems, ...notes].map(({ live }) => live?.finding);
     return { ...view, findings: view.findings.filter((finding) => counted.includes(finding)) };
   }
+}
+
+/** JSON has every finding of every pool as an event, so there an incident is a `note` that scripts don't count twice. */
+export function printIncident(
+  event: IncidentEvent,
+  report: Report,
+  pool: string,
+  { output }: PrintOptions,
+): void {
+  const { incident } = event;
+  const problem = "problem" in event ? event.problem : undefined;
+  const isBlind = incident.topic === "blind";
+  if ((isBlind && event.kind === "changed") || (problem?.live && isCompared(problem.live))) return;
+
+  const line = {
+    atMs: Date.now(),
+    kind: "note",
+    member: "",
+    by: "",
+    incarnation: 0,
+    detail: incidentSentence(event, report),
+  } as const;
+  if (output === "json") return print(eventText(line, output, pool));
+
+  const found = incident.topic === "merge" ? "mixFound" : "healthFound";
+  const kind = isBlind || event.kind === "unread" ? "note" : event.kind === "ended" ? "healthEnded" : found;
+  if (streams().stdout.isTTY === true) return printForPeople(line, pool, problem?.live?.finding);
+  print(
+    eventText(
+      { ...line, kind },
+      output,
+      pool,
+      problem?.live && namedFinding(problem.live.view, problem.live.finding),
+    ),
+  );
 }
 
 /** Returns a handler that prints leader changes. It uses standard error, because scripts read the events on stdout. */

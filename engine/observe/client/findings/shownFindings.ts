@@ -37,7 +37,7 @@ export class ShownFindings {
     for (const { finding, endsAtMs } of missing) {
       if (nowMs < endsAtMs || !isAboutHealth(finding) || isReplaced(finding, found)) continue;
       const detail = msg`No longer seen: ${toPlain(finding).sentence}`;
-      this.notify(nowMs, finding, { kind: "healthEnded", detail });
+      this.notify(nowMs, finding, { kind: "healthEnded", detail, finding: finding.id });
     }
     const lingering = missing.filter((known) => this.lingers(nowMs, known, found));
     const current = found.map((finding) => this.announce(nowMs, this.steadied(finding)));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ALARM_FORMATS } from "../../../../../engine/cli/commands/observe/alarmFormats.ts";
 
 const text = "<!channel> & [this](https://example.org) joined";
-const alarm = { pool: "dc1", text, finding: undefined, startsAtMs: 0, endsAtMs: 1 };
+const alarm = { pool: "dc1", text, finding: undefined, labels: {}, startsAtMs: 0, endsAtMs: 1 };
 
 it("a member's name notifies no channel in Slack", () => {
   expect(ALARM_FORMATS.slack.body(alarm)).toEqual({

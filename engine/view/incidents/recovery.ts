@@ -1,0 +1,130 @@
+/** Whether a symptom is over. That it is missing from a report proves nothing: what showed it must have been read again. */
+import { kindRow } from "../findingKinds.ts";
+import type { Check } from "../report/parts.ts";
+import { placesOf } from "../report/places.ts";
+import { hasProblem, type Problem, type Report } from "../report/report.ts";
+import { leadershipOf, type Seen } from "../seen.ts";
+import { isLeaderRead, type Leadership } from "../servers.ts";
+import {
+  ANY_KIND,
+  arePlacedAlike,
+  isOneTrouble,
+  isOutage,
+  isSame,
+  symptomOf,
+  type Symptom,
+} from "./symptom.ts";
+
+export const FACTS = [
+  "list",
+  "wholeList",
+  "gossip",
+  "wan",
+  "links",
+  "rings",
+  "leader",
+  "followers",
+  "requests",
+] as const;
+type Fact = (typeof FACTS)[number];
+
+/** Something that was read, whether good or bad. The datacenter is "" if it is about all of them. */
+export type Reading = readonly [fact: Fact, datacenter: string];
+
+const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
+  members: ["list", "wholeList", "gossip"],
+  network: ["list", "gossip"],
+  merges: ["list", "wholeList", "gossip"],
+  rings: ["list", "rings"],
+  servers: ["list", "leader", "followers"],
+  leader: ["leader", "followers", "requests"],
+  wan: ["wan", "links", "requests"],
+};
+
+/** What must be read again to end the problem: all that bears on it, and is being read while it shows. */
+export function readingsBehind(
+  { finding, check, subject, status, live }: Problem,
+  { seen }: Report,
+): Reading[] {
+  if (status === "unchecked") return [];
+
+  const facts = [...NEEDED[kindRow(finding?.kind ?? "")?.check ?? check], live?.view.info.poolType];
+  const places = placesOf(subject);
+  return readingsIn(seen).filter(
+    ([fact, place]) =>
+      facts.includes(fact) && (place === "" || places.length === 0 || places.includes(place)),
+  );
+}
+
+export function recoveryOf(
+  symptom: Symptom & { readonly needs: readonly Reading[] },
+  report: Report,
+): "bad" | "unread" | "good" {
+  const isSilent = hasProblem(report, "silent", "waiting");
+  if (symptom.topic !== "blind" && isSilent) return "unread";
+  if (isSilent || report.problems.some((problem) => keepsOpen(problem, symptom))) return "bad";
+
+  const current = readingsIn(report.seen);
+  const isRead = ([fact, place]: Reading): boolean =>
+    current.some(([other, at]) => other === fact && (place === "" || at === place)) ||
+    isRemoved(place, current, report);
+  return symptom.needs.every(isRead) ? "good" : "unread";
+}
+
+/** The symptom itself, or a weaker sign of it: the merge is still possible, or the slow member has now failed. */
+function keepsOpen(problem: Problem, symptom: Symptom): boolean {
+  const other = symptomOf(problem);
+  if (isSame(symptom, other) || (symptom.kind === ANY_KIND && problem.status !== "warning")) return true;
+  if (problem.kind === "merge") return isOneTrouble(symptom, other);
+  if (problem.status === "error" || symptom.topic === "blind") return false;
+
+  // A request to the leader has just failed.
+  if (other.topic === "blind")
+    return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
+  if (problem.kind === "question") return symptom.topic === "merge";
+  if (problem.kind === "returned" || !isOneTrouble(symptom, other)) return false;
+
+  if (other.kind === symptom.kind) return true;
+  if (isOutage(symptom)) return isOutage(other);
+  return problem.finding === undefined && symptom.names.every((name) => other.names.includes(name));
+}
+
+/** Whether the federation was read, and no longer has this datacenter. */
+function isRemoved(place: string, current: readonly Reading[], { seen, problems }: Report): boolean {
+  if (["", ...seen.clusters, ...seen.remote].includes(place)) return false;
+  const isFederationRead = current.some(([fact]) => fact === "wan" || fact === "requests");
+  return isFederationRead && !problems.some(({ status }) => status === "unchecked");
+}
+
+function readingsIn(seen: Seen): Reading[] {
+  const { lists = [], links, rings, servers } = seen;
+  const ofAll = {
+    wan: lists.some(({ poolType }) => poolType === "wan"),
+    links: links !== undefined && links.passing + links.failing > 0,
+    rings: rings === "read",
+  };
+  return [
+    ...readAt("", ofAll),
+    ...lists
+      .filter(({ poolType }) => poolType === "lan")
+      .flatMap((each) =>
+        readAt(each.datacenter, { list: true, wholeList: each.isWhole, gossip: each.isByGossip }),
+      ),
+    ...[...new Set(servers.map(({ cluster }) => cluster))].flatMap((name) =>
+      ofServers(leadershipOf(name, seen)),
+    ),
+  ];
+}
+
+function ofServers(servers: Leadership): Reading[] {
+  const { cluster, leader, areFollowersRead, isAutopilotRead = false, proof } = servers;
+  return readAt(cluster, {
+    leader: isLeaderRead(servers),
+    followers: Boolean(leader) && (areFollowersRead || isAutopilotRead),
+    requests: proof === "reached" || proof === "broken",
+  });
+}
+
+function readAt(datacenter: string, facts: Partial<Record<Fact, boolean>>): Reading[] {
+  return FACTS.filter((fact) => facts[fact]).map((fact) => [fact, datacenter]);
+}

@@ -1,0 +1,167 @@
+/** What an incident remembers of a problem, and how two of those relate. It is plain data, so it can be stored. */
+import { forbidsCut, isAboutHealth, kindRow } from "../findingKinds.ts";
+import { placesOf } from "../report/places.ts";
+import type { Problem } from "../report/report.ts";
+import { areOneCut, type Subject } from "../subject.ts";
+
+/**
+ * `nearMerge`: pools may merge at any moment. `servers`: a datacenter's servers, its leader or its links.
+ * `blind`: a source of ours has stopped answering.
+ */
+export const TOPICS = ["merge", "nearMerge", "servers", "members", "blind"] as const;
+export type Topic = (typeof TOPICS)[number];
+
+export interface Symptom {
+  readonly topic: Topic;
+  /** The kind of its finding, or else of its problem. */
+  readonly kind: string;
+  readonly subject: Subject;
+  /** The members that it names, without the `.datacenter` of a WAN pool. */
+  readonly names: readonly string[];
+  /** What it costs, such as `outage ams` or `server ams srv-1`. A new harm makes an incident worse. */
+  readonly harms: readonly string[];
+}
+
+/** The kind of a symptom of which nothing is known. It ends when the report has neither an error nor a gap. */
+export const ANY_KIND = "any";
+
+const NAMES_MAX = 20;
+const CUTS = ["wanUnreachable", "forwardingFails", "offWan", "split"];
+
+export function symptomOf(problem: Problem): Symptom {
+  const { subject } = problem;
+  const names = problem.names.slice(0, NAMES_MAX).map((name) => shortName(name, subject));
+  const symptom = {
+    topic: topicOf(problem),
+    kind: problem.finding?.kind ?? problem.kind,
+    subject: subject.kind === "members" ? { ...subject, names: [] } : subject,
+    names: names.sort(),
+    harms: [],
+  };
+  return { ...symptom, harms: harmsOf(problem, symptom) };
+}
+
+function shortName(name: string, subject: Subject): string {
+  const place = placesOf(subject).find((each) => name.endsWith(`.${each}`));
+  return place === undefined ? name : name.slice(0, -place.length - 1);
+}
+
+function topicOf(problem: Problem): Topic {
+  const { kind, finding, status, check } = problem;
+  if (kind === "merge" || kind === "pastMerge") return "merge";
+  if (status === "unchecked") return "blind";
+  if (check === "merges") return "nearMerge";
+
+  const isService = stopsWrites(problem) || costsServers(problem);
+  return isService || CUTS.includes(finding?.kind ?? kind) ? "servers" : "members";
+}
+
+function stopsWrites({ kind, finding, tone }: Problem): boolean {
+  return tone === "outage" || kind === "election" || kindRow(finding?.kind ?? "")?.isOutage === true;
+}
+
+function costsServers({ finding }: Problem): boolean {
+  return finding !== undefined && isAboutHealth(finding) && kindRow(finding.kind)?.check === "servers";
+}
+
+function harmsOf(problem: Problem, { topic, kind, subject, names }: Symptom): string[] {
+  if (topic === "merge") return harmsOfMerge(problem);
+  if (topic === "blind") return unreadParts(problem);
+  if (CUTS.includes(kind)) return problem.tone === "outage" ? ["cut"] : [];
+
+  const place = placesOf(subject).join();
+  const servers = costsServers(problem) ? names.map((name) => `server ${place} ${name}`) : [];
+  return stopsWrites(problem) ? [outageIn(place), ...servers] : servers;
+}
+
+function harmsOfMerge({ kind, finding }: Problem): string[] {
+  if (kind === "pastMerge" || finding === undefined) return [];
+  return [
+    "merged",
+    ...(finding.certainty === "certain" ? ["certain"] : []),
+    ...(forbidsCut(finding) ? ["raft"] : []),
+  ];
+}
+
+function unreadParts({ kind, check }: Problem): string[] {
+  if (kind === "silent") return ["members unread", "raft unread", "all unread"];
+  return [check === "leader" || check === "servers" ? "raft unread" : "members unread"];
+}
+
+function outageIn(place: string): string {
+  return `outage ${place}`;
+}
+
+export function isOutage({ harms, subject }: Symptom): boolean {
+  return harms.includes("cut") || harms.includes(outageIn(placesOf(subject).join()));
+}
+
+/** Whether it costs something that none of the others does. Nothing is worse than an outage in the same place. */
+export function isWorse(symptom: Symptom, others: readonly Symptom[]): boolean {
+  const known = others.flatMap(({ harms }) => harms);
+  if (known.includes(outageIn(whereIs(symptom).join()))) return false;
+  return symptom.harms.some((harm) => !known.includes(harm));
+}
+
+export function isSame(a: Symptom, b: Symptom): boolean {
+  const keyOf = (each: Symptom): string => JSON.stringify([each.kind, whereIs(each), each.names, each.harms]);
+  return (
+    a.kind === b.kind &&
+    keyOf(a) === keyOf(b) &&
+    (a.subject.kind !== "link" || areOneCut(a.subject, b.subject))
+  );
+}
+
+/** srv-1 of ams is down, then ams has no leader, then fra doesn't reach ams: all are one trouble. */
+export function isOneTrouble(known: Symptom, next: Symptom): boolean {
+  const isOfMembers = ({ topic }: Symptom): boolean => topic === "servers" || topic === "members";
+  if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
+  if (known.topic === "blind") return true;
+  if (known.topic === "merge") return isOneMerge(known, next);
+
+  const areCuts = CUTS.includes(known.kind) && CUTS.includes(next.kind);
+  if (areCuts && areOneCut(known.subject, next.subject)) return true;
+  if ((known.subject.kind === "link" && next.subject.kind === "link") || !arePlacedAlike(known, next))
+    return false;
+
+  if (known.topic === "servers" && next.topic === "servers") return true;
+  return shareNames(known, next) || isSame(known, next);
+}
+
+/** A further datacenter is another merge. Where the sides have no names, so are other members. */
+function isOneMerge(known: Symptom, next: Symptom): boolean {
+  const sides = placesOf(known.subject);
+  if (sides.length > 0 && !placesOf(next.subject).every((side) => sides.includes(side))) return false;
+
+  const areBothListed = known.kind === next.kind && known.names.length > 0 && next.names.length > 0;
+  return sides.length > 1 || !areBothListed || shareNames(known, next) || next.names.length === NAMES_MAX;
+}
+
+/**
+ * Whether `next` is to be expected while `known` lasts: in a datacenter that is down, clients fail and its pool gives no
+ * list; and a dead server's API doesn't answer. It becomes an incident only if it outlasts that.
+ */
+export function explains(known: Symptom, next: Symptom): boolean {
+  if (next.kind === "silent" || (next.topic !== "blind" && next.topic !== "members")) return false;
+  if (known.topic !== "servers" || !arePlacedAlike(known, next)) return false;
+
+  // Behind a cut link, clients still reach their own servers.
+  if (next.topic === "members") return isOutage(known) && !known.harms.includes("cut");
+  return isOutage(known) || shareNames(known, next);
+}
+
+function shareNames(a: Symptom, b: Symptom): boolean {
+  return a.names.some((name) => b.names.includes(name));
+}
+
+/** What has no place may be anywhere. */
+export function arePlacedAlike(a: Symptom, b: Symptom): boolean {
+  const [here, there] = [whereIs(a), whereIs(b)];
+  return here.length === 0 || there.length === 0 || here.some((place) => there.includes(place));
+}
+
+/** Of a link, the end that isn't reached: a datacenter that is down looks like a cut link at first. */
+function whereIs({ subject }: Symptom): readonly string[] {
+  if (subject.kind === "source") return subject.datacenter ? [subject.datacenter] : [];
+  return subject.kind === "link" ? subject.between.slice(1) : placesOf(subject);
+}

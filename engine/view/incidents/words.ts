@@ -1,0 +1,43 @@
+/** An incident in one line, for a page or a terminal. */
+import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { utcText } from "../../base/time.ts";
+import { durationText } from "../formatting.ts";
+import type { Problem, Report } from "../report/report.ts";
+import type { Incident, IncidentEvent } from "./track.ts";
+
+export function incidentSentence(event: IncidentEvent, report: Report): Message {
+  if (event.kind === "ended") return endSentence(event.incident, event.endedAtMs);
+  return event.kind === "unread" ? unreadSentence(event.incident) : withStep(event.problem, report);
+}
+
+export function withStep(problem: Problem, report: Report): Message {
+  return msg`${sentenceOf(problem)} First safe step: ${stepOf(problem, report)}`;
+}
+
+/** An outage begins with its label, because its sentence may name only servers. */
+export function sentenceOf({ tone, status, label, sentence, cause }: Problem): Message {
+  if (status === "unchecked")
+    return joinMessages([msg`Lanekeeper may miss an outage.`, sentence, cause?.message ?? ""]);
+  return tone === "outage" ? msg`${label}. ${sentence}` : sentence;
+}
+
+export function stepOf(problem: Problem, report: Report): Message {
+  if (problem.cause?.advice) return problem.cause.advice;
+  return joinMessages(
+    (report.steps.get(problem) ?? []).flatMap(({ text, commands = [] }) => [
+      text,
+      ...commands.map((line) => msg`\`${line}\``),
+    ]),
+  );
+}
+
+export function unreadSentence({ label, startedAtMs, unreadSinceMs = startedAtMs }: Incident): Message {
+  return msg`Not read since ${utcText(unreadSinceMs)}, so it may still last: ${label}`;
+}
+
+export function endSentence({ topic, label, startedAtMs }: Incident, endedAtMs: number): Message {
+  const duration = durationText(endedAtMs - startedAtMs);
+  return topic === "blind"
+    ? msg`Lanekeeper reads the cluster again, after ${duration}.`
+    : msg`Over after ${duration}: ${label}`;
+}

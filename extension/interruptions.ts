@@ -1,0 +1,47 @@
+/** Which events of incidents interrupt the user. Being away, a single server and an end don't. No VS Code here. */
+import { titleOf } from "../engine/view/findingKinds.ts";
+import { clockText } from "../engine/view/formatting.ts";
+import { isOutage, symptomOf } from "../engine/view/incidents/symptom.ts";
+import type { IncidentEvent } from "../engine/view/incidents/track.ts";
+import { isCompared, placesOf } from "../engine/view/report/places.ts";
+import type { Problem } from "../engine/view/report/report.ts";
+import { showSamePool } from "../engine/view/sameCluster.ts";
+import type { PoolFinding } from "../engine/view/wholeCluster.ts";
+import { t } from "../webview/l10n.ts";
+
+export function interruptionFor(event: IncidentEvent): "merge" | "nearMerge" | "outage" | undefined {
+  if (event.kind !== "opened" && event.kind !== "worsened") return undefined;
+
+  const { problem, incident } = event;
+  if (problem.finding?.kind === "reusedAddress") return "nearMerge";
+  if (problem.kind !== "merge") return isOutage(symptomOf(problem)) ? "outage" : undefined;
+
+  // The first notification is still on screen when a merge becomes certain.
+  return incident.symptoms.filter(({ harms }) => harms.length > 0).length === 1 ? "merge" : undefined;
+}
+
+/** Two observed clusters that have merged each have an incident. The one that names members has more to offer. */
+export function unannounced<Merge extends PoolFinding>(
+  merges: readonly Merge[],
+  announced: readonly PoolFinding[],
+): Merge[] {
+  const sorted = [...merges].sort((a, b) => Number(isCompared(a)) - Number(isCompared(b)));
+  return sorted.filter(({ view }, at) =>
+    [...announced, ...sorted.slice(0, at)].every(
+      (other) => other.view.info.id === view.info.id || !showSamePool(other.view, view),
+    ),
+  );
+}
+
+/** A notification can't be updated or withdrawn, so this has no counts. */
+export function outageText(
+  { subject, finding, label }: Problem,
+  clusterName: string,
+  sinceMs: number,
+): string {
+  const time = clockText(sinceMs);
+  const what = finding === undefined ? label : titleOf(finding.kind);
+  return subject.kind === "link"
+    ? t`Outage between ${subject.between[0]} and ${subject.between[1]}, seen at ${time}: ${what}.`
+    : t`Outage in ${placesOf(subject).join(", ") || clusterName}, seen at ${time}: ${what}.`;
+}

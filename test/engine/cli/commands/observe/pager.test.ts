@@ -1,0 +1,223 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { fail, ok } from "../../../../../engine/base/result.ts";
+import { ALARM_FORMATS, type Alarm } from "../../../../../engine/cli/commands/observe/alarmFormats.ts";
+import { parseEarlierAlerts } from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
+import { Pager } from "../../../../../engine/cli/commands/observe/pager.ts";
+import { inherit } from "../../../../../engine/view/incidents/track.ts";
+import { Story } from "../../../view/incidents/story.ts";
+import type { WebhookFailure } from "../../../../../engine/io/network/webhook.ts";
+import type { FindingRow, PoolView } from "../../../../../engine/view/view.ts";
+import { samplePool } from "../../../../webview/samplePool.ts";
+import { reportOn } from "../../../view/judged.ts";
+
+const MERGE: FindingRow = {
+  id: "mix/P/dc1/dc2",
+  kind: "pools",
+  certainty: "likely",
+  sentence: "3 members of dc2 are in the LAN pool of dc1.",
+  evidence: [],
+  toBeCertain: "",
+  firstStep: "Remove the join.",
+  members: [],
+  sinceMs: 0,
+};
+const CERTAIN = { ...MERGE, certainty: "certain" } as const;
+const view = samplePool(20);
+
+const DOWN = { ...MERGE, id: "down", kind: "serversDown", sentence: "s3 is down.", firstStep: "Start it." };
+const OUTAGE = { ...DOWN, id: "outage", kind: "noLeader", sentence: "Nobody leads." };
+
+/** A watch whose receiver gives `failures` first, and accepts what comes after them. */
+function alarmWith(
+  format: keyof typeof ALARM_FORMATS,
+  failures: WebhookFailure[] = [],
+  wantsTrouble = false,
+) {
+  const sent: (Alarm & { atS: number; isEnd: boolean })[] = [];
+  const warnings: string[] = [];
+  const story = new Story();
+  let nowMs = 0;
+
+  const send = (alarm: Alarm) => {
+    sent.push({ ...alarm, atS: nowMs / 1_000, isEnd: alarm.endsAtMs <= nowMs });
+    const failure = failures.shift();
+    return Promise.resolve(failure === undefined ? ok(undefined) : fail(failure));
+  };
+  const { ends } = ALARM_FORMATS[format];
+  const pager = new Pager(
+    { ends, wantsTrouble, send },
+    (warning) => warnings.push(warning),
+    () => nowMs,
+  );
+
+  const see = async (findings: readonly FindingRow[], seconds: number, more: Partial<PoolView> = {}) => {
+    const report = reportOn({ ...view, findings, ...more });
+    for (let second = 0; second < seconds; second += 1) {
+      nowMs = story.nowMs;
+      for (const event of story.see(report, 1)) pager.handle(event, report, "dc1");
+      for (const incident of story.tracking.open) pager.reword(incident, report);
+      await pager.flush();
+    }
+  };
+  const takeOver = (alerts: unknown): void => {
+    for (const alert of parseEarlierAlerts(alerts)) {
+      story.tracking = inherit(story.tracking, [alert.incident]);
+      pager.inherit(alert);
+    }
+  };
+  return { see, takeOver, sent, warnings, times: () => sent.map(({ atS }) => atS) };
+}
+
+const refusals = (count: number, retryAfterMs = 0): WebhookFailure[] =>
+  Array.from({ length: count }, () => ({ reason: "it answered with status 503", retryAfterMs }));
+
+describe("a receiver that shows each message", () => {
+  it("gets a merge once, and once more when it is certain", async () => {
+    const { see, sent } = alarmWith("json");
+    for (const findings of [[], [MERGE], [MERGE], [CERTAIN], [MERGE], [CERTAIN]]) await see(findings, 100);
+    expect(sent.map(({ text }) => text)).toEqual(
+      Array(2).fill("dc1: 3 members of dc2 are in the LAN pool of dc1. First safe step: Remove the join."),
+    );
+  });
+
+  it("gets no merge that is only possible, and no other finding", async () => {
+    const { see, sent } = alarmWith("json");
+    await see(
+      [
+        { ...MERGE, certainty: "possible" },
+        { ...MERGE, id: "other", kind: "nameConflict" },
+      ],
+      5,
+    );
+    expect(sent).toEqual([]);
+  });
+
+  it("gets other troubles on request, and that no member answers", async () => {
+    const { see, sent } = alarmWith("json", [], true);
+    await see([DOWN, { ...DOWN, id: "perhaps", certainty: "possible" }], 10);
+    const problem = { kind: "timeout", message: "", advice: "" } as const;
+    const reporters = view.reporters.map((reporter) => ({ ...reporter, answeredAtMs: 1, problem }));
+    await see([DOWN], 30, { reporters, info: { ...view.info, attach: "shadow" } });
+    expect(sent.map(({ text }) => text)).toEqual([
+      "dc1: s3 is down. First safe step: Start it.",
+      expect.stringContaining("No member answers"),
+    ]);
+  });
+
+  it.each(["slack", "teams", "json"] as const)(
+    "hears of the end once, unless it is json: %s",
+    async (format) => {
+      const { see, sent } = alarmWith(format, [], true);
+      for (const findings of [[DOWN], [OUTAGE], []]) await see(findings, 90);
+      expect(sent.slice(2).map(({ text }) => text)).toEqual(
+        format === "json" ? [] : ["dc1: Over after 3 min: No leader"],
+      );
+    },
+  );
+
+  it("gets a merge again only if it was gone for a minute", async () => {
+    const { see, times } = alarmWith("json");
+    for (const goneS of [55, 65]) {
+      await see([MERGE], 5);
+      await see([], goneS);
+    }
+    await see([MERGE], 5);
+    expect(times()).toEqual([0, 130]);
+  });
+
+  it("is asked again while the merge lasts, with one warning", async () => {
+    const { see, times, warnings } = alarmWith("json", refusals(6));
+    await see([MERGE], 600);
+    expect(times()).toEqual([0, 1, 6, 26, 86, 146, 206]);
+    expect(warnings).toEqual([
+      expect.stringContaining("status 503"),
+      expect.stringContaining("now accepted"),
+    ]);
+  });
+
+  it("is left alone as long as it asks, but an hour at most", async () => {
+    const { see, times } = alarmWith("json", [...refusals(1, 30_000), ...refusals(1, Infinity)]);
+    await see([MERGE], 10);
+    await see([CERTAIN], 4_000);
+    expect(times()).toEqual([0, 30, 3_630]);
+  });
+
+  it("isn't asked after the merge has ended, and the loss is reported", async () => {
+    const { see, times, warnings } = alarmWith("json", refusals(99));
+    await see([MERGE], 2);
+    await see([], 600);
+    expect(times()).toEqual([0, 1, 6, 26]);
+    expect(warnings.at(-1)).toContain("never delivered");
+  });
+});
+
+describe("a receiver that keeps alarms", () => {
+  it("gets the alarm every minute, and its end until it accepts that", async () => {
+    const failures: WebhookFailure[] = [];
+    const { see, sent } = alarmWith("alertmanager", failures);
+    await see([MERGE], 130);
+    await see([], 55);
+    failures.push(...refusals(1));
+    await see([], 600);
+    expect(sent.map(({ atS, isEnd }) => (isEnd ? `end ${atS}` : atS))).toEqual([
+      0,
+      60,
+      120,
+      180,
+      "end 190",
+      "end 191",
+    ]);
+  });
+
+  it("gets one more alert for each worsening, and the end of all", async () => {
+    const { see, sent } = alarmWith("alertmanager", [], true);
+    for (const findings of [[DOWN], [OUTAGE], [DOWN], [OUTAGE], []]) await see(findings, 50);
+    const released = { alertname: "GossipPoolTrouble", severity: "critical", pool: "dc1" };
+    expect(sent.filter(({ isEnd }) => isEnd).map(({ labels }) => labels)).toEqual(
+      ["down", "outage", "outage@155000"].map((finding) => ({ ...released, finding })),
+    );
+    expect(sent[0]).toMatchObject({ startsAtMs: 5_000, endsAtMs: 5_000 + 24 * 3_600_000 });
+  });
+
+  it("gets no second alert from a restarted watcher, but the end of the first", async () => {
+    const [first, second] = [alarmWith("alertmanager", [], true), alarmWith("alertmanager", [], true)];
+    await first.see([OUTAGE], 10);
+    second.takeOver(first.sent.flatMap(ALARM_FORMATS.alertmanager.body));
+    await second.see([{ ...OUTAGE, id: "other", kind: "quorumLost" }], 100);
+    await second.see([], 40);
+    expect(second.sent.map(({ labels, isEnd }) => `${labels["finding"]} ${isEnd}`)).toEqual([
+      "outage false",
+      "outage false",
+      "outage false",
+      "outage true",
+    ]);
+  });
+
+  it("gets the end of stored alerts once all is read as good, but not of Prometheus's", async () => {
+    const stored = JSON.parse(readFileSync("test/fixtures/stored/v1/alerts.json", "utf8")) as object[];
+    const ofPrometheus = {
+      ...stored[0],
+      labels: { alertname: "GossipPoolsMixed", severity: "critical", pool: "dc1" },
+    };
+    const { see, takeOver, sent } = alarmWith("alertmanager");
+    takeOver([...stored, ofPrometheus, null]);
+    await see([], 300, { isSilent: true });
+    await see([], 100);
+    expect(sent.flatMap(({ labels, isEnd, atS }) => (isEnd ? `${labels["finding"]} ${atS}` : []))).toEqual([
+      "silent 390",
+      "down 390",
+    ]);
+  });
+
+  it("gets no end while the pool doesn't answer, or the merge is still possible", async () => {
+    const { see, sent } = alarmWith("alertmanager");
+    const problem = { kind: "timeout", message: "", advice: "" } as const;
+    const reporter = { member: 0, address: "", answeredAtMs: 0, problem };
+    const reporters = [{ ...reporter, states: new Uint8Array(), incarnations: new Uint32Array() }];
+    await see([MERGE], 5);
+    await see([], 300, { reporters });
+    await see([{ ...MERGE, certainty: "possible" }], 300);
+    expect(sent.map(({ isEnd }) => isEnd)).toEqual(Array(11).fill(false));
+  });
+});

@@ -1,0 +1,194 @@
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { inherit, startTracking } from "../../../../engine/view/incidents/track.ts";
+import { incidentSentence } from "../../../../engine/view/incidents/words.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { shareOf, type Report } from "../../../../engine/view/report/report.ts";
+import type { ServerSummary } from "../../../../engine/view/servers.ts";
+import type { FindingRow, PoolView } from "../../../../engine/view/view.ts";
+import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
+import { reportOn } from "../judged.ts";
+import { Story } from "./story.ts";
+
+const SERVERS = { fra: "fra-s1 fra-s2 fra-s3", ams: "ams-s1 ams-s2 ams-s3" };
+const FRA = askedAt(poolOf("lan", { fra: `${SERVERS.fra} web-1` }), "fra-s1");
+const AMS = askedAt(poolOf("lan", { ams: `${SERVERS.ams} web-1` }), "ams-s1");
+const WAN = poolOf("wan", SERVERS);
+const NOBODY = /^$/;
+
+const outage = (view: PoolView, kind: string, name: string) =>
+  withFinding(view, kind, NOBODY, { subject: { kind: "datacenter", name } });
+const merge = (view: PoolView, other: string, more: Partial<FindingRow> = {}) =>
+  withFinding(view, "pools", /web/, {
+    id: other,
+    subject: { kind: "sides", datacenters: ["fra", other] },
+    ...more,
+  });
+
+function led(view: PoolView, more: Partial<ServerSummary> = {}): PoolView {
+  const servers = {
+    cluster: "fra",
+    size: 3,
+    running: 3,
+    leader: "fra-s1",
+    mayFail: 1,
+    areFollowersRead: false,
+  };
+  return { ...view, servers: [{ ...servers, proof: "reached", isAutopilotRead: true, ...more }] };
+}
+
+function silent(view: PoolView): PoolView {
+  const problem = { kind: "tls", message: "The certificate has expired.", advice: "Renew it." } as const;
+  return { ...view, reporters: view.reporters.map((each) => ({ ...each, problem })) };
+}
+
+/** The events of each report, which is shown for 100 s. */
+function play(...reports: Report[]): string[] {
+  const story = new Story();
+  return reports.map((report) =>
+    story
+      .see(report, 100)
+      .map(({ kind }) => kind)
+      .join(" "),
+  );
+}
+
+const HEALTHY = reportOn(FRA);
+const SERVER_DOWN = reportOn(withFinding(FRA, "serversDown", /s2/));
+const NO_LEADER = reportOn(outage(FRA, "noLeader", "fra"));
+const QUORUM_LOST = reportOn(withFinding(FRA, "quorumLost", /s[23]/));
+const CUT = withFinding(WAN, "wanUnreachable", NOBODY, {
+  subject: { kind: "link", between: ["fra", "ams"] },
+});
+
+describe("one trouble is one incident", () => {
+  it("from a dead server through an outage to its repair", () => {
+    expect(play(SERVER_DOWN, NO_LEADER, QUORUM_LOST, SERVER_DOWN, HEALTHY)).toEqual([
+      "opened",
+      "worsened",
+      "changed",
+      "changed",
+      "ended",
+    ]);
+  });
+
+  it("but a second outage in it is news, and so is a second server", () => {
+    expect(play(NO_LEADER, SERVER_DOWN, NO_LEADER)).toEqual(["opened", "changed", "worsened"]);
+    expect(play(SERVER_DOWN, reportOn(withFinding(FRA, "serversDown", /s[23]/)))).toEqual([
+      "opened",
+      "worsened",
+    ]);
+  });
+
+  it("also if it comes and goes", () => {
+    const story = new Story();
+    const events = [NO_LEADER, HEALTHY, NO_LEADER, HEALTHY].flatMap((report) => story.see(report, 20));
+    expect(events.map(({ kind }) => kind)).toEqual(["opened"]);
+  });
+
+  it("and a dead datacenter's silent pool is part of it", () => {
+    expect(play(reportOn(FRA, CUT, silent(AMS)), reportOn(FRA, WAN, AMS))).toEqual(["opened", "ended"]);
+  });
+});
+
+describe("an open incident doesn't swallow", () => {
+  const blocked = (view: PoolView) => withFinding(view, "udpBlocked", /web-1/);
+  it.each<[string, Report, Report]>([
+    [
+      "another datacenter's outage",
+      reportOn(FRA, outage(AMS, "noLeader", "ams")),
+      reportOn(outage(FRA, "noLeader", "fra"), outage(AMS, "noLeader", "ams")),
+    ],
+    ["an outage at the near end of a cut", reportOn(FRA, CUT), reportOn(outage(FRA, "noLeader", "fra"), CUT)],
+    [
+      "a server, after a client",
+      reportOn(blocked(FRA)),
+      reportOn(withFinding(blocked(FRA), "serversDown", /s2/)),
+    ],
+    ["a namesake elsewhere", reportOn(blocked(FRA), AMS), reportOn(blocked(FRA), blocked(AMS))],
+    ["a merge", NO_LEADER, reportOn(merge(outage(FRA, "noLeader", "fra"), "cache"))],
+    ["a second merge", reportOn(merge(FRA, "cache")), reportOn(merge(merge(FRA, "cache"), "stage"))],
+  ])("%s", (_, first, second) => expect(play(first, second)).toEqual(["opened", "opened"]));
+});
+
+it("a merge opens at once, and a passing error or a warning never", () => {
+  const story = new Story();
+  const perhaps = reportOn(withFinding(FRA, "udpBlocked", /web/, { certainty: "possible" }));
+  expect([...story.see(SERVER_DOWN, 4), ...story.see(perhaps, 600)]).toEqual([]);
+  expect(story.see(reportOn(merge(FRA, "cache")), 1)).toMatchObject([{ kind: "opened" }]);
+});
+
+it("a merge where minutes count opens while it is only possible", () => {
+  const brief = { names: [], step: [{ text: "Copy Raft's folder.", caution: "urgent" }] } as const;
+  expect(play(reportOn(merge(FRA, "fra", { certainty: "possible", brief })))).toEqual(["opened"]);
+});
+
+describe("an incident ends only on evidence", () => {
+  const stalled = reportOn(led(outage(FRA, "commitsStalled", "fra")));
+
+  it.each<[string, PoolView]>([
+    ["Autopilot", led(FRA, { isAutopilotRead: false })],
+    ["the request to the leader", led(FRA, { proof: "unchecked" })],
+    ["Raft", FRA],
+  ])("not while %s is unread", (_, view) => {
+    expect(play(stalled, reportOn(view), reportOn(led(FRA)))).toEqual(["opened", "unread", "ended"]);
+  });
+
+  it("not while its datacenter is unread, unless that has left the federation", () => {
+    const down = reportOn(FRA, WAN, withFinding(AMS, "serversDown", /s2/));
+    const alone = reportOn(FRA, poolOf("wan", { fra: SERVERS.fra }));
+    expect(play(down, HEALTHY, reportOn(FRA, WAN), alone)).toEqual(["opened", "unread", "", "ended"]);
+  });
+
+  it("not because the slow member has died", () => {
+    const died = poolOf("lan", { fra: `${SERVERS.fra} web-1:failed` });
+    expect(play(reportOn(withFinding(FRA, "slowMember", /web/)), reportOn(died))).toEqual(["opened", ""]);
+  });
+
+  it("and says how long it lasted", () => {
+    const story = new Story();
+    story.see(NO_LEADER, 90);
+    story.see(QUORUM_LOST, 90);
+    expect(story.see(HEALTHY, 31).map((event) => textOf(incidentSentence(event, HEALTHY)))).toEqual([
+      "Over after 3 min: Quorum lost in fra",
+    ]);
+  });
+
+  it("also after a restart, which doesn't open it again", () => {
+    const story = new Story();
+    story.see(NO_LEADER, 10);
+    story.tracking = inherit(startTracking("watch"), story.tracking.open);
+    expect([...story.see(HEALTHY, 60), ...story.see(NO_LEADER, 60)]).toEqual([]);
+    expect(story.see(HEALTHY, 31)).toMatchObject([{ kind: "ended" }]);
+  });
+});
+
+describe("a watch that loses its API", () => {
+  const api = askedAt(led(FRA), "fra-s1", "api");
+  const lost = reportOn(FRA, silent(api));
+
+  it("says so once, with the reason, and isn't well", () => {
+    expect(new Story().see(lost, 600).map((event) => textOf(incidentSentence(event, lost)))).toEqual([
+      expect.stringMatching(/may miss an outage.*certificate has expired.*Renew it/),
+    ]);
+    expect(outcomeOf(shareOf(lost, FRA))).toBe("unknown");
+  });
+
+  it("goes on by gossip, and says when that is gone too", () => {
+    const down = reportOn(withFinding(FRA, "serversDown", /s2/), silent(api));
+    expect(play(lost, down, reportOn(silent(FRA), silent(api)), reportOn(led(FRA), api))).toEqual([
+      "opened",
+      "opened",
+      "unread worsened",
+      "ended ended",
+    ]);
+  });
+});
+
+it("a token that never showed all members is a limit, and one that stops doing so is a loss", () => {
+  const filtered = reportOn({
+    ...FRA,
+    reporters: FRA.reporters.map((each) => ({ ...each, partial: "ACLs" })),
+  });
+  expect(play(filtered, HEALTHY, filtered)).toEqual(["", "", "opened"]);
+});
