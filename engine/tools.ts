@@ -36,6 +36,7 @@ export { parseYaml } from "./lint/parse/yaml.ts";
 export { describeCheck } from "./observe/check/poolCheck.ts";
 export { expositionText } from "./observe/metrics/exposition.ts";
 export { poolFamilies } from "./observe/metrics/poolFamilies.ts";
+export { clusterSummary } from "./observe/recording/clusterSummary.ts";
 export { IncidentReport } from "./observe/recording/incidentReport.ts";
 export { Redactor } from "./observe/recording/redact.ts";
 export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/writer.ts";

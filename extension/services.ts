@@ -6,6 +6,7 @@ import { Linting } from "./linting/linting.ts";
 import { PoolStatuses } from "./pools/poolStatuses.ts";
 import { PoolSecrets } from "./pools/secrets.ts";
 import { Sessions } from "./pools/sessions.ts";
+import { Stories } from "./pools/stories.ts";
 import { recordingThreads } from "./recording/recording.ts";
 import { OpenRecordings, RunningRecordings } from "./recording/recordings.ts";
 import { readSettings } from "./settings.ts";
@@ -46,7 +47,7 @@ export function createServices(context: vscode.ExtensionContext) {
         vscode.Uri.joinPath(context.globalStorageUri, "lanekeeper-demo").fsPath,
     ),
     globalState: new StoredState(context.globalState, warn),
-    statuses: own(new PoolStatuses(sessions, () => runbooks.raftSessions())),
+    statuses: own(new PoolStatuses(sessions, new Stories(workspaceState), () => runbooks.raftSessions())),
     histories: new PoolHistories(() => readSettings().historyBytesMax),
     recordings: {
       running: own(new RunningRecordings(startThread)),

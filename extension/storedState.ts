@@ -22,6 +22,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.poolMemories": t`remembered members`,
   "lanekeeper.quietPools": t`pools without notifications`,
   "lanekeeper.meantPools": t`which datacenters are one pool`,
+  "lanekeeper.stories": t`the last incidents`,
   "lanekeeper.runbooks": t`runbooks`,
   "lanekeeper.ruleSets": t`rule sets`,
   "lanekeeper.lastDialect": t`the firewall format that was chosen last`,

@@ -1,5 +1,6 @@
 /** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { t, textOf } from "../base/message.ts";
+import type { StoryEntry } from "./incidents/story.ts";
 import type { MeantPool } from "./meant.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs } from "./poolFacts.ts";
@@ -32,6 +33,8 @@ export interface PoolStatus {
   /** Inputs of the report that no view has. A page needs them to come to the same report. */
   readonly compared?: readonly FindingRow[];
   readonly pings?: EarlierPings | undefined;
+  /** What has happened to its cluster; only the main pool has it. */
+  readonly story?: readonly StoryEntry[];
   readonly tone: Tone;
   readonly isCalm: boolean;
   /** The first of each kind and every outage, in the report's order. */
@@ -59,6 +62,7 @@ export type PoolTitle = Pick<
   | "meant"
   | "compared"
   | "pings"
+  | "story"
   | "partOf"
   | "leftOut"
   | "unread"

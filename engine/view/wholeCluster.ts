@@ -3,10 +3,11 @@
  * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
  */
 import { memoize } from "../base/collections.ts";
+import { msg } from "../base/message.ts";
 import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
-import type { EventLog } from "./event.ts";
+import { stateAfter, type EventLog } from "./event.ts";
 import { withoutMeant } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
 import { isAnswering, isRaftOnly } from "./poolFacts.ts";
@@ -121,7 +122,10 @@ export class WholeCluster {
     return this.findings.find((each) => each.shown === shown) ?? { view: this.own, finding: shown, shown };
   }
 
-  /** Combines the logs, taking each member's events from the pool that decides its state. `logs` is by pool id. */
+  /**
+   * Combines the logs, taking each member's events from the pool that decides its state. What else the WAN pool saw of a
+   * server keeps its name there, `name.datacenter`. `logs` is by pool id.
+   */
   log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
     if (this.pools.length === 1) return own;
 
@@ -130,18 +134,22 @@ export class WholeCluster {
     const events = own.events.filter(({ member }) => !namesElsewhere.has(member));
     const before = own.before.filter(([member]) => !namesElsewhere.has(member));
 
+    const wanId = this.pools.find(({ view }) => view.info.poolType === "wan")?.view.info.id;
     for (const [poolId, log] of Object.entries(logs)) {
       const names = new Map<string, string>();
       for (const [row, [place]] of decidedElsewhere)
         if (place?.view.info.id === poolId)
           names.set(memberName(place.view, place.id), memberName(this.view, row));
 
-      for (const event of log.events) {
+      const isWan = this.own.info.poolType === "lan" && poolId === wanId;
+      for (const event of log.events.filter(({ atMs }) => atMs > own.fromMs)) {
         const member = names.get(event.member);
-        if (member !== undefined && event.atMs > own.fromMs) events.push({ ...event, member });
+        if (member !== undefined) events.push({ ...event, member });
+        else if (isWan && stateAfter(event) !== undefined)
+          events.push({ ...event, detail: msg`in the WAN pool` });
       }
       for (const [name, state] of log.before)
-        if (names.has(name)) before.push([names.get(name) ?? "", state]);
+        if (names.has(name) || isWan) before.push([names.get(name) ?? name, state]);
     }
 
     return { ...own, events: events.sort((a, b) => a.atMs - b.atMs), before };

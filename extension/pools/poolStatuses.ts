@@ -19,13 +19,7 @@ import {
 } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/clusterDatacenters.ts";
-import {
-  inherit,
-  startTracking,
-  track,
-  type IncidentEvent,
-  type Tracking,
-} from "../../engine/view/incidents/track.ts";
+import type { IncidentEvent } from "../../engine/view/incidents/track.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
@@ -33,9 +27,15 @@ import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
+import type { Stories } from "./stories.ts";
 
 export interface ObservedCluster extends ClusterOf<PoolSession> {
   readonly report: Report;
+}
+
+interface ClusterEvent {
+  readonly cluster: ObservedCluster;
+  readonly event: IncidentEvent;
 }
 
 /** How often ages are renewed, ms. */
@@ -50,9 +50,7 @@ export class PoolStatuses implements vscode.Disposable {
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
   readonly onChange = this.changes.event;
-  /** By the id of the cluster's main pool. */
-  private trackings = new Map<string, Tracking>();
-  private readonly incidents = new vscode.EventEmitter<{ cluster: ObservedCluster; event: IncidentEvent }>();
+  private readonly incidents = new vscode.EventEmitter<ClusterEvent>();
   readonly onIncident = this.incidents.event;
   private timer: NodeJS.Timeout | undefined;
   private readonly subscriptions: vscode.Disposable;
@@ -60,6 +58,7 @@ export class PoolStatuses implements vscode.Disposable {
   /** `raftReaders` are the APIs that runbooks read. */
   constructor(
     private readonly sessions: Sessions,
+    private readonly stories: Stories,
     raftReaders: () => readonly PoolSession[],
   ) {
     this.watch = new ClusterWatch(hostOf(sessions, raftReaders), Date.now);
@@ -115,6 +114,7 @@ export class PoolStatuses implements vscode.Disposable {
       };
     });
     for (const cluster of this.clusters) this.storeWays(cluster);
+    const events = this.continueStories();
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
       .sort(byToneAndName);
@@ -122,22 +122,23 @@ export class PoolStatuses implements vscode.Disposable {
       clearInterval(this.timer);
       this.timer = undefined;
     } else this.timer ??= setInterval(() => this.renew(), LOOK_MS);
-    this.trackIncidents();
+    for (const event of events) this.incidents.fire(event);
     this.changes.fire();
   }
 
-  private trackIncidents(): void {
-    const tracked = this.clusters.map((cluster) => {
-      const { id } = cluster.main.pool;
-      // An API that was observed first hands its incidents to the guest of its cluster.
-      const ofParts = cluster.parts.flatMap(({ pool }) => this.trackings.get(pool.id)?.open ?? []);
-      const before = inherit(this.trackings.get(id) ?? startTracking(id), ofParts);
-      return { cluster, ...track(before, cluster.report, Date.now()) };
+  private continueStories(): ClusterEvent[] {
+    const idsOf = (sessions: readonly PoolSession[]): string[] => sessions.map(({ pool }) => pool.id);
+    const events = this.clusters.flatMap((cluster) => {
+      const { main, parts, report, whole } = cluster;
+      const nowMs = whole?.pools[0]?.nowMs ?? Date.now();
+      return this.stories
+        .follow(main.pool.id, idsOf(parts), report, nowMs)
+        .map((event) => ({ cluster, event }));
     });
 
-    this.trackings = new Map(tracked.map(({ tracking }) => [tracking.watch, tracking]));
-    for (const { cluster, events } of tracked)
-      for (const event of events) this.incidents.fire({ cluster, event });
+    const remembered = this.sessions.ownPools().map(({ id }) => id);
+    if (!this.sessions.isClosing) this.stories.keep(idsOf(this.sessions.list()), remembered, Date.now());
+    return events;
   }
 
   /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */
@@ -165,6 +166,7 @@ export class PoolStatuses implements vscode.Disposable {
       meant: meantIn(session, main),
       compared: whole?.pools.find(({ view }) => view.info.id === pool.id)?.compared ?? [],
       pings: this.pings.get(main.pool.id),
+      story: this.stories.entriesOf(session.pool.id),
       environment: pool.environment ?? ("unknown" as const),
       partOf: isMain ? undefined : main.pool.id,
       leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),

@@ -1,21 +1,19 @@
-/** The commands of recordings and incident reports, and the message when a recording has ended. */
+/** The commands of recordings, and the message when a recording has ended. */
 import { homedir } from "node:os";
 import path from "node:path";
 import * as vscode from "vscode";
-import { isTest, sizeText, type RecordedUpdate } from "../../engine/index.ts";
+import { isTest, sizeText } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS, RECORDING_EDITOR } from "../contributions.ts";
-import { writeInFolder } from "../documents.ts";
 import { onCommand, type Log } from "../log.ts";
-import { chooseCluster, choosePool, noPool, type PoolArgument } from "../pools/poolPick.ts";
+import { choosePool } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { askInNotification, pickOne } from "../quickInput.ts";
+import { askInNotification } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { showError, showInformation } from "../showMessage.ts";
-import { loadTools } from "../tools.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
-import { nameAtMoment, type RecordingEnd, type SessionRecording, type StartThread } from "./recording.ts";
+import type { RecordingEnd, SessionRecording, StartThread } from "./recording.ts";
 import type { OpenRecordings, RunningRecordings } from "./recordings.ts";
 
 const EXTENSION = "lkrec";
@@ -155,7 +153,7 @@ async function show(uri: vscode.Uri): Promise<void> {
 }
 
 /** The setting may be absolute, below the home folder, or below the first folder of the workspace. */
-function recordingFolder(directory: string): string {
+export function recordingFolder(directory: string): string {
   const base = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath ?? homedir();
   return directory.startsWith("~") ? path.join(homedir(), directory.slice(1)) : path.resolve(base, directory);
 }
@@ -163,82 +161,4 @@ function recordingFolder(directory: string): string {
 function fileName(pool: string, now: Date): string {
   const stamp = now.toISOString().slice(0, 16).replace(/[-:]/g, "").replace("T", "-");
   return `${pool.replace(/[^\p{L}\p{N}.-]+/gu, "-")}-${stamp}.${EXTENSION}`;
-}
-
-/**
- * The command *Save Incident Report…*: a folder with a summary, a picture and a recording, made from the
- * pool's history.
- */
-export function registerIncidentReport(services: Services): void {
-  const { sessions, histories, remediations } = services;
-  onCommand(RECORDING_COMMANDS.report, async (about?: PoolArgument) => {
-    const pools = sessions.list().map(({ pool }) => pool);
-    const poolId = about?.poolId ?? (await chooseCluster(services, pools, undefined))?.id;
-    if (poolId === undefined) return;
-    const session = sessions.get(poolId);
-    if (session === undefined) throw noPool();
-
-    const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
-    const folder = vscode.Uri.file(
-      path.join(recordingFolder(readSettings().recording.directory), `incident-${stamp}`),
-    );
-    const isRedacted = await askRedaction(folder);
-    if (isRedacted === undefined) return;
-
-    const progress = {
-      location: vscode.ProgressLocation.Window,
-      title: t`Writing the incident report`,
-    };
-    const { report, recording } = await vscode.window.withProgress(progress, () =>
-      replay(histories.entries(session), session.observation.sinceMs ?? 0, isRedacted),
-    );
-    const { runbooks, joinLines } = await remediations.of(poolId);
-    const name = nameAtMoment(report.incident?.view.atMs ?? 0);
-    const [summary, ...others] = report.files(
-      { runbook: runbooks[0], lines: joinLines?.lines ?? [], isRedacted },
-      name,
-    );
-    if (summary === undefined)
-      throw new Error(t`Nothing was saved: the kept history of ${session.pool.name} shows no merge.`);
-
-    await writeInFolder(folder, [summary, ...others, { name, text: recording }]);
-    await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, summary.name));
-  });
-}
-
-async function askRedaction(folder: vscode.Uri): Promise<boolean | undefined> {
-  const items = [
-    {
-      label: t`With real names`,
-      detail: t`Contains the names, addresses, and tags of all members.`,
-      isRedacted: false,
-    },
-    {
-      label: t`Redacted`,
-      detail: t`Contains pseudonyms instead, and no file names.`,
-      isRedacted: true,
-    },
-  ];
-  const title = t`Save Incident Report`;
-  return (await pickOne(items, { title, placeHolder: t`Creates ${folder.fsPath}` }))?.isRedacted;
-}
-
-async function replay(entries: readonly RecordedUpdate[], fromMs: number, isRedacted: boolean) {
-  const { IncidentReport, RECORDING_LENGTH_MAX, RecordingWriter, Redactor } = await loadTools();
-  // One salt, so that summary and recording have the same pseudonyms.
-  const salt = crypto.getRandomValues(new Uint8Array(32));
-  const [redactor, forReport] = isRedacted ? [new Redactor(salt), new Redactor(salt)] : [];
-  const lines: string[] = [];
-  const options = { tool: "lanekeeper", startedAtMs: fromMs, redactor, lengthMax: RECORDING_LENGTH_MAX / 2 };
-  const writer = new RecordingWriter((line) => lines.push(line), options);
-  const report = new IncidentReport(fromMs);
-  for (const entry of entries) {
-    writer.handle(entry);
-    report.handle(forReport?.entry(entry) ?? entry);
-    // Hours of a large pool take seconds, and other extensions share this thread.
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  // Stays English, because it is written to the file.
-  writer.end("incident report");
-  return { report, recording: `${lines.join("\n")}\n` };
 }

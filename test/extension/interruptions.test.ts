@@ -3,7 +3,7 @@ import { liveAmong } from "../../engine/view/report/places.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 import { interruptionFor, outageText, unannounced } from "../../extension/interruptions.ts";
-import { Story } from "../engine/view/incidents/story.ts";
+import { Playback } from "../engine/view/incidents/playback.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { poolOf, withFinding } from "../webview/overview/scenes.ts";
 
@@ -14,8 +14,8 @@ const found = (kind: string, more: Partial<FindingRow> = {}) =>
   reportOn(withFinding(FRA, kind, /s[12]/, more));
 
 function interruptions(...reports: Report[]): string[] {
-  const story = new Story();
-  return reports.map((report) => story.see(report, 100).map(interruptionFor).join(""));
+  const playback = new Playback();
+  return reports.map((report) => playback.see(report, 100).map(interruptionFor).join(""));
 }
 
 it("interrupts once for a merge that is at least likely", () => {

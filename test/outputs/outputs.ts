@@ -26,7 +26,7 @@ import { poolRow } from "../../extension/trees/poolRows.ts";
 import { kindOf } from "../../webview/overview/checkMarks.ts";
 import { pageHints } from "../../webview/overview/hints.ts";
 import { pictureOf } from "../../webview/overview/picture.ts";
-import { Story } from "../engine/view/incidents/story.ts";
+import { Playback } from "../engine/view/incidents/playback.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { KNOWN_POOL } from "../extension/samplePool.ts";
 import type { Readings } from "./case.ts";
@@ -120,7 +120,7 @@ function metrics(reported: readonly { view: PoolView; report: Report }[]): Outpu
 
 /** What is sent when the report lasts for half a minute. */
 async function alarms(report: Report): Promise<Outputs["alarms"]> {
-  const events = new Story().see(report, 30);
+  const events = new Playback().see(report, 30);
   const pages = async (wantsTrouble: boolean): Promise<Alarm[]> => {
     const sent: Alarm[] = [];
     const send = (alarm: Alarm) => Promise.resolve(ok(void sent.push(alarm)));

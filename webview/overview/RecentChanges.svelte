@@ -1,11 +1,12 @@
 <script lang="ts">
-  /** The last minutes of the members that changed, as on the Timeline. */
+  /** The last incidents, and the last minutes of the members that changed, as on the Timeline. */
   import { clockText } from "../../engine/view/formatting.ts";
   import { findMember, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import EventTable from "../timeline/EventTable.svelte";
+  import Incidents from "../timeline/Incidents.svelte";
   import Swimlanes from "../timeline/Swimlanes.svelte";
   import { isWithin, swimlanesOf, swimlanesWithin } from "../timeline/swimlanes.ts";
 
@@ -23,6 +24,7 @@
     atMs === undefined ? moment.goLive() : moment.moveTo(atMs);
 </script>
 
+<Incidents most={3} />
 <section aria-label={t`Recent changes`}>
   {#if shown.length === 0}
     <p class="quiet">{t`No change of a member seen since ${since}.`}</p>

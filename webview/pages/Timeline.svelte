@@ -3,6 +3,7 @@
   import type { PoolEvent } from "../../engine/view/event.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, wholeText } from "../../engine/view/formatting.ts";
+  import { withStory } from "../../engine/view/incidents/story.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
@@ -10,6 +11,7 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Suspicions from "../suspicion/Suspicions.svelte";
   import EventTable from "../timeline/EventTable.svelte";
+  import Incidents from "../timeline/Incidents.svelte";
   import Swimlanes from "../timeline/Swimlanes.svelte";
   import {
     eventsText,
@@ -34,7 +36,8 @@
   const { filter, moment, pool } = dashboard;
   /** The moment at which all pages stand still; undefined while they are live. */
   const atMs = $derived(moment.atMs);
-  const log = $derived(dashboard.log);
+  const story = $derived(dashboard.story.filter(({ fromMs }) => fromMs >= dashboard.log.fromMs));
+  const log = $derived({ ...dashboard.log, events: withStory(dashboard.log.events, story) });
   const all = $derived({ fromMs: log.fromMs, toMs: Math.max(pool.lastMs, log.events.at(-1)?.atMs ?? 0) });
   const shown = $derived(windowOf(zoom, all));
   const ids = $derived(memberIds(view, log));
@@ -83,7 +86,7 @@
 </script>
 
 {#if log.events.length === 0}
-  <div class="timeline-page"><Suspicions {view} /></div>
+  <div class="timeline-page"><Incidents /><Suspicions {view} /></div>
   <div class="notice">
     <p>{t`No events since ${clockText(log.fromMs || view.atMs)}, when observing began.`}</p>
     <p class="quiet">
@@ -94,6 +97,7 @@
   </div>
 {:else}
   <div class="timeline-page">
+    <Incidents most={10} />
     <div class="verdict">
       <p>
         {summary}

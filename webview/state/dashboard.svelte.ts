@@ -97,6 +97,7 @@ class Dashboard {
       this.whole?.pools.map(({ view }) => view) ?? [],
     ),
   );
+  readonly story = $derived(this.statusOf(this.pool.view?.info.id ?? "")?.story ?? []);
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(
     [

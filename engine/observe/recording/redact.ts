@@ -5,7 +5,7 @@
  */
 import { parseIp } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
-import { mapArguments } from "../../base/message.ts";
+import { mapArguments, type Message } from "../../base/message.ts";
 import { textColumns, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
@@ -34,9 +34,11 @@ export class Redactor {
 
   /** Redacts an update. Sentences come last, when the names in the rows are known, and only their arguments change. */
   entry(entry: RecordedUpdate): RecordedUpdate {
-    return mapMessages(this.data(entry), (message) =>
-      mapArguments(message, (arg) => redactArgument(arg, this.names)),
-    );
+    return mapMessages(this.data(entry), (message) => this.message(message));
+  }
+
+  message(message: Message): Message {
+    return mapArguments(message, (arg) => redactArgument(arg, this.names));
   }
 
   private data(entry: RecordedUpdate): RecordedUpdate {

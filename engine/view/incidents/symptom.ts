@@ -30,7 +30,7 @@ const CUTS = ["wanUnreachable", "forwardingFails", "offWan", "split"];
 
 export function symptomOf(problem: Problem): Symptom {
   const { subject } = problem;
-  const names = problem.names.slice(0, NAMES_MAX).map((name) => shortName(name, subject));
+  const names = problem.names.slice(0, NAMES_MAX).map((name) => withoutDatacenter(name, placesOf(subject)));
   const symptom = {
     topic: topicOf(problem),
     kind: problem.finding?.kind ?? problem.kind,
@@ -41,8 +41,8 @@ export function symptomOf(problem: Problem): Symptom {
   return { ...symptom, harms: harmsOf(problem, symptom) };
 }
 
-function shortName(name: string, subject: Subject): string {
-  const place = placesOf(subject).find((each) => name.endsWith(`.${each}`));
+export function withoutDatacenter(name: string, places: readonly string[]): string {
+  const place = places.find((each) => name.endsWith(`.${each}`));
   return place === undefined ? name : name.slice(0, -place.length - 1);
 }
 

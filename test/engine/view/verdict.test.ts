@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
-import { Story } from "./incidents/story.ts";
+import { Playback } from "./incidents/playback.ts";
 import { poolJson } from "../../../engine/cli/poolOutput.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import {
@@ -173,7 +173,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
 }
 
 function isAlarmSent(view: PoolView): boolean {
-  return new Story().see(reportOn(view), 1).some(({ incident }) => incident.topic === "merge");
+  return new Playback().see(reportOn(view), 1).some(({ incident }) => incident.topic === "merge");
 }
 
 it("all surfaces agree with the verdict, and the verdict with what was done to the pool", () => {

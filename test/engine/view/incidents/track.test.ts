@@ -8,7 +8,7 @@ import type { ServerSummary } from "../../../../engine/view/servers.ts";
 import type { FindingRow, PoolView } from "../../../../engine/view/view.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { reportOn } from "../judged.ts";
-import { Story } from "./story.ts";
+import { Playback } from "./playback.ts";
 
 const SERVERS = { fra: "fra-s1 fra-s2 fra-s3", ams: "ams-s1 ams-s2 ams-s3" };
 const FRA = askedAt(poolOf("lan", { fra: `${SERVERS.fra} web-1` }), "fra-s1");
@@ -44,9 +44,9 @@ function silent(view: PoolView): PoolView {
 
 /** The events of each report, which is shown for 100 s. */
 function play(...reports: Report[]): string[] {
-  const story = new Story();
+  const playback = new Playback();
   return reports.map((report) =>
-    story
+    playback
       .see(report, 100)
       .map(({ kind }) => kind)
       .join(" "),
@@ -81,8 +81,8 @@ describe("one trouble is one incident", () => {
   });
 
   it("also if it comes and goes", () => {
-    const story = new Story();
-    const events = [NO_LEADER, HEALTHY, NO_LEADER, HEALTHY].flatMap((report) => story.see(report, 20));
+    const playback = new Playback();
+    const events = [NO_LEADER, HEALTHY, NO_LEADER, HEALTHY].flatMap((report) => playback.see(report, 20));
     expect(events.map(({ kind }) => kind)).toEqual(["opened"]);
   });
 
@@ -112,10 +112,10 @@ describe("an open incident doesn't swallow", () => {
 });
 
 it("a merge opens at once, and a passing error or a warning never", () => {
-  const story = new Story();
+  const playback = new Playback();
   const perhaps = reportOn(withFinding(FRA, "udpBlocked", /web/, { certainty: "possible" }));
-  expect([...story.see(SERVER_DOWN, 4), ...story.see(perhaps, 600)]).toEqual([]);
-  expect(story.see(reportOn(merge(FRA, "cache")), 1)).toMatchObject([{ kind: "opened" }]);
+  expect([...playback.see(SERVER_DOWN, 4), ...playback.see(perhaps, 600)]).toEqual([]);
+  expect(playback.see(reportOn(merge(FRA, "cache")), 1)).toMatchObject([{ kind: "opened" }]);
 });
 
 it("a merge where minutes count opens while it is only possible", () => {
@@ -146,20 +146,20 @@ describe("an incident ends only on evidence", () => {
   });
 
   it("and says how long it lasted", () => {
-    const story = new Story();
-    story.see(NO_LEADER, 90);
-    story.see(QUORUM_LOST, 90);
-    expect(story.see(HEALTHY, 31).map((event) => textOf(incidentSentence(event, HEALTHY)))).toEqual([
+    const playback = new Playback();
+    playback.see(NO_LEADER, 90);
+    playback.see(QUORUM_LOST, 90);
+    expect(playback.see(HEALTHY, 31).map((event) => textOf(incidentSentence(event, HEALTHY)))).toEqual([
       "Over after 3 min: Quorum lost in fra",
     ]);
   });
 
   it("also after a restart, which doesn't open it again", () => {
-    const story = new Story();
-    story.see(NO_LEADER, 10);
-    story.tracking = inherit(startTracking("watch"), story.tracking.open);
-    expect([...story.see(HEALTHY, 60), ...story.see(NO_LEADER, 60)]).toEqual([]);
-    expect(story.see(HEALTHY, 31)).toMatchObject([{ kind: "ended" }]);
+    const playback = new Playback();
+    playback.see(NO_LEADER, 10);
+    playback.tracking = inherit(startTracking("watch"), playback.tracking.open);
+    expect([...playback.see(HEALTHY, 60), ...playback.see(NO_LEADER, 60)]).toEqual([]);
+    expect(playback.see(HEALTHY, 31)).toMatchObject([{ kind: "ended" }]);
   });
 });
 
@@ -168,7 +168,7 @@ describe("a watch that loses its API", () => {
   const lost = reportOn(FRA, silent(api));
 
   it("says so once, with the reason, and isn't well", () => {
-    expect(new Story().see(lost, 600).map((event) => textOf(incidentSentence(event, lost)))).toEqual([
+    expect(new Playback().see(lost, 600).map((event) => textOf(incidentSentence(event, lost)))).toEqual([
       expect.stringMatching(/may miss an outage.*certificate has expired.*Renew it/),
     ]);
     expect(outcomeOf(shareOf(lost, FRA))).toBe("unknown");

@@ -5,7 +5,7 @@ import { ALARM_FORMATS, type Alarm } from "../../../../../engine/cli/commands/ob
 import { parseEarlierAlerts } from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
 import { Pager } from "../../../../../engine/cli/commands/observe/pager.ts";
 import { inherit } from "../../../../../engine/view/incidents/track.ts";
-import { Story } from "../../../view/incidents/story.ts";
+import { Playback } from "../../../view/incidents/playback.ts";
 import type { WebhookFailure } from "../../../../../engine/io/network/webhook.ts";
 import type { FindingRow, PoolView } from "../../../../../engine/view/view.ts";
 import { samplePool } from "../../../../webview/samplePool.ts";
@@ -36,7 +36,7 @@ function alarmWith(
 ) {
   const sent: (Alarm & { atS: number; isEnd: boolean })[] = [];
   const warnings: string[] = [];
-  const story = new Story();
+  const playback = new Playback();
   let nowMs = 0;
 
   const send = (alarm: Alarm) => {
@@ -54,15 +54,15 @@ function alarmWith(
   const see = async (findings: readonly FindingRow[], seconds: number, more: Partial<PoolView> = {}) => {
     const report = reportOn({ ...view, findings, ...more });
     for (let second = 0; second < seconds; second += 1) {
-      nowMs = story.nowMs;
-      for (const event of story.see(report, 1)) pager.handle(event, report, "dc1");
-      for (const incident of story.tracking.open) pager.reword(incident, report);
+      nowMs = playback.nowMs;
+      for (const event of playback.see(report, 1)) pager.handle(event, report, "dc1");
+      for (const incident of playback.tracking.open) pager.reword(incident, report);
       await pager.flush();
     }
   };
   const takeOver = (alerts: unknown): void => {
     for (const alert of parseEarlierAlerts(alerts)) {
-      story.tracking = inherit(story.tracking, [alert.incident]);
+      playback.tracking = inherit(playback.tracking, [alert.incident]);
       pager.inherit(alert);
     }
   };

@@ -2,7 +2,7 @@
 import { startTracking, track, type IncidentEvent } from "../../../../engine/view/incidents/track.ts";
 import type { Report } from "../../../../engine/view/report/report.ts";
 
-export class Story {
+export class Playback {
   tracking = startTracking("watch");
   nowMs = 0;
 

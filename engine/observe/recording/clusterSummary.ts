@@ -1,0 +1,65 @@
+/** The first part of an incident report: the cluster's report as it is now, and its timeline. Times are in UTC. */
+import { literal, paragraph, section, subtitle } from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
+import { msg, t, type Message } from "../../base/message.ts";
+import { utcText } from "../../base/time.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import { eventSentence } from "../../view/eventWords.ts";
+import { entryText, withStory, type StoryEntry } from "../../view/incidents/story.ts";
+import { reportDocument, type Report } from "../../view/report/report.ts";
+import type { PoolView } from "../../view/view.ts";
+import type { Redactor } from "./redact.ts";
+
+export interface ClusterState {
+  readonly atMs: number;
+  readonly views: readonly PoolView[];
+  readonly report: Report;
+  readonly story: readonly StoryEntry[];
+  readonly events: readonly PoolEvent[];
+}
+
+const EVENTS_MAX = 200;
+
+export function clusterSummary(state: ClusterState, redactor?: Redactor): string {
+  const { atMs, report, story, events } = redactor === undefined ? state : redacted(state, redactor);
+  const incidents = story.flatMap((entry) =>
+    entry.kind === "incident" ? msg`${utcText(entry.fromMs)} ${entryText(entry)}. ${entry.sentence}` : [],
+  );
+  const timeline = withStory(events.slice(-EVENTS_MAX), story);
+
+  return toMarkdown([
+    ...reportDocument(report),
+    paragraph(t`As of ${utcText(atMs)}.`),
+    section(subtitle(t`Incidents`), incidents),
+    section(
+      subtitle(t`Timeline`),
+      timeline.map((event) => literal(`${utcText(event.atMs)} ${eventSentence(event)}`)),
+    ),
+    paragraph(events.length > EVENTS_MAX ? t`Only the last ${EVENTS_MAX} events of members are listed.` : ""),
+  ]);
+}
+
+/** The step is left out, because its commands are useless without names. */
+function redacted({ atMs, views, report, story, events }: ClusterState, redactor: Redactor): ClusterState {
+  // In an agent's error text, a name that is also an ordinary word is hidden only if it is known as a name.
+  for (const view of views) redactor.entry({ kind: "view", view });
+  const hidden = redactor.entry({ kind: "events", events });
+  const hide = (message: Message): Message => redactor.message(message);
+
+  return {
+    atMs,
+    views: [],
+    events: hidden.kind === "events" ? hidden.events : [],
+    story: story.map((entry) => ({
+      ...entry,
+      ...("label" in entry && { label: hide(entry.label) }),
+      ...("sentence" in entry && { sentence: hide(entry.sentence) }),
+    })),
+    report: {
+      ...report,
+      headline: hide(report.headline),
+      rows: report.rows.map((row) => ({ ...row, facts: hide(row.facts) })),
+      step: [],
+    },
+  };
+}

@@ -1,0 +1,185 @@
+/**
+ * What has happened to a cluster, in a few lines that outlast a reload:
+ *
+ *     10:36:02  Quorum lost in ams; recovered after 3 min
+ *     10:39:05  ams-server-2 became the leader of ams
+ *     10:51:40  Not watched for 20 min
+ */
+import { groupBy } from "../../base/collections.ts";
+import { msg, type Message } from "../../base/message.ts";
+import type { PoolEvent } from "../event.ts";
+import { durationText } from "../formatting.ts";
+import { hasProblem, type Report } from "../report/report.ts";
+import { leadershipOf } from "../seen.ts";
+import { isOutage, withoutDatacenter } from "./symptom.ts";
+import {
+  inherit,
+  problemOf,
+  startTracking,
+  track,
+  type Incident,
+  type IncidentEvent,
+  type Tracking,
+} from "./track.ts";
+
+export interface Story {
+  readonly tracking: Tracking;
+  /** Oldest first. */
+  readonly entries: readonly StoryEntry[];
+  readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
+  /** When the cluster was last read; undefined before its first answer. */
+  readonly readAtMs?: number | undefined;
+}
+
+export type StoryEntry =
+  | IncidentEntry
+  | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message }
+  | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
+
+/** An outage has an entry of its own, because the dead server before or after it may last much longer. */
+interface IncidentEntry {
+  readonly kind: "incident";
+  readonly incident: string;
+  readonly isOutage: boolean;
+  readonly label: Message;
+  readonly sentence: Message;
+  readonly state: "lasting" | "unread" | "recovering" | "over";
+  readonly fromMs: number;
+  /** When it was first read as good. */
+  readonly toMs?: number;
+  /** It may have ended earlier, while nobody was looking. */
+  readonly isEndUnseen?: boolean;
+}
+
+/** A longer time without a reading counts as not watched. */
+const UNWATCHED_MS = 15_000;
+/** Of each kind, so that elections and reloads don't push out the incidents. */
+const ENTRIES_MAX = 30;
+
+/** `earlier` are the stored story of this cluster, and those of sources that have turned out to belong to it. */
+export function startStory(watch: string, earlier: readonly Story[] = []): Story {
+  const readAt = earlier.flatMap(({ readAtMs }) => readAtMs ?? []);
+  return {
+    tracking: inherit(
+      startTracking(watch),
+      earlier.flatMap(({ tracking }) => tracking.open),
+    ),
+    entries: earlier.flatMap(({ entries }) => entries),
+    leaders: [],
+    readAtMs: readAt.length === 0 ? undefined : Math.max(...readAt),
+  };
+}
+
+export function continueStory(
+  story: Story,
+  report: Report,
+  nowMs: number,
+): { story: Story; events: IncidentEvent[] } {
+  const { tracking, events } = track(story.tracking, report, nowMs);
+  const isRead = !hasProblem(report, "silent", "waiting");
+  const { readAtMs = nowMs } = story;
+  const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
+
+  const entries = story.entries.map((entry) =>
+    entry.kind === "incident" && entry.state !== "over" ? followed(entry, tracking, wasAway) : entry,
+  );
+  if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
+  if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
+
+  const leaders = new Map(wasAway ? [] : story.leaders);
+  for (const [place, leader] of isRead ? leadersIn(report) : []) {
+    const label = msg`${leader} became the leader of ${place || msg`the cluster`}`;
+    if (isAnother(leaders.get(place), leader)) entries.push({ kind: "leader", fromMs: nowMs, label });
+    leaders.set(place, leader);
+  }
+
+  return {
+    story: {
+      tracking,
+      entries: latest(entries),
+      leaders: [...leaders],
+      readAtMs: isRead ? nowMs : story.readAtMs,
+    },
+    events,
+  };
+}
+
+function begun(
+  incident: Incident,
+  entries: readonly StoryEntry[],
+  report: Report,
+  nowMs: number,
+): IncidentEntry[] {
+  const own = entries.flatMap((each) =>
+    each.kind === "incident" && each.incident === incident.id ? each : [],
+  );
+  const isDown = incident.symptoms.some(isOutage);
+  const problem = problemOf(incident, report);
+  if (problem === undefined || own.some((each) => each.state !== "over" && each.isOutage === isDown))
+    return [];
+
+  const { label, sentence, live } = problem;
+  const fromMs = own.length === 0 ? incident.startedAtMs : (live?.finding.sinceMs ?? nowMs);
+  return [
+    { kind: "incident", incident: incident.id, isOutage: isDown, label, sentence, state: "lasting", fromMs },
+  ];
+}
+
+function followed(entry: IncidentEntry, { open }: Tracking, wasAway: boolean): IncidentEntry {
+  const incident = open.find(({ id }) => id === entry.incident);
+  const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
+  if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
+
+  const toMs = Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
+  if (toMs < Infinity) return { ...entry, state: "recovering", toMs, ...(wasAway && { isEndUnseen: true }) };
+  if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
+
+  const label = entry.isOutage || incident.topic === "merge" ? incident.label : entry.label;
+  return { ...entry, label, state: "lasting", isEndUnseen: false };
+}
+
+function leadersIn({ seen }: Report): Story["leaders"] {
+  return [...new Set(seen.servers.map(({ cluster }) => cluster))].flatMap((place) => {
+    const { leader } = leadershipOf(place, seen);
+    return leader ? [[place, withoutDatacenter(leader, [place])] as const] : [];
+  });
+}
+
+/** Until its datacenter's members are read, a leader is known by its address. Learning its name is no election. */
+function isAnother(known: string | undefined, leader: string): boolean {
+  return known !== undefined && known !== leader && known.includes(":") === leader.includes(":");
+}
+
+function latest(entries: readonly StoryEntry[]): StoryEntry[] {
+  return [...groupBy(entries, ({ kind }) => kind).values()]
+    .flatMap((all) => all.filter((entry, at) => at >= all.length - ENTRIES_MAX || isOpen(entry)))
+    .sort((a, b) => a.fromMs - b.fromMs);
+}
+
+export function isOpen(entry: StoryEntry): boolean {
+  return entry.kind === "incident" && entry.state !== "over";
+}
+
+export function entryText(entry: StoryEntry): Message {
+  if (entry.kind === "leader") return entry.label;
+
+  const duration = durationText((entry.toMs ?? entry.fromMs) - entry.fromMs);
+  if (entry.kind === "unwatched") return msg`Not watched for ${duration}`;
+
+  const { label, state, isEndUnseen } = entry;
+  return {
+    lasting: msg`${label}; ongoing`,
+    unread: msg`${label}; can't tell whether it is over`,
+    recovering: msg`${label}; recovering`,
+    over: isEndUnseen
+      ? msg`${label}; recovered within ${duration}`
+      : msg`${label}; recovered after ${duration}`,
+  }[state];
+}
+
+/** The members' events, with the story in between. */
+export function withStory(events: readonly PoolEvent[], entries: readonly StoryEntry[]): PoolEvent[] {
+  const note = { kind: "note", member: "", by: "", incarnation: 0 } as const;
+  const notes = entries.map((entry) => ({ ...note, atMs: entry.fromMs, detail: entryText(entry) }));
+  return [...events, ...notes].sort((a, b) => a.atMs - b.atMs);
+}

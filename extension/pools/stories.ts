@@ -1,0 +1,52 @@
+/** The story of each observed cluster. Those of remembered pools are stored, so they survive a reload. No VS Code here. */
+import type { Memento } from "vscode";
+import { continueStory, startStory, type Story, type StoryEntry } from "../../engine/view/incidents/story.ts";
+import type { IncidentEvent } from "../../engine/view/incidents/track.ts";
+import type { Report } from "../../engine/view/report/report.ts";
+
+const STORIES = "lanekeeper.stories";
+/** Without news, the time up to which a cluster was watched is stored this often. */
+const STORE_MS = 15_000;
+
+export class Stories {
+  /** By the id of the cluster's main pool. */
+  private readonly stories: Map<string, Story>;
+  private readonly watched = new Set<string>();
+  private stored = { atMs: -Infinity, news: "" };
+
+  constructor(private readonly memento: Pick<Memento, "get" | "update">) {
+    this.stories = new Map(Object.entries(memento.get<Record<string, Story>>(STORIES, {})));
+  }
+
+  entriesOf(mainId: string): readonly StoryEntry[] {
+    return this.stories.get(mainId)?.entries ?? [];
+  }
+
+  /** An API that was observed first hands its story to the guest of its cluster. */
+  follow(mainId: string, partIds: readonly string[], report: Report, nowMs: number): IncidentEvent[] {
+    const own = this.stories.get(mainId);
+    const ofParts = partIds.flatMap((id) => this.stories.get(id) ?? []);
+    for (const id of partIds) this.stories.delete(id);
+
+    const goesOn = own !== undefined && this.watched.has(mainId) && ofParts.length === 0;
+    const before = goesOn ? own : startStory(mainId, [own ?? [], ofParts].flat());
+    const { story, events } = continueStory(before, report, nowMs);
+    this.stories.set(mainId, story);
+    this.watched.add(mainId);
+    return events;
+  }
+
+  /** Stores the stories of the `remembered` pools, and drops those that aren't `observed` either. */
+  keep(observed: readonly string[], remembered: readonly string[], nowMs: number): void {
+    for (const id of [...this.stories.keys()].filter((each) => !observed.includes(each))) {
+      this.watched.delete(id);
+      if (!remembered.includes(id)) this.stories.delete(id);
+    }
+
+    const kept = [...this.stories].filter(([id]) => remembered.includes(id));
+    const news = JSON.stringify(kept.map(([id, { entries }]) => [id, entries]));
+    if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
+    this.stored = { atMs: nowMs, news };
+    void this.memento.update(STORIES, Object.fromEntries(kept));
+  }
+}

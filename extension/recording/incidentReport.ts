@@ -1,0 +1,106 @@
+/** The command *Save Incident Report…*: a folder with the cluster's report and timeline, a recording, and after a merge its picture. */
+import path from "node:path";
+import * as vscode from "vscode";
+import type { RecordedUpdate } from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
+import { RECORDING_COMMANDS } from "../contributions.ts";
+import { writeInFolder } from "../documents.ts";
+import { onCommand } from "../log.ts";
+import { chooseCluster, noPool, type PoolArgument } from "../pools/poolPick.ts";
+import { pickOne } from "../quickInput.ts";
+import type { Services } from "../services.ts";
+import { readSettings } from "../settings.ts";
+import { loadTools } from "../tools.ts";
+import { nameAtMoment } from "./recording.ts";
+import { recordingFolder } from "./recordingCommands.ts";
+
+const SUMMARY = "incident.md";
+
+export function registerIncidentReport(services: Services): void {
+  const { sessions, histories, remediations } = services;
+  onCommand(RECORDING_COMMANDS.report, async (about?: PoolArgument) => {
+    const pools = sessions.list().map(({ pool }) => pool);
+    const poolId = about?.poolId ?? (await chooseCluster(services, pools, undefined))?.id;
+    if (poolId === undefined) return;
+    const session = sessions.get(poolId);
+    if (session === undefined) throw noPool();
+
+    const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
+    const folder = vscode.Uri.file(
+      path.join(recordingFolder(readSettings().recording.directory), `incident-${stamp}`),
+    );
+    const isRedacted = await askRedaction(folder);
+    if (isRedacted === undefined) return;
+
+    const progress = {
+      location: vscode.ProgressLocation.Window,
+      title: t`Writing the incident report`,
+    };
+    const { report, recording, redactor } = await vscode.window.withProgress(progress, () =>
+      replay(histories.entries(session), session.observation.sinceMs ?? 0, isRedacted),
+    );
+    const { runbooks, joinLines } = await remediations.of(poolId);
+    const name = nameAtMoment(report.incident?.view.atMs ?? session.view?.atMs ?? 0);
+    const [merge, ...others] = report.files(
+      { runbook: runbooks[0], lines: joinLines?.lines ?? [], isRedacted },
+      name,
+    );
+    const { clusterSummary } = await loadTools();
+    const text = [clusterSummary(stateOf(services, poolId), redactor), merge?.text ?? ""].join("\n");
+
+    await writeInFolder(folder, [{ name: SUMMARY, text }, ...others, { name, text: recording }]);
+    await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, SUMMARY));
+  });
+}
+
+function stateOf({ statuses }: Services, poolId: string) {
+  const cluster = statuses.clusterOf(poolId);
+  if (cluster === undefined) throw noPool();
+
+  const { main, parts, whole, report } = cluster;
+  const logs = Object.fromEntries(parts.map(({ pool, mirror }) => [pool.id, mirror.events.log()]));
+  return {
+    atMs: Date.now(),
+    views: whole?.pools.map(({ view }) => view) ?? [],
+    report,
+    story: statuses.get(main.pool.id)?.story ?? [],
+    events: whole?.log(main.mirror.events.log(), logs).events ?? [],
+  };
+}
+
+async function askRedaction(folder: vscode.Uri): Promise<boolean | undefined> {
+  const items = [
+    {
+      label: t`With real names`,
+      detail: t`Contains the names, addresses, and tags of all members.`,
+      isRedacted: false,
+    },
+    {
+      label: t`Redacted`,
+      detail: t`Contains pseudonyms instead, and no file names.`,
+      isRedacted: true,
+    },
+  ];
+  const title = t`Save Incident Report`;
+  return (await pickOne(items, { title, placeHolder: t`Creates ${folder.fsPath}` }))?.isRedacted;
+}
+
+async function replay(entries: readonly RecordedUpdate[], fromMs: number, isRedacted: boolean) {
+  const { IncidentReport, RECORDING_LENGTH_MAX, RecordingWriter, Redactor } = await loadTools();
+  // One salt, so that summary and recording have the same pseudonyms.
+  const salt = crypto.getRandomValues(new Uint8Array(32));
+  const [redactor, forReport] = isRedacted ? [new Redactor(salt), new Redactor(salt)] : [];
+  const lines: string[] = [];
+  const options = { tool: "lanekeeper", startedAtMs: fromMs, redactor, lengthMax: RECORDING_LENGTH_MAX / 2 };
+  const writer = new RecordingWriter((line) => lines.push(line), options);
+  const report = new IncidentReport(fromMs);
+  for (const entry of entries) {
+    writer.handle(entry);
+    report.handle(forReport?.entry(entry) ?? entry);
+    // Hours of a large pool take seconds, and other extensions share this thread.
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  // Stays English, because it is written to the file.
+  writer.end("incident report");
+  return { report, redactor: forReport, recording: `${lines.join("\n")}\n` };
+}
