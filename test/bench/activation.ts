@@ -3,7 +3,7 @@
  * stand-in for `vscode` loads the bundle and activates it, in turn with a yardstick, `require("jsonc-parser")`. Medians of
  * processor time. Run after `npm run build`, for the size after `npm run package`:
  *
- *     npm run bench:activation [rounds]
+ *     npm run bench -- --only=activation [rounds]
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync } from "node:fs";

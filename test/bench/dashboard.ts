@@ -1,6 +1,6 @@
 /**
  * What 10,000 members cost the observer, the messages to the dashboard, and its
- * page. The page runs in a real VS Code in a headless Chromium without a graphics card. Run: npm run bench:dashboard
+ * page. The page runs in a real VS Code in a headless Chromium without a graphics card. Run: npm run bench -- dashboard
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

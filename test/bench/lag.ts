@@ -2,7 +2,7 @@
  * When a guest learns of a suspicion and a failure, compared with the agents of the same pool. Kills members of a Serf pool one
  * by one. An agent's time is when its log line arrives here; ours is when the observer reports the event.
  *
- *   npm run bench:lag
+ *   npm run bench -- lag
  */
 import { performance } from "node:perf_hooks";
 import { setTimeout as pause } from "node:timers/promises";

@@ -3,7 +3,7 @@
  * config as JSON; both run in turn, and we take medians of the pairs, because only ratios of one run are reliable on a busy
  * machine. Run:
  *
- *     npm run bench:lint [pairs]
+ *     npm run bench -- --only=lint [pairs]
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

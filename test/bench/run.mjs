@@ -3,11 +3,10 @@
  *
  *   npm run bench                    all of them
  *   npm run bench -- codec lint      these; the others' rows stay as they were
- *   npm run bench:simulator -- rest  one, with arguments of its own
+ *   npm run bench -- --only=lint 5   one, with arguments of its own
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { buildSync } from "esbuild";
 
 const PROGRAMS = [
   "waits",
@@ -43,25 +42,11 @@ for (const name of PROGRAMS) {
   if (words.length === 0 || single === undefined) keep(name, rows);
 }
 
-/** Builds and runs one benchmark, which writes its rows to a file. */
+/** Runs one benchmark, which writes its rows to a file. */
 function measured(name, argv) {
-  const [script, file] = [`${OUT}/${name}.mjs`, `${OUT}/${name}.rows`];
+  const file = `${OUT}/${name}.rows`;
   rmSync(file, { force: true });
-  buildSync({
-    entryPoints: [`test/bench/${name}.ts`],
-    outfile: script,
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    mainFields: ["module", "main"],
-    external: ["esbuild", "playwright-core"],
-    logLevel: "error",
-    // Bundled CommonJS modules need `require` for Node's modules.
-    banner: {
-      js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
-    },
-  });
-  const { status } = spawnSync("node", ["--expose-gc", script, ...argv], {
+  const { status } = spawnSync("node", ["test/script.mjs", `test/bench/${name}.ts`, ...argv], {
     stdio: "inherit",
     env: { ...process.env, BENCH_ROWS: file },
   });

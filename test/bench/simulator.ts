@@ -1,6 +1,6 @@
 /**
  * What a virtual member costs, in node-seconds of protocol time per CPU second, with the real
- * engine. Packets are encoded and compressed, but not decoded. Run: npm run bench:simulator [rest choking large]
+ * engine. Packets are encoded and compressed, but not decoded. Run: npm run bench -- --only=simulator [rest choking large]
  */
 import { isMainThread, Worker } from "node:worker_threads";
 import { runCell } from "../../engine/simulate/world/experiment.ts";

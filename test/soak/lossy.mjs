@@ -7,7 +7,7 @@
 import { spawnSync } from "node:child_process";
 
 const percent = Number(process.env.LOSS ?? 5);
-const program = [process.execPath, "--expose-gc", ...process.argv.slice(2)];
+const program = [process.execPath, ...process.argv.slice(2)];
 const rules = `table inet lossy {
   chain in {
     type filter hook input priority 0; policy accept;
