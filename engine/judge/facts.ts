@@ -83,7 +83,7 @@ function servers(each: Leadership, seen: Seen): Facts {
   const spare = mayFail === undefined ? "" : mayFailText(mayFail);
   if (isAnyDown(each, seen) || leader === "") return { status: "warning", facts: clauses(count, spare) };
   if (leader === undefined)
-    return { status: "unchecked", facts: clauses(count, msg`their votes are read with the leader`) };
+    return { status: "unchecked", facts: clauses(count, msg`which of them vote wasn't checked`) };
 
   if (areFollowersRead || size === 1) return { status: "ok", facts: clauses(count, spare) };
   if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, spare) };

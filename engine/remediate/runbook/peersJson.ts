@@ -163,7 +163,7 @@ function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: Ra
   const others = peers.filter(({ address }) => !survivors.some((server) => standsFor(server, address)));
   if (others.length === 0)
     return [
-      title(msg`1. Make sure that this cluster has no other server. No reading can show that.`),
+      title(msg`1. Make sure that this cluster has no other server. Lanekeeper can't check that.`),
       paragraph(
         msg`If there is one besides ${hostNames(survivors)}, start it and run this command again. A recovery loses the writes that only it had. ${NEVER_RETURN}`,
       ),
@@ -171,7 +171,7 @@ function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: Ra
 
   return [
     title(
-      msg`1. Make sure that the other servers are off for good, and not just cut off. No reading can show that.`,
+      msg`1. Make sure that the other servers are off for good, and not just cut off. Lanekeeper can't check that.`,
     ),
     paragraph(
       msg`Check the hosts of ${listed(others.map(peerName).sort(), Infinity)}. If those servers can run again, start them instead: that loses nothing. A recovery loses the writes that only they had. ${NEVER_RETURN}`,
