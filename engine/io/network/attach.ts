@@ -1,5 +1,6 @@
 /**
  * Attaches to a pool as the user asked: resolves the name, wraps the secrets, and tries each address in turn.
+ * Each way in is loaded on demand, so that asking an API doesn't load the SWIM engine.
  */
 import { formatAddress, parseIp, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -13,14 +14,12 @@ import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
 import { ConsulAgent } from "./consulAgent.ts";
 import { ConsulHttp } from "./consulHttp.ts";
-import { GuestPool } from "./guestPool.ts";
+import type { GuestPool } from "./guestPool.ts";
 import { tlsProblem } from "./http.ts";
-import { MemberPool } from "./memberPool.ts";
+import type { MemberPool } from "./memberPool.ts";
 import { NomadAgent } from "./nomadAgent.ts";
 import { openTunnel } from "./openTunnel.ts";
 import { OtherServers } from "./otherServers.ts";
-import { KubeLogin } from "../kubernetes/kubeLogin.ts";
-import { SerfAgent } from "./serfAgent.ts";
 import type { Tunnel } from "./tunnel.ts";
 import {
   consequencesOfJoining,
@@ -87,7 +86,7 @@ export async function attachGuest(
   const tunnel = await openTunnel(request);
   if (!tunnel.ok) return tunnel;
   return firstThatAnswers(request, async (ip) => {
-    const pool = createGuestPool(request, ip, tunnel.value, trace);
+    const pool = await createGuestPool(request, ip, tunnel.value, trace);
     const problem = (await firstAnswer(pool)) ?? (await wrongMember(pool, request, ip));
     if (problem === undefined && request.asksServers === true) await pool.askServers();
     return unlessFailed(pool, problem && withTriedKeys(problem, request.keys));
@@ -121,21 +120,23 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
       return wrong === undefined ? startPolling(request, await ringAgentAt(api, tunnel)) : fail(wrong);
     }
     case "kubernetes": {
+      const { KubeLogin } = await import("../kubernetes/kubeLogin.ts");
       KubeLogin.of(api.context).borrow(api.socket);
       const { KubeAgent } = await import("../kubernetes/kubeAgent.ts");
       const agent = await KubeAgent.open(api, request.poolType);
       return agent.ok ? startPolling({ ...request, kind: agent.value.kind }, agent.value) : agent;
     }
-    case "serfRpc":
+    case "serfRpc": {
+      const { SerfAgent } = await import("./serfAgent.ts");
       return firstThatAnswers(request, (ip) =>
         startPolling(request, new SerfAgent({ ip, port: request.seed.port }, secretOf(api.authKey), tunnel)),
       );
+    }
     default:
       return unreachable(api);
   }
 }
 
-/** Loaded on demand, like `KubeAgent`: their parsers bring the whole catalog of log messages with them. */
 async function ringAgentAt(
   api: Extract<ApiAccess, { kind: "ringPage" }>,
   tunnel: Tunnel | undefined,
@@ -265,12 +266,13 @@ export function guestSecurity({ keys, label }: Pick<AttachRequest, "keys" | "lab
   return { label, keyring: new Keyring(new NodeAead(), secrets), verifyIncoming: false };
 }
 
-function createGuestPool(
+async function createGuestPool(
   request: AttachRequest,
   ip: string,
   tunnel: Tunnel | undefined,
   trace?: (line: string) => void,
-): GuestPool {
+): Promise<GuestPool> {
+  const { GuestPool } = await import("./guestPool.ts");
   return new GuestPool({
     keyFile: request.keyFile,
     info: poolInfo(request, request.keys.length > 0),
@@ -422,6 +424,7 @@ export async function attachMember(
   { identity, seed, seen }: MemberPlan,
 ): Promise<Result<MemberPool, PoolProblem>> {
   const keys = request.keys.map((key) => new Secret(key));
+  const { MemberPool } = await import("./memberPool.ts");
   const pool = new MemberPool({
     info: { ...infoOf(request), kind: seen.info.kind, encrypted: keys.length > 0 },
     identity,

@@ -43,6 +43,8 @@ export class LiveFindings {
   /** `ViewBuilder.renumbered` at the time when `reader` was created. */
   private renumbered = 0;
   private isStale = false;
+  /** Kept until a row changes, because listing 10,000 members takes several milliseconds. */
+  private listed: { version: string; members: readonly Member[] } = { version: "", members: [] };
   /**
    * Whether some evidence depends on its age: names that came back, or reporters that don't list each other.
    */
@@ -116,7 +118,10 @@ export class LiveFindings {
 
   members(): readonly Member[] {
     this.followRenumbering();
-    return this.reader.members(this.rows);
+    const { rowChanges, renumbered, table } = this.viewBuilder;
+    const version = `${rowChanges} ${renumbered} ${table.count}`;
+    if (this.listed.version !== version) this.listed = { version, members: this.reader.members(this.rows) };
+    return this.listed.members;
   }
 
   /** Drops the address claims of a reporter that no longer answers. */

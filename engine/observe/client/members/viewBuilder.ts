@@ -32,6 +32,8 @@ export class ViewBuilder {
   private atMs = 0;
   private stringsTaken = 0;
   private tagSetsTaken = 0;
+  /** Grows with every change of a row. */
+  rowChanges = 0;
   private readonly dirtyRows = new Set<MemberId>();
   private readonly dirtyCoordinates = new Set<MemberId>();
   private readonly dirtyLists = new Set<keyof WholeParts>();
@@ -100,7 +102,7 @@ export class ViewBuilder {
     columns.port[id] = port;
     columns.tags[id] = tagSet;
     columns.datacenter[id] = datacenterId;
-    this.dirtyRows.add(id);
+    this.changeRow(id);
     return true;
   }
 
@@ -108,7 +110,7 @@ export class ViewBuilder {
     const { versions: held } = this.table.columns;
     if (versions.every((value, i) => held[6 * id + i] === value)) return;
     held.set(versions, 6 * id);
-    this.dirtyRows.add(id);
+    this.changeRow(id);
   }
 
   setRtt(id: MemberId, rttMs: number, coordinate: Coordinate | undefined, nowMs: number): void {
@@ -125,7 +127,7 @@ export class ViewBuilder {
     if (columns.rings[id] === rings && columns.datacenter[id] === strings.id(system)) return;
     columns.rings[id] = rings;
     columns.datacenter[id] = strings.id(system);
-    this.dirtyRows.add(id);
+    this.changeRow(id);
   }
 
   /** Returns whether the release or the pod changed. */
@@ -134,7 +136,7 @@ export class ViewBuilder {
     if (columns.release[id] === strings.id(release) && columns.pod[id] === strings.id(pod)) return false;
     columns.release[id] = strings.id(release);
     columns.pod[id] = strings.id(pod);
-    this.dirtyRows.add(id);
+    this.changeRow(id);
     return true;
   }
 
@@ -143,7 +145,7 @@ export class ViewBuilder {
     const code = ORIGINS.indexOf(origin);
     if (this.table.columns.origin[id] === code) return false;
     this.table.columns.origin[id] = code;
-    this.dirtyRows.add(id);
+    this.changeRow(id);
     return true;
   }
 
@@ -235,9 +237,14 @@ export class ViewBuilder {
     return delta;
   }
 
+  private changeRow(id: MemberId): void {
+    this.dirtyRows.add(id);
+    this.rowChanges += 1;
+  }
+
   private touched(id: MemberId, nowMs: number): void {
     this.table.columns.lastSeenMs[id] = nowMs;
-    this.dirtyRows.add(id);
+    this.changeRow(id);
   }
 
   private clearChanges(): void {

@@ -1,4 +1,5 @@
 /** Turns what servers and APIs report about Raft into evidence: names the peers, and tells which answers are new. */
+import { memoize } from "../../../base/collections.ts";
 import {
   clusterName,
   isPresent,
@@ -35,6 +36,8 @@ export interface RaftReport extends Pick<
 const CONTACT_MS_MAX = 4_500;
 const REPORTERS_MAX = 1_000;
 
+const serversAmong = memoize((members: readonly Member[]) => members.filter(isServer));
+
 export class RaftAnswers {
   /** By reporter: the gist of its last answer, and since when it has answered so. */
   private readonly history = new Map<string, { readonly gist: string; readonly sinceMs: number }>();
@@ -46,7 +49,7 @@ export class RaftAnswers {
     if (this.elections.size > REPORTERS_MAX) this.elections.clear();
 
     const needsNames = reports.some(({ raft, self }) => raft === undefined || self === undefined);
-    const servers = needsNames ? listMembers().filter(isServer) : [];
+    const servers = needsNames ? serversAmong(listMembers()) : [];
     // Peers are never compared with WAN addresses.
     const isWan = servers.some(isWanSelf);
 
@@ -102,7 +105,7 @@ export function withShared(
   // An API is asked more rarely than the servers, so it may still name a leader that they have just lost.
   const isJustLost = own.every(({ leader }) => leader === "") && own.some(({ isRecent }) => isRecent);
   const current = shared.filter((answer) => !isJustLost || !leaderOf(answer) || answer.forwardedTo);
-  const servers = listMembers().filter(isServer);
+  const servers = serversAmong(listMembers());
   return [...own, ...current.map((answer) => withNames(answer, servers))];
 }
 
