@@ -87,8 +87,9 @@ function isOverruled(found: PoolFinding, cluster: WholeCluster): boolean {
   const isKnownBetter = (id: MemberId): boolean =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive");
 
-  if (finding.members.length === 0)
-    return cluster.isOutdated(view) || lanThatCounts(found, cluster) !== undefined;
+  // The WAN pool may still miss a server that its own datacenter has removed.
+  if (lanThatCounts(found, cluster) !== undefined) return true;
+  if (finding.members.length === 0) return cluster.isOutdated(view);
 
   // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
   const lost = view.findings.flatMap(({ kind, certainty, members }) =>

@@ -291,7 +291,13 @@ export const KINDS = {
   cutOff: { ...HEALTH, title: msg`Cut off`, check: "network", step: "reconnectMember" },
   crashLoop: { ...HEALTH, title: msg`Crash loop`, check: "members", step: "readLastLog" },
   vanished: { ...HEALTH, title: msg`Member gone`, check: "members", step: "startAgain" },
-  missingKey: { ...HEALTH, title: msg`Gossip key missing`, check: "network", step: "giveKey" },
+  missingKey: {
+    ...HEALTH,
+    title: msg`Gossip key missing`,
+    check: "network",
+    endsAtOnce: true,
+    step: "giveKey",
+  },
   unreachableAddress: {
     ...HEALTH,
     title: msg`Unreachable address`,

@@ -2,18 +2,19 @@
  * The pools of one cluster as one list of members, which every screen shows. A member's own LAN
  * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
  */
-import { memoize } from "../base/collections.ts";
+import { groupBy, memoize } from "../base/collections.ts";
 import { msg } from "../base/message.ts";
 import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
-import { stateAfter, type EventLog } from "./event.ts";
+import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "./event.ts";
 import { withoutMeant } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
 import { isAnswering, isRaftOnly } from "./poolFacts.ts";
 import { isForeign } from "./role.ts";
 import {
   addressOf,
+  findMember,
   memberName,
   stateCode,
   stateOf,
@@ -57,6 +58,9 @@ export interface PoolFinding {
 
 /** Ranks pools by how reliably they know a member's state; the lowest rank wins. */
 const RANKS = { ownLan: 0, wan: 1, otherLan: 2, silent: 3 } as const;
+
+/** A WAN pool can take this much longer than a LAN pool to notice a failure. */
+const WAN_LAG_MS = 180_000;
 
 export class WholeCluster {
   readonly own: PoolView;
@@ -134,25 +138,43 @@ export class WholeCluster {
     const events = own.events.filter(({ member }) => !namesElsewhere.has(member));
     const before = own.before.filter(([member]) => !namesElsewhere.has(member));
 
-    const wanId = this.pools.find(({ view }) => view.info.poolType === "wan")?.view.info.id;
     for (const [poolId, log] of Object.entries(logs)) {
       const names = new Map<string, string>();
       for (const [row, [place]] of decidedElsewhere)
         if (place?.view.info.id === poolId)
           names.set(memberName(place.view, place.id), memberName(this.view, row));
 
-      const isWan = this.own.info.poolType === "lan" && poolId === wanId;
       for (const event of log.events.filter(({ atMs }) => atMs > own.fromMs)) {
         const member = names.get(event.member);
         if (member !== undefined) events.push({ ...event, member });
-        else if (isWan && stateAfter(event) !== undefined)
-          events.push({ ...event, detail: msg`in the WAN pool` });
       }
       for (const [name, state] of log.before)
-        if (names.has(name) || isWan) before.push([names.get(name) ?? name, state]);
+        if (names.has(name)) before.push([names.get(name) ?? name, state]);
     }
 
-    return { ...own, events: events.sort((a, b) => a.atMs - b.atMs), before };
+    const wan = this.onlyInWan(events, logs);
+    const all = [...events, ...wan.events.filter(({ atMs }) => atMs > own.fromMs)];
+    return { ...own, events: all.sort((a, b) => a.atMs - b.atMs), before: [...before, ...wan.before] };
+  }
+
+  /** The changes in the WAN pool that don't just follow one of the same server in `told`. */
+  private onlyInWan(told: readonly PoolEvent[], logs: Readonly<Record<string, EventLog>>): EventUpdate {
+    const view = this.pools.slice(1).find((pool) => pool.view.info.poolType === "wan")?.view;
+    const log = view && logs[view.info.id];
+    if (view === undefined || log === undefined) return NO_EVENTS;
+
+    const changes = groupBy(told.filter(stateAfter), ({ member }) => member);
+    const events = log.events.filter(stateAfter).filter(({ member, atMs }) => {
+      const row = this.rowOf({ view, id: findMember(view, member) ?? -1 });
+      if (row === undefined) return false;
+      return !changes
+        .get(memberName(this.view, row))
+        ?.some((other) => Math.abs(atMs - other.atMs) < WAN_LAG_MS);
+    });
+    return {
+      events: events.map((event) => ({ ...event, detail: msg`in the WAN pool` })),
+      before: log.before,
+    };
   }
 
   private joinMembers(): PoolView {

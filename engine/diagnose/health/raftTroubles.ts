@@ -4,13 +4,13 @@ import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
-import { peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
+import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import { namesOf } from "../verdict/words.ts";
 import type { Found } from "./cause.ts";
 import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
 import type { RaftCluster } from "./raftCluster.ts";
-import { allServers, whyNoLeader, type Servers } from "./servers.ts";
+import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
 import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
 import type { Tally } from "./tally.ts";
 
@@ -111,7 +111,7 @@ const SENTENCES = {
 /** kv-3 gossips, but knows no leader, or its Raft log stands still behind the leader's. */
 export function notFollowing(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap((servers) => {
-    const { raft, tolerance } = servers;
+    const { raft } = servers;
     const names = (raft?.notFollowing ?? [])
       .filter((server) => server.state === "alive" && hasSettled(server) && !tally.explained.has(server.name))
       .map(({ name }) => name);
@@ -122,10 +122,7 @@ export function notFollowing(tally: Tally): Found[] {
       kind: "notFollowing",
       certainty: "likely",
       members: names,
-      sentence:
-        raft.areVotersRead && tolerance === 0
-          ? msg`${behind} One more failure would cost the quorum.`
-          : behind,
+      sentence: joinMessages([behind, riskToQuorum(servers)]),
       evidence: signsOfNotFollowing(raft, names.length),
       toBeCertain: msg`Look again in a minute: a server that has just started needs time to catch up.`,
       port: rpcPort(tally, servers),
@@ -136,6 +133,19 @@ export function notFollowing(tally: Tally): Found[] {
     const sentence = msg`The answers disagree on whether ${raft.leader} leads. An election may be under way.`;
     return { ...found, certainty: "possible", sentence };
   });
+}
+
+function riskToQuorum(servers: Servers): Message {
+  const { raft, tolerance } = servers;
+  const voters = knownVoters(servers);
+  if (raft === undefined || voters === undefined || tolerance > 0) return "";
+
+  const lost = voters.filter(
+    (peer) => raft.missing.includes(peer) || raft.notFollowing.some((server) => isSameServer(peer, server)),
+  );
+  return 2 * lost.length < voters.length
+    ? msg`One more failure would cost the quorum.`
+    : msg`Too few follow for a quorum, so writes may fail.`;
 }
 
 export function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[] {

@@ -78,6 +78,7 @@ function harmsOfMerge({ kind, finding }: Problem): string[] {
   if (kind === "pastMerge" || finding === undefined) return [];
   return [
     "merged",
+    ...(finding.certainty === "possible" ? [] : ["likely"]),
     ...(finding.certainty === "certain" ? ["certain"] : []),
     ...(forbidsCut(finding) ? ["raft"] : []),
   ];

@@ -109,7 +109,9 @@ export function track(
     const start = { id: `${watch} ${nowMs}-${open.size}`, watch, startedAtMs: sinceMs };
     const event = own === undefined ? begin(start, tracked, problem) : addTo(own, tracked, problem);
     open.set(event.incident.id, event.incident);
-    events.push(event);
+    // Two servers that fail together are one piece of news.
+    const isTold = events.some(({ kind, incident }) => kind !== "changed" && incident.id === own?.id);
+    events.push(isTold ? { kind: "changed", incident: event.incident, problem } : event);
   }
 
   const lasting: Incident[] = [];

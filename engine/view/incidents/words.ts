@@ -1,8 +1,9 @@
 /** An incident in one line, for a page or a terminal. */
-import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import { durationText } from "../formatting.ts";
 import type { Problem, Report } from "../report/report.ts";
+import { datacentersIn } from "../subject.ts";
 import type { Incident, IncidentEvent } from "./track.ts";
 
 export function incidentSentence(event: IncidentEvent, report: Report): Message {
@@ -14,11 +15,16 @@ export function withStep(problem: Problem, report: Report): Message {
   return msg`${sentenceOf(problem)} First safe step: ${stepOf(problem, report)}`;
 }
 
-/** An outage begins with its label, because its sentence may name only servers. */
-export function sentenceOf({ tone, status, label, sentence, cause }: Problem): Message {
+/** It begins with the place, because the sentence may name only members. */
+export function sentenceOf({ tone, status, subject, names, label, sentence, cause }: Problem): Message {
   if (status === "unchecked")
     return joinMessages([msg`Lanekeeper may miss an outage.`, sentence, cause?.message ?? ""]);
-  return tone === "outage" ? msg`${label}. ${sentence}` : sentence;
+  // The sentence of a merge only counts the newcomers.
+  if (tone === "merge") return names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
+  if (tone === "outage") return msg`${label}. ${sentence}`;
+
+  const places = datacentersIn(subject);
+  return places.length === 0 ? sentence : msg`In ${listed(places)}: ${sentence}`;
 }
 
 export function stepOf(problem: Problem, report: Report): Message {

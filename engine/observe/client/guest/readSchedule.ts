@@ -241,6 +241,9 @@ export class ReadSchedule {
         one.failedAt = this.lastReadAt;
       }
 
+      // It may have come back with the right key.
+      if (one.refusesKey && one.isPresent && !wasPresent) this.keyRetryAt = 0;
+
       const isBehindPartition = one.hasAnswered && one.failures < SILENCES_MAX;
       // Keep a failed member until its first read: with a wrong key it fails at once, and only its answer shows why.
       const isAwaited = one.isFirstReadDue && listed.get(text) === "failed";

@@ -80,6 +80,11 @@ describe("one trouble is one incident", () => {
     ]);
   });
 
+  it("with one page for two servers that fail together", () => {
+    const both = withFinding(withFinding(FRA, "notFollowing", /s2/), "notFollowing", /s3/);
+    expect(play(reportOn(both))).toEqual(["opened changed"]);
+  });
+
   it("also if it comes and goes", () => {
     const playback = new Playback();
     const events = [NO_LEADER, HEALTHY, NO_LEADER, HEALTHY].flatMap((report) => playback.see(report, 20));
@@ -109,6 +114,14 @@ describe("an open incident doesn't swallow", () => {
     ["a merge", NO_LEADER, reportOn(merge(outage(FRA, "noLeader", "fra"), "cache"))],
     ["a second merge", reportOn(merge(FRA, "cache")), reportOn(merge(merge(FRA, "cache"), "stage"))],
   ])("%s", (_, first, second) => expect(play(first, second)).toEqual(["opened", "opened"]));
+});
+
+it("a server that its datacenter has removed pages nobody, although the WAN pool misses it", () => {
+  const subject = { kind: "members", names: ["fra-s4.fra"], datacenters: ["fra"] } as const;
+  const wan = withFinding(poolOf("wan", { fra: `${SERVERS.fra} fra-s4:failed` }), "serversDown", /s4/, {
+    subject,
+  });
+  expect(play(reportOn(FRA, wan))).toEqual([""]);
 });
 
 it("a merge opens at once, and a passing error or a warning never", () => {
