@@ -82,13 +82,19 @@ function unheard(pool: ClusterPool): Reason {
 /** Other servers may still say who leads. Only the named agent is asked for Autopilot and the other datacenters. */
 function lostApi(pool: ClusterPool): Reason {
   const { view } = pool;
-  const { address = view.info.name, member } = view.reporters[0] ?? {};
-  const sentence = msg`${address} no longer tells how the servers are doing.`;
-  if (!isRaftOnly(view))
-    return { ...unheard(pool), sentence, effect: { check: "leader", status: "unchecked" } };
+  const { address = view.info.name, member, problem } = view.reporters[0] ?? {};
+  const isGone = problem?.kind === "noListener" || problem?.kind === "unreachable";
+  const lost = {
+    ...unheard(pool),
+    sentence: msg`The servers' health is no longer read from ${address}.`,
+    ...(isGone && {
+      step: [{ text: msg`Check that agent. If it was replaced, give Lanekeeper the URL of another.` }],
+    }),
+  };
+  if (!isRaftOnly(view)) return { ...lost, effect: { check: "leader", status: "unchecked" } };
 
   const names = member === undefined ? [] : [shownName(view, member)];
-  return { ...unheard(pool), sentence, names, effect: { check: "servers", status: "unchecked" } };
+  return { ...lost, names, effect: { check: "servers", status: "unchecked" } };
 }
 
 function causeOf({ reporters }: PoolView): PoolProblem | undefined {
@@ -102,7 +108,7 @@ function whyNoList({ problems }: PoolView): Message | undefined {
 
 function unheardSentence({ info, reporters: [asked] }: PoolView): Message {
   return info.attach === "api" && asked !== undefined
-    ? msg`${asked.address} gives no list of ${info.name}.`
+    ? msg`${asked.address} gives no list of ${info.name === asked.address ? msg`members` : info.name}.`
     : msg`No member of ${info.name} answers.`;
 }
 

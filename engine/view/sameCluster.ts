@@ -37,7 +37,9 @@ function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
     const row = id === undefined ? undefined : memberRow(view, id);
     return row?.address === agent.address && row.tags["id"] === agent.tags["id"] ? row : [];
   });
-  return rows.find(({ state }) => isActive(state)) ?? rows[0];
+  // Once that agent is gone, the servers that are asked in its place stand for it.
+  const standIn = isRaftOnly(api) ? peerIn(view, api) : undefined;
+  return rows.find(({ state }) => isActive(state)) ?? standIn ?? rows[0];
 }
 
 /** An API that gives no member list has only addresses to go by: those of Raft's peers, and its own. */

@@ -28,7 +28,7 @@ export function sentenceOf({ tone, status, subject, names, label, sentence, caus
 }
 
 export function stepOf(problem: Problem, report: Report): Message {
-  if (problem.cause?.advice) return problem.cause.advice;
+  if (problem.step === undefined && problem.cause?.advice) return problem.cause.advice;
   return joinMessages(
     (report.steps.get(problem) ?? []).flatMap(({ text, commands = [] }) => [
       text,

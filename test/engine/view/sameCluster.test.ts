@@ -37,6 +37,13 @@ it("Raft counts only from the last answer of an agent that runs in this pool", (
   ).toEqual([]);
 });
 
+it("the other servers' answers count after the API's own server was replaced", () => {
+  const guest = askedAt(poolOf("lan", { dc1: "a-s3 a-s2 a-c1" }), "a-c1");
+  const raftAnswers = [{ from: "a-s2", apiHost: "10.1.0.1", leader: "", peers: [] }];
+  const problems = [{ kind: "raftOnly", message: "", advice: "" }] as const;
+  expect(raftFor(guest, [{ ...API, raftAnswers, problems, isSilent: true }]).answers).toEqual(raftAnswers);
+});
+
 it("the last elected server is never taken for the leader, and isn't named once Raft is read", () => {
   const view = { ...GUEST, lastElected: 0 };
   expect([isLastElected(view, 0), raftRoleOf(view, 0)]).toEqual([true, undefined]);

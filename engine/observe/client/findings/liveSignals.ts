@@ -51,6 +51,8 @@ interface Gathered {
 const KEY_WITNESSES = 4;
 
 export class LiveSignals {
+  /** Autopilot marks a crashed server as left, which doesn't make it any less long gone. */
+  private readonly failedAtMs = new Map<string, number>();
   private readonly refusals = { count: 0, sinceMs: 0 };
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
@@ -116,6 +118,10 @@ export class LiveSignals {
 
     // The state in which a member is first seen is no change that we have watched.
     if (before === "unknown") return;
+
+    if (kind === "memberFailed") this.failedAtMs.set(member, atMs);
+    if (kind === "memberJoined" || kind === "memberReaped" || kind === "memberCorrected")
+      this.failedAtMs.delete(member);
 
     // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
     if (kind === "memberFailed" && before === "alive")
@@ -199,7 +205,8 @@ export class LiveSignals {
     const [beganMs = 0] = firstSeen;
 
     return listed.map((member) => {
-      const sinceMs = stateSinceMs[member.id ?? 0] ?? 0;
+      const crashedAtMs = member.state === "left" ? this.failedAtMs.get(member.name) : undefined;
+      const sinceMs = crashedAtMs ?? stateSinceMs[member.id ?? 0] ?? 0;
       // An Alertmanager's own name is random.
       const label = member.system === ALERTMANAGER ? pods.get(member.id) : undefined;
       const named = placedByName(member, kind, poolType);

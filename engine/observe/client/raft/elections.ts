@@ -1,7 +1,7 @@
 /** Counts the elections that one agent's answers show. One election can take several terms, so those aren't counted. */
 
 /** A leader that lasts this long ends a series. */
-const STEADY_MS = 120_000;
+const STEADY_MS = 75_000;
 
 export class Elections {
   private leader = "";

@@ -53,7 +53,7 @@ export class RaftAnswers {
     // Peers are never compared with WAN addresses.
     const isWan = servers.some(isWanSelf);
 
-    return reports.flatMap((report) => {
+    return withoutBlameAbroad(reports).flatMap((report) => {
       const { reporter, self = "", raft, status, health, apiHost, forwardedTo, isOfSeveral, proof } = report;
       const source = { from: `Raft (${reporter})`, member: self, apiHost, forwardedTo, isOfSeveral, proof };
       const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
@@ -92,6 +92,18 @@ export class RaftAnswers {
     if (status?.leader && !isOfSeveral) elections.update(nowMs, status.leader, term, status.peers.length);
     return elections.repeated;
   }
+}
+
+/** An agent that knows no leader at home may be cut off, so what it fails to forward says nothing about other datacenters. */
+function withoutBlameAbroad(reports: readonly RaftReport[]): readonly RaftReport[] {
+  const home = reports.find(({ proof, forwardedTo }) => proof !== undefined && forwardedTo === undefined);
+  if (home?.status === undefined || leaderIn(home.status) !== "") return reports;
+
+  return reports.map((report) =>
+    report.forwardedTo === undefined || report.proof?.outcome === "reached"
+      ? report
+      : { ...report, proof: { outcome: "unchecked" } },
+  );
 }
 
 /** Adds the answers of a cluster's APIs to those that its servers gave a guest. */
