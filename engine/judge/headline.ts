@@ -6,7 +6,7 @@ import { titleOf, type FindingKind } from "../view/findingKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { isCompared } from "../view/report/places.ts";
 import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
-import { placeOf, type Seen } from "../view/seen.ts";
+import { hasUntriedLeader, placeOf, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { isCalm, isMergeInDoubt } from "./severity.ts";
 
@@ -68,7 +68,7 @@ export function headlineOf(
 
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
-    return { status, headline: isCalm(problems, seen) ? withAllElse(headline, rows) : headline };
+    return { status, headline: isCalm(problems, seen) ? withAllElse(headline, rows, seen) : headline };
   }
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
@@ -101,6 +101,11 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   if (isUnchecked(rows, "members", "merges", "rings"))
     return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
 
+  if (hasUntriedLeader(seen))
+    return {
+      status: "ok",
+      headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
+    };
   if (seen.isOnePartition === true)
     return { status: "ok", headline: msg`This partition of ${place} is healthy` };
 
@@ -109,10 +114,10 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   return { status: "ok", headline };
 }
 
-function withAllElse(headline: Message, rows: readonly CheckRow[]): Message {
+function withAllElse(headline: Message, rows: readonly CheckRow[], seen: Seen): Message {
   if (rows.some(({ check, status }) => check !== "members" && isTrouble(status))) return headline;
   if (isUnchecked(rows, "leader")) return msg`${headline}; the leader wasn't checked`;
-  return isUnchecked(rows, "servers")
+  return isUnchecked(rows, "servers") || hasUntriedLeader(seen)
     ? msg`${headline}; no other problem found`
     : msg`${headline}; all else is healthy`;
 }

@@ -96,6 +96,14 @@ export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
   return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running };
 }
 
+/** Gossip, the RPC port and pasted text may name a leader. Only an API shows that an agent's requests reach it. */
+export function hasUntriedLeader(seen: Seen): boolean {
+  const tried = seen.servers.filter(({ proof = "unchecked" }) => proof !== "unchecked");
+  return ownServers(seen).some(
+    ({ cluster, leader }) => Boolean(leader) && !tried.some((each) => each.cluster === cluster),
+  );
+}
+
 export function namesIn(down: readonly DownMember[], wanted: DownMember["state"]): string[] {
   return down
     .filter(({ state }) => state === wanted)

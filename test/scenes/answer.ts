@@ -5,6 +5,7 @@ import type { ActKind } from "./scene.ts";
 export type Unchecked =
   | "raft"
   | "followers"
+  | "requests"
   | "clients"
   | "probes"
   | "members"

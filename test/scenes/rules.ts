@@ -52,7 +52,7 @@ const TROUBLES = {
   /** No write succeeds, and no API can be trusted, because the certificates of all servers have expired. */
   allExpired: { shownBy: ["log"], names: ["certificate", ...NO_WRITES], excuses: ["raft"] },
   /** A write succeeds, but not through the witness. */
-  leaderUnreachable: { shownBy: APIS, names: NO_PATH, excuses: ["raft", "followers"] },
+  leaderUnreachable: { shownBy: APIS, names: NO_PATH, excuses: ["raft", "requests"] },
   /** No write through the witness gets to one of the other datacenters. */
   datacenterUnreachable: {
     shownBy: API_CHECKS,

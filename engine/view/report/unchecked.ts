@@ -1,7 +1,7 @@
 /** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import type { Seen } from "../seen.ts";
+import { hasUntriedLeader, type Seen } from "../seen.ts";
 import { isLeaderRead } from "../servers.ts";
 
 function unreadLeaders({ kind, servers }: Seen): Message | false {
@@ -21,6 +21,7 @@ const PARTS = {
   followers: ({ servers }) =>
     servers.some((each) => isLeaderRead(each) && !each.areFollowersRead) &&
     msg`whether every server follows the leader`,
+  requests: (seen) => hasUntriedLeader(seen) && msg`whether requests reach the leader`,
   clients: ({ kind, poolTypes }) =>
     PRODUCTS[kind].onlyServersGossip
       ? msg`the clients (\`nomad node status\`)`

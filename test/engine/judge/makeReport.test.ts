@@ -9,13 +9,14 @@ import { reportDocument, type Report } from "../../../engine/view/report/report.
 import { NOTHING_SEEN, type DownMember, type Seen } from "../../../engine/view/seen.ts";
 
 const FRA = { cluster: "fra", size: 3, running: 3, leader: "srv-2", mayFail: 1, areFollowersRead: true };
+const PROVED = { ...FRA, proof: "reached", isAutopilotRead: true } as const;
 const HEALTHY: Seen = {
   ...NOTHING_SEEN,
   kind: "consul",
   poolTypes: ["lan", "wan"],
   clusters: ["fra"],
   alive: 40,
-  servers: [FRA],
+  servers: [PROVED],
 };
 
 function report(
@@ -90,6 +91,15 @@ it("calls no cluster healthy whose leader wasn't read", () => {
   const shown = report({ servers: [{ ...FRA, leader: undefined }] });
   expect(textOf(shown.headline)).toBe("Gossip in fra is healthy; the leader wasn't checked");
   expect([shown.isRead, okRows(shown)]).toEqual([false, ["members", "wan", "merges"]]);
+});
+
+it("calls only gossip healthy if no request was sent to the leader", () => {
+  const { status, headline } = report({ servers: [FRA] });
+  expect([status, textOf(headline)]).toEqual([
+    "ok",
+    "Gossip in fra is healthy; requests to the leader weren't tried",
+  ]);
+  expect(textOf(report({ servers: [FRA], down: failed(1) }).headline)).not.toContain("healthy");
 });
 
 it("has no row that is ok once no member answers", () => {

@@ -33,7 +33,15 @@ const step = (report: Page): string => report.step.map(({ text }) => textOf(text
 
 const GOSSIP = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const servers = [
-  { cluster: "east", size: 1, running: 1, mayFail: 0, leader: "east-s1", areFollowersRead: true },
+  {
+    cluster: "east",
+    size: 1,
+    running: 1,
+    mayFail: 0,
+    leader: "east-s1",
+    areFollowersRead: true,
+    proof: "reached" as const,
+  },
 ];
 const EAST: PoolView = { ...GOSSIP, servers };
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });

@@ -150,7 +150,7 @@ describe("the answers on the RPC port", () => {
   it.each([
     ["", "raft"],
     ["1:1:123", "followers"],
-    ["1:1:123 2:1:123 3:1:123", "otherDatacenters"],
+    ["1:1:123 2:1:123 3:1:123", "requests"],
   ])("“%s” leave %s unchecked", (said, part) => {
     const { outcome, unchecked } = toAssessment(ask("aaa", said).report);
     expect([outcome, unchecked[0]]).toEqual(["well", part]);
