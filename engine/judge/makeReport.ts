@@ -89,8 +89,8 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     steps: new Map(problems.map((first) => [first, nextStep([first, ...problems], seen, isListRead, hints)])),
     isRead:
       isListRead &&
-      (!hasRaft(seen.kind) ||
-        ownServers(seen).every((each) => isLeaderRead(each) && each.failure === undefined)),
+      (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead)) &&
+      seen.servers.every(({ failure }) => failure === undefined),
     isCalm: isCalm(problems, seen),
     seen,
     shares: new Map(),

@@ -35,6 +35,9 @@ import { OtherNamespaces } from "./otherNamespaces.ts";
 import { PodAgents, type Comparison, type PodReading } from "./podAgents.ts";
 import { readRings } from "./ringPages.ts";
 
+/** For requests that may hang at the leader: longer than Consul's hold of 7 s, and shorter than the wait for a pod. */
+const SHORT_TIMEOUT_MS = 8_000;
+
 export class KubeAgent implements ApiAgent {
   readonly kind: PoolKind;
   private readonly agents: PodAgents;
@@ -167,8 +170,8 @@ export class KubeAgent implements ApiAgent {
     return {
       name: podName(pod),
       traffic: kubectl.traffic,
-      get: async (path, headers) => {
-        const answer = await kubectl.get(`${proxyPath(pod)}${path}`, headers);
+      get: async (path, headers, timeoutMs) => {
+        const answer = await kubectl.get(`${proxyPath(pod)}${path}`, headers, timeoutMs && SHORT_TIMEOUT_MS);
         return answer.ok ? answer : fail({ kind: "failed", message: "", problem: answer.error });
       },
       explainFailure: (_, { problem }) => problem ?? noPools(this.pool.name),
@@ -185,5 +188,6 @@ function sumOf(first: PodReading, answers: readonly PodReading[]): PodReading {
     if (!byName.has(member.name)) byName.set(member.name, member);
   const inRings = new Map(answers.flatMap(({ rings }) => [...(rings?.members ?? [])]));
   const rings = first.rings && { rings: { ...first.rings, members: inRings } };
-  return { ...first, ...rings, members: [...byName.values()], views: answers };
+  const isUndecided = answers.some((answer) => answer.isUndecided);
+  return { ...first, ...rings, isUndecided, members: [...byName.values()], views: answers };
 }

@@ -63,10 +63,11 @@ export class Kubectl {
   async get(
     path: string,
     headers: Readonly<Record<string, string>>,
+    timeoutMs?: number,
   ): Promise<Result<HttpAnswer, PoolProblem>> {
     const { signal } = this.ended;
     if (signal.aborted) return fail(kubectlEnded());
-    const answer = await KubeLogin.of(this.context).get({ path, headers, signal });
+    const answer = await KubeLogin.of(this.context).get({ path, headers, signal, timeoutMs });
     this.traffic.requests += 1;
     this.traffic.bytesOut += path.length;
     this.traffic.bytesIn += answer.ok ? answer.value.body.length : 0;

@@ -85,15 +85,22 @@ export class KubectlProxy {
   async logIn(): Promise<PoolProblem | undefined> {
     const silence = new AbortController();
     const timer = setTimeout(() => this.prompt === "" && silence.abort(), KUBECTL_LIMITS.timeoutMs);
-    const answer = await this.get({ path: "/version", headers: {}, signal: silence.signal }, LOGIN_MS);
+    const answer = await this.get({
+      path: "/version",
+      headers: {},
+      signal: silence.signal,
+      timeoutMs: LOGIN_MS,
+    });
     clearTimeout(timer);
     return !answer.ok && ["kubectl", "timeout"].includes(answer.error.kind) ? answer.error : undefined;
   }
 
-  async get(
-    { path, headers, signal }: KubeRequest,
+  async get({
+    path,
+    headers,
+    signal,
     timeoutMs = KUBECTL_LIMITS.timeoutMs,
-  ): Promise<Result<HttpAnswer, PoolProblem>> {
+  }: KubeRequest): Promise<Result<HttpAnswer, PoolProblem>> {
     const url = new URL(`unix://${pathToFileURL(this.socket).pathname}`);
     const client = new HttpClient(url, {}, { ...KUBECTL_LIMITS, timeoutMs });
     const end = (): void => client.end();

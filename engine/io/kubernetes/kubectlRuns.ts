@@ -21,6 +21,8 @@ export interface KubeRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
+  /** Only for a proxy: a run of its own may have to log in first. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export function kubectlCall(

@@ -91,8 +91,8 @@ export class PodAgents {
   }
 }
 
-/** Who is alive, who is in Raft, and who leads. */
-function gistOf({ members, raft = [], status }: AgentView): string {
+/** Who is alive, who is in Raft, who leads, and whether requests reach it. */
+function gistOf({ members, raft = [], status, proof }: AgentView): string {
   const alive = members.flatMap((member) => (member.status === "alive" ? [member.name] : []));
-  return JSON.stringify([alive.sort(), raft.map(({ id }) => id).sort(), status?.leader]);
+  return JSON.stringify([alive.sort(), raft.map(({ id }) => id).sort(), status?.leader, proof?.outcome]);
 }

@@ -56,7 +56,7 @@ export class RaftReader {
   private rounds = 0;
   private hadLeader = true;
 
-  /** Only a watch has `otherServers`. Without it, this reads the agent's own Raft, once. */
+  /** Without `otherServers`, this reads only the agent's own Raft, and a round never pauses. */
   constructor(
     private readonly http: ConsulHttp,
     private readonly failed: FailedRequests,
@@ -111,7 +111,8 @@ export class RaftReader {
       }),
     };
     const hasFailed = proof.outcome === "failed" || voters.autopilot?.failure !== undefined;
-    if (this.otherServers === undefined) return { ...own, isUndecided: this.isUndecided(hasFailed) };
+    if (this.otherServers === undefined)
+      return { ...own, isUndecided: this.isUndecided(hasFailed) || this.followers.isUndecided };
 
     this.otherServers.learn(round.members, status);
     const several = this.balancer.problem;

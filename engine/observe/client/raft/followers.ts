@@ -35,6 +35,11 @@ export class Followers {
     return this.readings === 1 && this.trailing.size > 0;
   }
 
+  /** Whether a follower trails, and has neither moved nor proved to stand still. */
+  get isUndecided(): boolean {
+    return [...this.trailing.values()].some(({ isMoving, isStuck }) => !isMoving && !isStuck);
+  }
+
   update(now: Instant, servers: readonly ServerHealth[]): void {
     // A follower that we saw fall behind may only be restarting.
     const dueAt = now + (this.readings === 0 ? SECOND_READING_MS : SETTLED_MS);

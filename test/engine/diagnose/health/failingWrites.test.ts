@@ -3,13 +3,17 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { ok } from "../../../../engine/base/result.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
+import { readPods } from "../../../../engine/diagnose/input/podJson.ts";
+import { KubeAgent } from "../../../../engine/io/kubernetes/kubeAgent.ts";
 import { ConsulAgent } from "../../../../engine/io/network/consulAgent.ts";
 import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
 import type { AgentClient } from "../../../../engine/io/network/http.ts";
 import { OtherServers } from "../../../../engine/io/network/otherServers.ts";
 import { apiFailure } from "../../../../engine/observe/client/connection/apiProblems.ts";
+import { findPools } from "../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { toCheckVerdict } from "../../../../engine/view/report/released.ts";
+import { pod } from "../../../support/pods.ts";
 import { reportOn } from "../../view/judged.ts";
 
 const REJECTED = "rpc error getting client: failed to get conn: dial tcp: connection refused";
@@ -22,7 +26,7 @@ class Watch {
   fault: readonly [route: RegExp, status: number, body: string] | undefined;
   readonly withToken = new Set<string>();
   private nowMs = 0;
-  private readonly agent: ConsulAgent;
+  private readonly agent: ConsulAgent | KubeAgent;
   private readonly observer = new Observer({
     id: "fra",
     name: "fra",
@@ -33,7 +37,7 @@ class Watch {
     encrypted: false,
   });
 
-  constructor() {
+  constructor(way: "url" | "kube" = "url") {
     const client: AgentClient = {
       traffic: { requests: 0, bytesIn: 0, bytesOut: 0 },
       explainFailure: (url, { kind, message }) => apiFailure(url, kind, message),
@@ -54,7 +58,10 @@ class Watch {
       { client },
     );
     const seed = { host: http.host, port: 8500 };
-    this.agent = new ConsulAgent(http, "lan", new OtherServers(http, { seed, confirmedCidrs: [] }));
+    this.agent =
+      way === "kube"
+        ? throughPods(client)
+        : new ConsulAgent(http, "lan", new OtherServers(http, { seed, confirmedCidrs: [] }));
   }
 
   /** Rounds are ten seconds apart. */
@@ -74,7 +81,7 @@ class Watch {
   }
 
   private bodyOf(path: string): unknown {
-    const [route = "", query] = path.split("?");
+    const [route = "", query] = path.replace(/.*\/proxy/, "").split("?");
     const dc = new URLSearchParams(query).get("dc");
     const Servers = this.indexes.map((LastIndex, at) => ({
       ID: `id-${at}`,
@@ -94,7 +101,7 @@ class Watch {
         Status: 1,
         Tags: { role: "consul", dc: "fra", port: "8300", vsn: "2", build: "1.21.4", id },
       })),
-      "/v1/agent/self": { Config: { NodeName: "srv-1", Datacenter: "fra" } },
+      "/v1/agent/self": { Config: { NodeName: /srv-\d/.exec(path)?.[0] ?? "srv-1", Datacenter: "fra" } },
       "/v1/status/leader": dc === this.leaderless ? "" : Servers.find(({ Leader }) => Leader)?.Address,
       "/v1/status/peers": Servers.map(({ Address }) => Address),
       "/v1/operator/raft/configuration": { Servers },
@@ -103,6 +110,23 @@ class Watch {
     };
     return bodies[route] ?? null;
   }
+}
+
+function throughPods(client: AgentClient): KubeAgent {
+  const items = [0, 1, 2].map((at) => pod("consulServer", `prod/srv-${at}`, `127.0.0.${at + 1}`));
+  const pods = readPods({ items }) ?? [];
+  const [pool] = findPools(pods);
+  if (pool === undefined) throw new Error("no pool was found");
+
+  const get = async (path: string) => {
+    const answer = await client.get(path, {});
+    return answer.ok ? answer : expect.unreachable();
+  };
+  return new KubeAgent(
+    { ...client, context: "lab", pods: () => Promise.resolve(ok(pods)), get },
+    pool,
+    "lan",
+  );
 }
 
 async function healthy(): Promise<Watch> {
@@ -131,6 +155,7 @@ it.each([
 
 it.each([
   [/consistent$/, 502, "Bad Gateway"],
+  [/dc=ams/, 500, "No path to datacenter"],
   [/autopilot/, 502, "Bad Gateway"],
   [/autopilot/, 429, "too many requests"],
 ])("can't tell while %s gets a %i, and asks again in the next round", async (...fault) => {
@@ -179,6 +204,17 @@ it.each([/datacenters/, /dc=ams/])("keeps another datacenter's outage while %s f
 
   watch.fault = [route, 429, ""];
   expect((await watch.after(2)).kinds).toContain("noLeader");
+});
+
+it("keeps asking a pod that doesn't reach the leader, although all pods list the same", async () => {
+  const watch = new Watch("kube");
+  watch.fault = [/srv-2.*consistent$/, 500, REJECTED];
+  expect((await watch.after(2)).kinds).toEqual(["gap"]);
+  for (let round = 0; round < 3; round += 1)
+    expect((await watch.after(1)).kinds).toEqual(["leaderUnreachable"]);
+
+  watch.fault = undefined;
+  expect((await watch.after(1)).kinds).toEqual([]);
 });
 
 it("lets no more servers fail than Autopilot does", async () => {
