@@ -30,12 +30,15 @@ export function areLinked(wan: PoolView, lan: PoolView): boolean {
 
 /** Where the alive servers of a Consul LAN pool listen for their WAN pool. */
 export function wanAddressesOf(view: PoolView): Address[] {
-  return (view.info.poolType === "lan" ? serversOf(view) : []).flatMap(
-    ({ state, ip, port: lanPort, tags }) => {
-      const port = Number(tags["wan_join_port"]);
-      return state === "alive" && isPort(port) && port !== lanPort ? [{ ip, port }] : [];
-    },
-  );
+  const servers = view.info.poolType === "lan" ? serversOf(view) : [];
+  return servers.flatMap((server) => wanAddressOf(server, Number(server.tags["wan_join_port"])) ?? []);
+}
+
+export function wanAddressOf(
+  { state, ip, port }: Pick<MemberRow, "state" | "ip" | "port">,
+  wanPort: number,
+): Address | undefined {
+  return state === "alive" && isPort(wanPort) && wanPort !== port ? { ip, port: wanPort } : undefined;
 }
 
 /** Limited because each observed pool costs a thread and a guest's traffic. */
@@ -61,7 +64,7 @@ export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<st
   return new Map(datacenters.map(([name, all]) => [name, all.flatMap(addressOf)]));
 }
 
-export function isPort(port: number): boolean {
+function isPort(port: number): boolean {
   return Number.isInteger(port) && port > 0 && port < 65_536;
 }
 

@@ -3,7 +3,7 @@
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
-import { PRODUCTS } from "../../base/products.ts";
+import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { FindingKind } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { LinkTrial } from "./linkTrial.ts";
@@ -136,4 +136,9 @@ export interface PoolSignals {
   readonly members: readonly HealthMember[];
   /** Oldest first. The order tells a blocked port from a member that was down for a moment. */
   readonly signals: readonly Signal[];
+}
+
+/** Servers that are federated through mesh gateways answer no guest over UDP, and no tag shows that they are. */
+export function mayHaveGateways({ kind, poolType }: Pick<PoolSignals, "kind" | "poolType">): boolean {
+  return hasWanPool(kind) && poolType === "wan";
 }

@@ -3,7 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
-import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
+import { mayHaveGateways, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
@@ -54,6 +54,9 @@ function isMostOfPool(tally: Tally, members: readonly string[], over: Transport)
 }
 
 export function udpBlocked(tally: Tally): Found[] {
+  const hasAnyAnswered = tally.probed.some((member) => tally.ownProbes(member, "udp").some(isAnswered));
+  if (mayHaveGateways(tally.pool) && !hasAnyAnswered) return udpBlockedInLogs(tally);
+
   const everywhere = allWithoutUdp(tally);
   const silent = [...new Set([...answeringOnly(tally, "tcp", "udp", 3), ...everywhere])];
   const onlyHere = silent.filter((member) => tally.peerProbes(member, "udp").some(isAnswered));

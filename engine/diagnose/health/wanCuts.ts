@@ -8,6 +8,7 @@
 import { groupBy, memoize } from "../../base/collections.ts";
 import { isDown, isInPool } from "../../view/memberStates.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
+import { datacentersAt, passes } from "../evidence/linkTrial.ts";
 import { clusterName, isPresent } from "../evidence/member.ts";
 import {
   spansDatacenters,
@@ -149,7 +150,8 @@ function accusation(tally: Tally, by: Site, of: Site): Accusation | undefined {
   if (by === of || misses === undefined) return undefined;
   if (of.misses === undefined && isLost(tally, of)) return { by, of, servers: of.servers, isComplete: true };
 
-  const isUnheard = of.misses === undefined && answersNow(tally, of) === false;
+  const isUnheard =
+    of.misses === undefined && answersNow(tally, of) === false && !isReachedByOthers(tally, of);
   const missed = of.servers.filter(
     ({ name }) => misses.has(name) || (isUnheard && silentSinceMs(tally, name) !== undefined),
   );
@@ -198,12 +200,25 @@ function missedByMost(lists: readonly Pick<Doubts, "missed">[]): Set<string> {
 
 /** Whether anything but the lack of a failure shows that some of its servers can be reached. */
 function isHeard(tally: Tally, { name, servers, misses }: Site): boolean {
-  if (misses !== undefined || answersNow(tally, { servers }) === true) return true;
+  if (
+    misses !== undefined ||
+    answersNow(tally, { servers }) === true ||
+    isReachedByOthers(tally, { name, servers })
+  )
+    return true;
 
   const { raft } = allServers(tally.pool).find(({ cluster }) => cluster === name) ?? {};
   // With a leader, most of its servers run, whatever gossip says.
   const areMostMissed = 2 * servers.filter(({ state }) => isDown(state)).length > servers.length;
   return raft !== undefined && !(raft.leader && areMostMissed);
+}
+
+/** Pings from other datacenters outweigh those of this machine, which may have no route there. */
+function isReachedByOthers(tally: Tally, site: Pick<Site, "name" | "servers">): boolean {
+  // If we saw it fall silent, those pings may be from before that.
+  if (namesIn(site).some((name) => tally.ownProbes(name).some(isAnswered))) return false;
+
+  return tally.all("linkTrial").filter(passes).flatMap(datacentersAt).includes(site.name);
 }
 
 /** Answers from before the first server fell silent don't count. Undefined if this machine hasn't asked. */
@@ -235,7 +250,8 @@ function isChanging(servers: readonly HealthMember[], withinMs = WAN_SETTLED_MS)
  * A firewall in front of a datacenter silences all its servers at once, but the pool suspects them one by
  * one, and they refute that as long as their own connections work.
  */
-function isLost(tally: Tally, { servers }: Site): boolean {
+function isLost(tally: Tally, { name, servers }: Site): boolean {
+  if (isReachedByOthers(tally, { name, servers })) return servers.every(({ state }) => state === "failed");
   return servers.some((one) => isOutOfReach(tally, one)) && servers.every((one) => isMissed(tally, one));
 }
 

@@ -7,7 +7,7 @@ import { EVERYBODY, namesOfSelected } from "../../diagnose/census/sides.ts";
 import { countLinks } from "../../diagnose/evidence/linkTrial.ts";
 import { examine, toExamined } from "../../diagnose/verdict/examine.ts";
 import { isWanCut, type Finding } from "../../diagnose/verdict/finding.ts";
-import { isPort } from "../../view/federation.ts";
+import { wanAddressOf } from "../../view/federation.ts";
 import { hasTwoSides } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Examined } from "../../view/report/inputs.ts";
@@ -71,12 +71,17 @@ export function apiRun({ own, pools }: WholeCluster, durationMs: number): CheckR
 }
 
 export function pingRun(
-  results: Results,
+  all: Results,
   checked: readonly Peer[],
   isComplete: boolean,
   cost: CheckRun["cost"],
 ): PingRun {
-  const peers = [...checked].sort((a, b) => compareNames(a.name, b.name));
+  const departed = checked.filter((peer) => all.hasDeparted(peer));
+  const results = all.without(departed);
+
+  const peers = checked
+    .filter((peer) => !departed.includes(peer))
+    .sort((a, b) => compareNames(a.name, b.name));
   const members = peers.map((peer) => checkedMember(results, peer));
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
@@ -105,7 +110,9 @@ export function pingRun(
   const sides = sidesOf(results, found, examined);
   return {
     examined: { ...examined, seen: { ...examined.seen, pinged, links: countLinks(results.trials) } },
-    wanAddresses: wanAddressesIn(results),
+    wanAddresses: results.reachableMembers.flatMap(
+      (each) => wanAddressOf(each, each.agent.wanJoinPort) ?? [],
+    ),
     sides,
     sideNames: sides && namesOfSelected(sides, results.members),
     scope,
@@ -148,15 +155,6 @@ export function withLinkRun(run: CheckRun, { scope, cost }: CheckRun): CheckRun 
     scope: [...run.scope, ...scope],
     cost: { requests: sum("requests"), bytes: sum("bytes"), durationMs: sum("durationMs") },
   };
-}
-
-function wanAddressesIn({ reachableMembers }: Results): Address[] {
-  return reachableMembers
-    .filter(
-      ({ state, port, agent }) =>
-        state === "alive" && isPort(agent.wanJoinPort) && agent.wanJoinPort !== port,
-    )
-    .map(({ ip, agent }) => ({ ip, port: agent.wanJoinPort }));
 }
 
 /** What the lists show before any ping is answered. It is never an all-clear. */

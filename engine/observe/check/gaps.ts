@@ -1,6 +1,7 @@
 /** The reasons why a check can't call a pool healthy, although the detectors may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { datacentersAt, fails, passes } from "../../diagnose/evidence/linkTrial.ts";
+import { mayHaveGateways } from "../../diagnose/evidence/signals.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import { isGone } from "../../view/memberStates.ts";
@@ -122,30 +123,8 @@ export function unexplained(
   const silent = usable.filter((peer) => !has(peer, "refused") && !has(peer, "answered"));
   const answering = usable.filter((peer) => !has(peer, "refused") && has(peer, "answered"));
 
-  const isUnreliable = (peer: Peer): boolean => {
-    const own = results.sentTo(peer).filter(({ request }) => request.kind !== "indirect");
-    const neverWorks = own.some(({ request: { kind } }) =>
-      own.every(({ request, result }) => request.kind !== kind || result !== "answered"),
-    );
-    return neverWorks || results.missesOf(peer) > Math.max(1, MISSED_SHARE_MAX * own.length);
-  };
   const isDoubted = ({ name }: Peer): boolean =>
     results.lists.some(({ members }) => members.get(name)?.state !== "alive");
-
-  const isAnswering = (name: string): boolean => answering.some((peer) => peer.name === name);
-  const answeringPairs = pairs.filter(({ from, to }) => isAnswering(from) && isAnswering(to));
-  const broken = answeringPairs.filter(({ result }) => result !== "reached");
-  const losesPings = ({ name }: Peer): boolean => {
-    const own = answeringPairs.filter(
-      ({ from, to, result }) => result === "reached" && (from === name || to === name),
-    );
-    const pings = own.reduce((sum, pair) => sum + pair.pings, 0);
-    const lost = own.reduce((sum, pair) => sum + pair.pings - pair.answered, 0);
-    return lost > Math.max(LOST_PINGS_MAX, MISSED_SHARE_MAX * pings);
-  };
-
-  const pairNames = (some: readonly CheckedPair[]): Named[] =>
-    some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
 
   return [
     ...about(
@@ -163,8 +142,48 @@ export function unexplained(
         whether the agent runs.`,
       unlessFailed(results, silent, UNRELIABLE),
     ),
-    ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
     ...about(answering.filter(isDoubted), (names) => msg`Running, but not alive in every list: ${names}.`),
+    ...missedPings(results, answering, pairs),
+  ];
+}
+
+function missedPings(results: Results, answering: readonly Peer[], pairs: readonly CheckedPair[]): Gap[] {
+  const pool = { kind: results.kind, poolType: results.target.poolType };
+  if (mayHaveGateways(pool) && !answering.some((peer) => results.answersUdp(peer)))
+    return about(
+      answering,
+      (
+        names,
+      ) => msg`Answering only over TCP: ${names}. With mesh gateways, that is normal. Otherwise, check UDP on
+        the WAN port.`,
+      UNPINGED,
+    );
+
+  const isUnreliable = (peer: Peer): boolean => {
+    const own = results.sentTo(peer).filter(({ request }) => request.kind !== "indirect");
+    const neverWorks = own.some(({ request: { kind } }) =>
+      own.every(({ request, result }) => request.kind !== kind || result !== "answered"),
+    );
+    return neverWorks || results.missesOf(peer) > Math.max(1, MISSED_SHARE_MAX * own.length);
+  };
+
+  const isAnswering = (name: string): boolean => answering.some((peer) => peer.name === name);
+  const answeringPairs = pairs.filter(({ from, to }) => isAnswering(from) && isAnswering(to));
+  const broken = answeringPairs.filter(({ result }) => result !== "reached");
+  const losesPings = ({ name }: Peer): boolean => {
+    const own = answeringPairs.filter(
+      ({ from, to, result }) => result === "reached" && (from === name || to === name),
+    );
+    const pings = own.reduce((sum, pair) => sum + pair.pings, 0);
+    const lost = own.reduce((sum, pair) => sum + pair.pings - pair.answered, 0);
+    return lost > Math.max(LOST_PINGS_MAX, MISSED_SHARE_MAX * pings);
+  };
+
+  const pairNames = (some: readonly CheckedPair[]): Named[] =>
+    some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
+
+  return [
+    ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
     ...about(pairNames(broken), (names) => msg`Not shown to reach each other: ${names}.`),
     ...about(
       answering.filter(losesPings),

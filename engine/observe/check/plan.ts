@@ -73,10 +73,20 @@ export function* planCheck(
   // Try once more, so that a member that restarted during the check doesn't look reachable from only some peers.
   const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));
   const pairsToReached = pairs.filter(({ target }) => reached.includes(target));
-  yield [
+  results = yield [
     ...retryPairs(results, pairsToReached, 1),
     ...reached.filter((to) => !results.answersUdp(to)).flatMap((to) => ROUND.map((kind) => ({ kind, to }))),
   ];
+
+  // Only new lists tell a member that has left in order from one that has crashed.
+  if (peers.some((peer) => mayHaveLeft(results, peer))) yield readAgain(results, 0);
+}
+
+function mayHaveLeft(results: Results, peer: Peer): boolean {
+  return (
+    results.missedLastRequest(peer) &&
+    results.members.some((each) => each.name === peer.name && each.state !== "failed")
+  );
 }
 
 function reachable(results: Results): { member: KnownMember; peer: Peer }[] {

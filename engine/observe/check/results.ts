@@ -2,6 +2,7 @@
 import type { Address } from "../../base/address.ts";
 import { addTo } from "../../base/collections.ts";
 import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { timingsOf } from "../../view/timings.ts";
@@ -106,6 +107,27 @@ export class Results {
 
   answersUdp(peer: Peer): boolean {
     return this.sentTo(peer).some(({ request, result }) => request.kind === "udp" && result === "answered");
+  }
+
+  missedLastRequest(peer: Peer): boolean {
+    const result = this.sentTo(peer).at(-1)?.result;
+    return result === "silent" || result === "refused";
+  }
+
+  /** Whether it has left in order during the check. A server may only seem to: Autopilot marks a crashed one as left. */
+  hasDeparted(peer: Peer): boolean {
+    const member = this.left.find(({ name }) => name === peer.name);
+    return member !== undefined && !isServer(member) && this.missedLastRequest(peer);
+  }
+
+  /** As if these members had never been asked or pinged. */
+  without(peers: readonly Peer[]): Results {
+    const isKept = ({ endpoint }: Peer): boolean =>
+      !peers.some((peer) => peer.endpoint.text === endpoint.text);
+    const exchanges = this.exchanges.filter(
+      ({ request }) => isKept(request.to) && (request.kind !== "indirect" || isKept(request.target)),
+    );
+    return new Results(this.target, this.transport, exchanges, this.raft, this.trials);
   }
 
   pairOf(from: Peer, to: Peer): CheckedPair {

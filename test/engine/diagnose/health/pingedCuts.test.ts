@@ -133,8 +133,11 @@ it("one server that misses a datacenter is no cut link", () => {
 it("a failed server among some that this machine doesn't reach is no cut", () => {
   const federation = new WatchedFederation(1);
   hideNyc(federation);
+  federation.watch(180);
   federation.inject({ kind: "kill", targets });
-  federation.watch(80);
+  expect([...new Set(federation.watch(80))].join(" > ")).not.toMatch(
+    /wanUnreachable \w+ (?:datacenter|link)/,
+  );
   expect(check(federation, false).examined).toMatchObject({ findings: [], gaps: [] });
 });
 
@@ -166,6 +169,9 @@ it("servers that answer a guest only over TCP, as with mesh gateways, prove noth
     gaps: [],
     seen: { links: { passing: 0, failing: 0 } },
   });
+  expect(makeReport(check(federation, true)).problems).toMatchObject([
+    { kind: "gap", check: "network", status: "unchecked" },
+  ]);
 });
 
 it("no server is asked to ping one that it lists as failed", () => {

@@ -447,6 +447,18 @@ it("takes members that keep joining during the check for no merge", () => {
   expect(report.poolSize).toBeGreaterThan(40);
 });
 
+it.each([0, 1_000, 3_000, 5_000])(
+  "tells a member that leaves %i ms into the check from one that crashes",
+  (afterMs) => {
+    const verdictAfter = (kind: "leave" | "kill"): string => {
+      const scene = new Scene();
+      scene.runtime.after(afterMs, () => scene.cluster.inject({ fault: { kind, targets } }));
+      return scene.check().verdict;
+    };
+    expect([verdictAfter("leave"), verdictAfter("kill")]).toEqual(["healthy", "unknown"]);
+  },
+);
+
 it("takes a member that is replaced during the check for no merge", () => {
   const scene = new Scene(40);
   scene.runtime.after(100, () => {
