@@ -1,12 +1,13 @@
 /** Adds the links between datacenters to the check of a cluster whose WAN port the user didn't name. */
 import { formatAddress, type Address } from "../../base/address.ts";
+import { t } from "../../base/message.ts";
 import { checkPool, type CheckRequest } from "../../io/network/checkPool.ts";
 import { attachRequest, type PoolAccess } from "../../io/network/clusterAccess.ts";
 import type { PingRun } from "../../observe/check/checkRun.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { serversOf, wanAddressesOf } from "../../view/federation.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
-import { warn } from "../terminal.ts";
+import { problemText, warn } from "../terminal.ts";
 
 /** Some may be down. */
 const SEEDS_MAX = 3;
@@ -23,19 +24,22 @@ export interface LinkCheck {
   readonly spentMs: number;
 }
 
-/** Undefined if nothing was sent, as when no server is in the confirmed ranges. */
+/** Undefined if nothing was sent, as when no server is in the confirmed ranges. A tunnel carries no UDP. */
 export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Promise<PingRun | undefined> {
   const { host, options, gossip, spentMs } = check;
   const addresses = addressesOf(check).filter(contactable(host, options.cidr)).slice(0, SEEDS_MAX);
   const request = addresses[0] && (gossip ?? (await gossipBesideApi(addresses[0], check)));
-  if (request === undefined) return undefined;
+  if (request === undefined || request.via !== undefined) return undefined;
 
   const seeds = addresses.map(({ ip, port }) => ({ host: ip, port }));
   const run = await checkPool(
     { ...request, seeds, poolType: "wan", asksServers: false, onlyLinks: { spentMs } },
     stopped,
   );
-  return run.ok ? run.value : undefined;
+  if (run.ok) return run.value;
+
+  warn(t`The links between datacenters weren't pinged. ${problemText(run.error)}`);
+  return undefined;
 }
 
 function addressesOf({ cluster, wanAddresses }: LinkCheck): readonly Address[] {
