@@ -4,6 +4,7 @@ import path from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { hideValues } from "../../engine/base/hideSecrets.ts";
 import type { Outcome } from "../netns/lab.ts";
 import { ACTS } from "./acts.ts";
 import { describeAnswer, type Answer } from "./answer.ts";
@@ -72,7 +73,7 @@ export class Play {
       this.save(ANSWERS_FILE, JSON.stringify([...this.answersDuring, ...answers]));
       this.save(CAPTURE_FILE, JSON.stringify(capture));
     } catch (error) {
-      for (const { name } of cluster.agents) this.save(`${name}.unjudged.log`, cluster.lab.log(name));
+      for (const { name } of cluster.agents) this.save(`${name}.unjudged.log`, this.logOf(name));
       await cluster.visitors.end();
       throw error;
     } finally {
@@ -275,8 +276,8 @@ export class Play {
 
   /** Saves all, and chooses three: the witness's, that of an agent in the last act, and a client's. */
   private saveLogs(): Capture["pastes"] {
-    const { agents, lab, pool, scene, witness } = this.cluster;
-    for (const { name } of agents) this.save(`${name}.log`, lab.log(name));
+    const { agents, pool, scene, witness } = this.cluster;
+    for (const { name } of agents) this.save(`${name}.log`, this.logOf(name));
     const others = pool.filter((agent) => agent.isUp && agent !== witness);
     const target = others.find(({ name }) => scene.acts.at(-1)?.names.includes(name));
     const client = others.find((agent) => witness.isServer && !agent.isServer && agent !== target);
@@ -297,11 +298,19 @@ export class Play {
     return { ...variables, XDG_STATE_HOME: this.cluster.lab.folder, NODE_EXTRA_CA_CERTS: "" };
   }
 
+  private get tokens(): string[] {
+    const { security } = this.cluster;
+    return security ? [security.managementToken, security.readingToken, security.recoveryToken] : [];
+  }
+
+  /** Consul may log a token itself, which is no fault of the command. */
+  private logOf(agent: string): string {
+    return hideValues(this.cluster.lab.log(agent), this.tokens);
+  }
+
   /** Appends to a file of the capture, without this machine's paths. */
   private save(name: string, text: string): void {
-    const { security } = this.cluster;
-    const tokens = security ? [security.managementToken, security.readingToken, security.recoveryToken] : [];
-    if (tokens.some((token) => text.includes(token))) throw new Error(`${name} would hold a token`);
+    if (this.tokens.some((token) => text.includes(token))) throw new Error(`${name} would hold a token`);
 
     const portable = text.replaceAll(this.cluster.lab.folder, "/srv").replaceAll(process.cwd(), "/opt");
     appendFileSync(path.join(this.folder, name), portable);
