@@ -170,9 +170,10 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
       : msg`${down} ${count}{is|are} suspected`;
   }
   if (kind === "split") return msg`Gossip in ${place} is split in two`;
-  if (kind !== "gap" || check === "wan") return sentence;
-  if (check === "servers") return msg`The servers of ${place} give different answers`;
-  return seen.hasLogs ? sentence : msg`Some members of ${place} don't answer reliably`;
+  if (kind !== "gap" || check === "wan" || seen.hasLogs) return sentence;
+  return check === "servers"
+    ? msg`The servers of ${place} give different answers`
+    : msg`Some members of ${place} don't answer reliably`;
 }
 
 function merged(
