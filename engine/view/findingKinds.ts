@@ -282,10 +282,11 @@ export const KINDS = {
   },
   notReporting: {
     ...HEALTH,
-    title: msg`Servers not reached`,
+    title: msg`Updates not stored`,
     check: "members",
     severity: "information",
     endsAtOnce: true,
+    when: [{ scope: "datacenter", step: "tryWrite" }],
     step: "reachServers",
   },
   cutOff: { ...HEALTH, title: msg`Cut off`, check: "network", step: "reconnectMember" },

@@ -96,7 +96,7 @@ export type Signal = Dated &
     | { readonly kind: "undecryptable"; readonly from: string; readonly to: string }
     /** The member answers and lists itself as alive, but most others list it as failed or left. */
     | { readonly kind: "excluded"; readonly member: string }
-    /** The coordinate that Consul's servers store for the member has stopped moving, while others move. */
+    /** The coordinate that Consul's servers store for the member has stopped moving, and no outage explains that. */
     | { readonly kind: "stillCoordinate"; readonly member: string }
     /** The member can't decrypt this machine's requests. */
     | { readonly kind: "keyRefused"; readonly member: string }

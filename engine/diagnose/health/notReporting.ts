@@ -2,7 +2,8 @@
 import { msg } from "../../base/message.ts";
 import { rpcPortOf } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { isServer } from "../evidence/member.ts";
+import { clusterName, isPresent, isServer } from "../evidence/member.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "./cause.ts";
 import type { Tally } from "./tally.ts";
 
@@ -15,6 +16,10 @@ export function notReporting(tally: Tally): Found[] {
   const server = count === 0 ? undefined : tally.pool.members.find(isServer);
   if (server === undefined) return [];
 
+  const servers = tally.pool.members.filter(isServer).filter(isPresent);
+  if (servers.length > 0 && servers.every(({ name }) => members.includes(name)))
+    return [nothingStored(clusterName(server))];
+
   return [
     {
       kind: "notReporting",
@@ -23,9 +28,24 @@ export function notReporting(tally: Tally): Found[] {
       port: rpcPortOf(server, "consul"),
       sentence: msg`${tally.names(members)} ${count}{gossips, but no longer reaches|gossip, but no longer reach} the servers.`,
       evidence: [
-        msg`The servers have missed three updates of ${count}{its network coordinate|their network coordinates}, while those of other agents arrive.`,
+        msg`The servers have missed three updates of ${count}{its network coordinate|their network coordinates}.`,
       ],
       toBeCertain: msg`Look for "Coordinate update" in the agent's log. An agent that keeps restarting, or now has \`disable_coordinates\`, looks the same.`,
     },
   ];
+}
+
+/** No path explains that the leader's own updates are missing. */
+function nothingStored(datacenter: string): Found {
+  return {
+    kind: "notReporting",
+    certainty: "possible",
+    subject: aboutDatacenter(datacenter),
+    about: datacenter,
+    scope: "datacenter",
+    members: [],
+    sentence: msg`Writes may fail in ${datacenter}: the servers no longer store their own network coordinates.`,
+    evidence: [msg`Three updates of each are missing.`],
+    toBeCertain: msg`Try a write. Blocked UDP, or a rejected agent token, looks the same.`,
+  };
 }

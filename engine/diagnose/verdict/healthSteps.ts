@@ -121,6 +121,7 @@ export const HEALTH_STEPS = {
     whileMissing(situation, say(msg`Check the zone of ${situation.host ?? ""}, and the routes to it.`)),
   reachServers: ({ who = "", port = 0 }) =>
     msg`On ${who}, check the usual causes: no connection to the servers' TCP port ${port}, a rejected agent token, or blocked UDP.`,
+  tryWrite: () => msg`Try a write, and look for "Coordinate update" in the leader's log.`,
   checkClients: ({ who = "" }) =>
     msg`Check whether the hosts of ${who} still exist. If they do, run ${CLI.diagnose} on the log of one of them.`,
   compareWithLan: ({ host = "", port }) => [

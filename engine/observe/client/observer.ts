@@ -180,7 +180,12 @@ export class Observer {
     this.findings.handleReading(nowMs, rest);
 
     // A Serf agent has only the coordinates that it has heard itself.
-    if (hasRaft(info.kind)) this.findings.signals.coordinates.handleReading(nowMs, rest.coordinates);
+    if (hasRaft(info.kind))
+      this.findings.signals.coordinates.handleReading(
+        nowMs,
+        rest.coordinates,
+        rest.proof?.outcome === "reached",
+      );
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.viewBuilder.table.find(name);
       if (id !== undefined) this.viewBuilder.setCoordinate(id, coordinate);

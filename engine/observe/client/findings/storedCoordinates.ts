@@ -25,12 +25,12 @@ interface Stored {
 export class StoredCoordinates {
   private byName = new Map<string, Stored>();
   private readAtMs = -Infinity;
-  /** Since then, every reading has shown that the servers store updates. */
+  /** Since then, every reading has shown that the servers store updates, or should. */
   private movingSinceMs = 0;
 
   constructor(private readonly viewBuilder: ViewBuilder) {}
 
-  /** The running members whose coordinates stand still while others move. */
+  /** The running members whose coordinates stand still while others move, or while the leader answers. */
   still(): string[] {
     return [...this.byName].flatMap(([name, { isStill }]) =>
       isStill && this.runningSinceMs(name) < Infinity ? name : [],
@@ -38,7 +38,7 @@ export class StoredCoordinates {
   }
 
   /** `coordinates` is empty in a round that didn't read them. */
-  handleReading(nowMs: number, coordinates: AgentReading["coordinates"]): void {
+  handleReading(nowMs: number, coordinates: AgentReading["coordinates"], isLeaderReached: boolean): void {
     if (coordinates.length === 0) return;
 
     // A server has one for each network segment.
@@ -50,7 +50,10 @@ export class StoredCoordinates {
 
     const limitMs = MISSED_UPDATES * longestIntervalMs(this.viewBuilder.table.count);
     const isAfterPause = nowMs - this.readAtMs >= limitMs;
-    if (isAfterPause || !read.some(({ hasMoved }) => hasMoved)) this.movingSinceMs = nowMs;
+    // A member that is alone gets no acks.
+    const hasPeers = read.filter(({ name }) => this.runningSinceMs(name) < Infinity).length > 1;
+    const shouldMove = (isLeaderReached && hasPeers) || read.some(({ hasMoved }) => hasMoved);
+    if (isAfterPause || !shouldMove) this.movingSinceMs = nowMs;
     this.readAtMs = nowMs;
 
     this.byName = new Map(

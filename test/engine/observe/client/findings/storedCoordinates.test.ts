@@ -8,7 +8,7 @@ import { INFO, START_MS } from "../../recording/sampleRecording.ts";
 
 /**
  * One letter for each reading, 30 s apart: `m` all coordinates have moved, `s` all but that of web-1, `f` the same
- * while web-1 is failed, `n` none has moved, `?` they can't be read.
+ * while web-1 is failed, `n` none has moved, `l` the same while the leader answers, `?` they can't be read.
  */
 function watch(rounds: string, size = 4): Report[] {
   const observer = new Observer({ ...INFO, kind: "consul", attach: "api" });
@@ -18,7 +18,7 @@ function watch(rounds: string, size = 4): Report[] {
   return rounds.split("").map((round, count) => {
     const nowMs = START_MS + 30_000 * count;
     if (round === "m") heights.own += 1;
-    if (round !== "n") heights.others += 1;
+    if (round !== "n" && round !== "l") heights.others += 1;
     observer.handleReading(nowMs, {
       reporter: "http://10.1.0.1:8500",
       self: "srv",
@@ -36,6 +36,7 @@ function watch(rounds: string, size = 4): Report[] {
           build: "1.21.4:",
         }),
       })),
+      proof: round === "l" ? { outcome: "reached" } : undefined,
       partial: undefined,
       problems: [],
       isEncrypted: true,
@@ -70,6 +71,15 @@ it.each([
   ["gets three new intervals after it has failed", "mmffffssss", ".........!"],
 ])("an agent %s", (_, rounds, expected) => {
   expect(warnings(watch(rounds))).toBe(expected);
+});
+
+it("doubts that writes work if none moves although the leader answers", () => {
+  const reports = watch("mmlllm");
+  expect(warnings(reports)).toBe("....!.");
+  expect(textOf(reports[4]?.step[0]?.text ?? "")).toContain("Try a write");
+
+  expect(warnings(watch("mmnnnlm"))).toBe(".......");
+  expect(warnings(watch("mmllll", 1))).toBe("......");
 });
 
 it("waits longer in a large pool", () => {
