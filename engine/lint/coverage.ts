@@ -43,7 +43,7 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
   const templates = new Set(files.filter(isTemplate).map(({ source }) => source.path));
   const openAgents = otherAgents
     .filter(mayJoinElsewhere)
-    .filter((agent) => !belongsToNeighbor(agent, agents))
+    .filter((agent) => !belongsToNeighbor(agent, agents) && !isAddition(agent, agents))
     .map(({ home }) => ({ at: home }));
 
   return {
@@ -97,6 +97,18 @@ export function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolea
       product === part.product &&
       site === part.site &&
       [folderOf(home.path), folderOf(folderOf(home.path))].includes(above),
+  );
+}
+
+/** Whether the files say nothing of gossip, like a list of volumes, while a complete config is elsewhere. */
+function isAddition(part: Agent, agents: readonly Agent[]): boolean {
+  const { isPart, cluster, isServer, key, bootstrapExpect, addresses, files } = part;
+  const isConfig = isPart && files.every((path) => ["hcl", "json"].includes(fileKind(path) ?? ""));
+  if (!isConfig || cluster.kind !== "unknown" || isServer === true || addresses.length > 0) return false;
+  if ((cluster.setting ?? key ?? bootstrapExpect) !== undefined) return false;
+
+  return agents.some(
+    ({ isClosed, product, site }) => isClosed && product === part.product && site === part.site,
   );
 }
 

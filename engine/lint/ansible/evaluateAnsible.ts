@@ -5,7 +5,7 @@
  */
 import { addTo, areSame, memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
-import type { AgentAddress } from "../model/agent.ts";
+import { clusterOf, expectedServers, type AgentAddress } from "../model/agent.ts";
 import { isComputed, mayJoinElsewhere } from "../coverage.ts";
 import { groupFiles, type AgentDraft } from "../model/draft.ts";
 import type { FileFacts, Unread } from "../model/facts.ts";
@@ -194,7 +194,8 @@ function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => File
     configs.some(
       (other) =>
         other.condition !== file.condition &&
-        read(other).fragments[0]?.system === read(file).fragments[0]?.system,
+        read(other).fragments[0]?.system === read(file).fragments[0]?.system &&
+        !areRolesOfOneCluster(read(file), read(other)),
     );
 
   return all
@@ -203,6 +204,24 @@ function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => File
     )
     .sort((a, b) => (a.destination < b.destination ? -1 : 1));
 }
+
+/**
+ * A server's and a client's config of one cluster have the same joins on whichever hosts get them. Only for a server
+ * that elects itself does it matter how many do.
+ */
+function areRolesOfOneCluster(...files: readonly [FileFacts, FileFacts]): boolean {
+  const [one, other] = files.map(agentIn);
+  if (one === undefined || other === undefined || !one.isClosed || !other.isClosed) return false;
+  if (expectedServers(one) === 1 || expectedServers(other) === 1) return false;
+  return (
+    one.isServer !== other.isServer && clusterOf(one) !== undefined && clusterOf(one) === clusterOf(other)
+  );
+}
+
+const agentIn = memoize((facts: FileFacts) => {
+  const [draft] = groupFiles([facts]);
+  return draft && readAgent(draft, "");
+});
 
 /** One file for each text that a destination may get. All but the first are renamed, as in `1-consul.hcl`. */
 function distinctVersions(files: readonly WrittenFile[]): WrittenFile[] {

@@ -69,6 +69,17 @@ export interface Assignment extends SettingLocation {
   readonly from: "file" | "flag" | "command";
 }
 
+/** The settings with these names, in the order of the names, under one key. */
+export function renamed(
+  settings: readonly Assignment[],
+  names: readonly string[],
+  key: string,
+): Assignment[] {
+  return names
+    .flatMap((name) => settings.filter((each) => each.key === name))
+    .map((each) => ({ ...each, key }));
+}
+
 export interface ListItem {
   readonly value: Located<Scalar>;
   /** The whole list with its brackets; `undefined` if the item is not in a list. */

@@ -54,11 +54,12 @@ export function isPlaceholderAddress(text: string): boolean {
   );
 }
 
+const TEMPLATE_PATH = /(?:^|\/)templates?\/|(?:^|[/._-])template[._-][^/]*$/i;
 const FILLED_IN = /"(?:[A-Z_]*(?:IP|ADDR|ADDRESS|NODE_?NAME|HOST_?NAME)|[a-z_]+_ip)(?::\d+)?"/;
 
-/** Whether a script replaces words in the file, as `sed s/PRIVATE_IP/…/` does. If so, bare words are placeholders. */
-export function isFilledInByScript(text: string): boolean {
-  return FILLED_IN.test(text);
+/** Whether a program replaces words in the file, as `sed s/PRIVATE_IP/…/` does. If so, bare words are placeholders. */
+export function isFilledInLater(path: string, text: string): boolean {
+  return TEMPLATE_PATH.test(path) || FILLED_IN.test(text);
 }
 
 /** Whether a name is a placeholder: `DATACENTER_NAME` is, `OSL` isn't. */

@@ -2,7 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import { expectedServers, type Agent } from "./agent.ts";
 import { memoize } from "../../base/collections.ts";
-import { boundAddress, ipOfSetting } from "./gossip.ts";
+import { boundAddress, ipOfSetting, reachableIp } from "./gossip.ts";
 import { isLoopbackHost, isUnspecified } from "./host.ts";
 import { known } from "./source.ts";
 
@@ -78,6 +78,17 @@ export function mayBeOneAgent(one: Agent, other: Agent): boolean {
     unnumberedPath(one) !== unnumberedPath(other) &&
     one.isServer === other.isServer
   );
+}
+
+/** Whether the two are one host's files for a server and for a client. With one address and port, only one can run. */
+export function areRolesOfOneHost(one: Agent, other: Agent): boolean {
+  const folder = folderOf(one.home.path);
+  const areNeighbors = one.home.path !== other.home.path && folder === folderOf(other.home.path);
+  if (!areNeighbors || one.isServer === other.isServer || one.ports.lan !== other.ports.lan) return false;
+
+  const ip = reachableIp(one)?.value;
+  if (ip !== reachableIp(other)?.value) return false;
+  return ip !== undefined || folder.split("/").some((name) => name === known(one.nodeName));
 }
 
 /** Agents on one machine have a key in common, so only agents with equal keys need to be compared. */

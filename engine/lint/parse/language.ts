@@ -13,6 +13,11 @@ export type Language = "hcl" | "json" | "yaml";
  */
 const FILLERS: Readonly<Record<Language, string>> = { hcl: "\uE000", json: "1", yaml: "x" };
 
+/** HCL also reads a text that is JSON. */
+function fillerFor(text: string, language: Language): string {
+  return FILLERS[language === "hcl" && /^\s*\{\s*"/.test(text) ? "json" : language];
+}
+
 /**
  * Blocks of HCL 2 in Terraform, Terragrunt, Packer and Nomad jobs, which looks like HCL 1 but isn't an agent
  * config.
@@ -68,7 +73,8 @@ function parseReplaced(
 ): Parsed {
   const tags = findOccurrences(text, words);
   const masked = tags.reduceRight(
-    (rest, { start, end }) => rest.slice(0, start) + FILLERS[language].repeat(end - start) + rest.slice(end),
+    (rest, { start, end }) =>
+      rest.slice(0, start) + fillerFor(text, language).repeat(end - start) + rest.slice(end),
     text,
   );
 
@@ -103,7 +109,7 @@ function parseText(text: string, language: Language, reader: JsonReader, paint?:
 function maybeTemplate({ problems }: Parsed, text: string, language: Language): boolean {
   if (problems.length === 0) return false;
   if (hasStatements(text)) return true;
-  const masked = maskTags(text, FILLERS[language]);
+  const masked = maskTags(text, fillerFor(text, language));
   return masked.tags.length > 0 && parseText(masked.text, language, "hcl", FILLERS.hcl).problems.length === 0;
 }
 
@@ -118,6 +124,6 @@ function hasBareTag(text: string): boolean {
 }
 
 function parseTemplate(text: string, language: Language, reader: JsonReader): Parsed {
-  const masked = maskTags(text, FILLERS[language]);
+  const masked = maskTags(text, fillerFor(text, language));
   return markTemplated(parseText(masked.text, language, reader, FILLERS.hcl), text, masked);
 }

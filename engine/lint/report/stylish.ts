@@ -99,8 +99,10 @@ function summary(report: LintReport): string[] {
 /** The verdict of a run that shows no finding. */
 function answerOf({ verdict, minor = 0 }: LintReport): string {
   if (sentencesOf(verdict, "gap").length > 0) return "can't tell whether gossip pools could merge";
-  if (sentencesOf(verdict, "doubt").length > 0) return "nothing new";
-  return minor > 0 ? "no errors" : "nothing found that could merge gossip pools";
+  if (sentencesOf(verdict, "doubt").length > 0) return "nothing new that could merge gossip pools";
+  return minor > 0
+    ? "nothing found that is likely to merge gossip pools"
+    : "nothing found that could merge gossip pools";
 }
 
 /** The hint about `--fix`. Fixes that need a choice are offered only in the editor. */

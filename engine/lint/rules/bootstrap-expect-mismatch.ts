@@ -1,4 +1,4 @@
-/** GM305: servers with different values of `bootstrap_expect`. */
+/** GM305: servers with different values of `bootstrap_expect`, or fewer of them than it asks for. */
 import { msg, t } from "../../base/message.ts";
 import { setValue } from "../fixes/edits.ts";
 import { majorityOf } from "../../base/collections.ts";
@@ -7,6 +7,8 @@ import type { Agent } from "../model/agent.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
+import { MAY_HAVE_MORE } from "../sources/compose.ts";
+import { publishedGossip } from "../sources/containers.ts";
 
 export const bootstrapExpectMismatch: Rule = {
   code: "GM305",
@@ -39,8 +41,38 @@ export const bootstrapExpectMismatch: Rule = {
             }),
       };
     }
+
+    const [first] = settings;
+    if (first === undefined || settings.some(({ value }) => value !== first.value)) return;
+    if (lane.servers.length >= first.value || !showsAllServers(lane)) return;
+    yield {
+      at: first.at,
+      severity: "warning",
+      message: t`These ${lane.servers.length} servers join only each other, but wait for ${first.value}, so they never elect a leader. Add servers, or set \`bootstrap_expect\` to ${lane.servers.length}.`,
+    };
   },
 };
+
+/** Whether one Compose file starts the servers, the joins name each of them and no other, and none is open to outsiders. */
+function showsAllServers({ agents, servers }: ConfigLane): boolean {
+  const isEnclosed = (server: Agent): boolean =>
+    server.nameScope.startsWith("compose:") &&
+    server.home.path === servers[0]?.home.path &&
+    !server.settings.has(MAY_HAVE_MORE) &&
+    publishedGossip(server)?.length === 0;
+  // A single service is usually meant for `docker compose up --scale`.
+  if (servers.length < 2 || !servers.every(isEnclosed) || !agents.every(({ isClosed }) => isClosed))
+    return false;
+
+  const joined = agents
+    .flatMap(({ joins }) => joins.filter(({ list }) => list === "lan"))
+    .map(({ target }) =>
+      servers.find(
+        ({ addresses }) => target.kind === "host" && addresses.some(({ host }) => host === target.host),
+      ),
+    );
+  return !joined.includes(undefined) && servers.every((server) => joined.includes(server));
+}
 
 /** The servers' `bootstrap_expect` settings. Servers without one are skipped, as later additions to the cluster. */
 function expectations({ servers }: ConfigLane): Known<number>[] {

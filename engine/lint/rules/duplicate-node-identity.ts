@@ -4,7 +4,7 @@ import { expectedServers, type Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { mayBeOneAgent } from "../model/relation.ts";
+import { areRolesOfOneHost, mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, known, type Known, type Located } from "../model/source.ts";
 import type { Rule, RuleReport } from "../rule.ts";
 import { switchSetting } from "../sources/settings.ts";
@@ -59,9 +59,9 @@ function ifShared(server: Agent): RuleReport[] {
   }));
 }
 
-/** Whether the two are connected. Unconnected agents with one name are usually separate examples. */
+/** Whether they are two, and connected. Unconnected agents with one name are usually separate examples. */
 function areMates(one: Agent, other: Agent, { clusters }: Fleet): boolean {
-  return clusters.relation(one, other).certainty !== "unknown";
+  return clusters.relation(one, other).certainty !== "unknown" && !areRolesOfOneHost(one, other);
 }
 
 type Identity = readonly [what: "name" | "id", setting: Known<string>];

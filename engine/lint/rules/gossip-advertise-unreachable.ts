@@ -1,11 +1,13 @@
-/** GM605: an advertised gossip address at which peers can't reach the agent. */
+/** GM605: an advertised address at which peers can't reach the agent. */
+import { isLoopback } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { BRIDGED } from "../sources/containers.ts";
+import { RING_ADDRESS } from "../sources/memberlist.ts";
 import { setValue } from "../fixes/edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
 import { gossips, type Agent } from "../model/agent.ts";
-import { advertisedAddress, boundAddress, ipOfSetting } from "../model/gossip.ts";
+import { advertisedAddress, boundAddress, gossipAddress, ipOfSetting } from "../model/gossip.ts";
 import { isLoopbackHost, isUnspecified } from "../model/host.ts";
 import type { Join, JoinList } from "../model/join.ts";
 import { known, type Located } from "../model/source.ts";
@@ -21,7 +23,10 @@ export const gossipAdvertiseUnreachable: Rule = {
     if (!gossips(agent)) return;
     const advertised = advertisedAddress(agent);
     // A ring often has a single member, which joins itself by its service's name.
-    if (agent.product === "memberlist" && (advertised === undefined || agent.joins.length < 2)) return;
+    if (agent.product === "memberlist" && agent.joins.length < 2) return;
+
+    if (!isLoopback(ipOfSetting(gossipAddress(agent)) ?? "")) yield* requestReports(agent, texts);
+    if (agent.product === "memberlist" && advertised === undefined) return;
 
     if (advertised === undefined) yield* bridgedReports(agent);
     yield* reportsOf(agent, advertised ?? boundAddress(agent), advertised !== undefined, ["lan"], texts);
@@ -32,6 +37,25 @@ export const gossipAdvertiseUnreachable: Rule = {
     yield* reportsOf(agent, asText(wan ?? wanBound), wan !== undefined, ["wan", "lan"], texts);
   },
 };
+
+/** Where Nomad, Consul before 1.0, and rings advertise an address for requests, beside the one for gossip. */
+const REQUEST_ADDRESSES = ["advertise.rpc", "advertise_addrs.rpc", RING_ADDRESS];
+
+function* requestReports(agent: Agent, texts: Texts): Iterable<RuleReport> {
+  const [address] = REQUEST_ADDRESSES.flatMap((key) => asText(agent.settings.scalar(key)) ?? []);
+  const ip = ipOfSetting(address) ?? known(address) ?? "";
+  if (address === undefined || !agent.isClosed || !(isLoopback(ip) || ip === "localhost")) return;
+
+  const isOwn = ({ target }: Join): boolean =>
+    target.kind === "host" && agent.addresses.some(({ host }) => host === target.host);
+  if (!agent.joins.some((join) => join.list === "lan" && leavesTheHost(join, agent) && !isOwn(join))) return;
+  yield report(
+    agent,
+    address,
+    t`This agent joins other hosts, but advertises ${ip} for requests, so other hosts would send them to themselves. Advertise an address that they can reach.`,
+    texts,
+  );
+}
 
 /** Other containers on the default bridge. */
 const DOCKERS_OWN = /^172\.17\.0\./;

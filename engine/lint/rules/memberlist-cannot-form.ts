@@ -1,15 +1,18 @@
 /** GM1006: settings with which the members of a memberlist system never form one working pool. */
 import { msg, t } from "../../base/message.ts";
-import { isSpellingVariant, type Agent } from "../model/agent.ts";
+import { gossips, isSpellingVariant, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
+import { advertisedAddress } from "../model/gossip.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import { areTwoSystems, clusterLabel, memberlistAgents, systemName } from "../model/memberlistSystem.ts";
+import { isSockaddrTemplate } from "../model/placeholder.ts";
 import { configFolderOf } from "../model/relation.ts";
 import { known } from "../model/source.ts";
 import type { Rule, RuleReport } from "../rule.ts";
-import { WITHOUT_UDP } from "../sources/compose.ts";
-import { RING_REPLICAS } from "../sources/memberlist.ts";
+import { CHART_FACTOR, CHART_INGESTERS } from "../sources/charts.ts";
+import { publishedGossip } from "../sources/containers.ts";
+import { RING_REPLICAS, RING_STORE } from "../sources/memberlist.ts";
 
 export const memberlistCannotForm: Rule = {
   code: "GM1006",
@@ -22,9 +25,11 @@ export const memberlistCannotForm: Rule = {
     for (const agent of agents) {
       yield* withoutJoins(agent, agents);
       yield* withOneSeed(agent, agents);
-      yield* withoutUdp(agent, fleet);
+      yield* withPrivateRing(agent);
+      yield* withTooFewIngesters(agent);
       yield* withOtherLabel(agent, fleet);
     }
+    for (const agent of fleet.index.filter(needsUdpFromOutside)) yield* withoutUdp(agent, fleet);
   },
 };
 
@@ -106,18 +111,59 @@ function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   }
 }
 
+/** A single instance often joins itself by its service's name, so only several addresses show that there are more. */
+function* withPrivateRing(agent: Agent): Iterable<RuleReport> {
+  const store = agent.settings.scalar(RING_STORE);
+  if (store === undefined || known(store) !== "inmemory" || !agent.isClosed || agent.joins.length < 2) return;
+  yield {
+    at: store.at,
+    message: t`${systemName(agent)} joins other members, but keeps its ingesters' ring in \`inmemory\`, where each sees only itself. Set the store to \`memberlist\`.`,
+  };
+}
+
+/** Source: dskit ring/replication_strategy.go, Filter. */
+function* withTooFewIngesters(agent: Agent): Iterable<RuleReport> {
+  const { settings, joins, isClosed } = agent;
+  const factor = settings.scalar(CHART_FACTOR);
+  const ingesters = Number(known(settings.scalar(CHART_INGESTERS)));
+  const needed = Math.floor(Number(known(factor)) / 2) + 1;
+  const isOneRelease = isClosed && joins.every(({ written }) => written === "chart");
+  if (factor === undefined || !isOneRelease || !(ingesters > 0 && ingesters < needed)) return;
+  yield {
+    at: factor.at,
+    message: t`With this \`replication_factor\`, each write to ${systemName(agent)} needs ${needed} ingesters, but these values start ${ingesters}. Lower the factor, or add replicas.`,
+  };
+}
+
+/** Rings and Alloy gossip over TCP. An agent that advertises its container's own address uses no published port. */
+function needsUdpFromOutside(agent: Agent): boolean {
+  if (agent.isDev || !gossips(agent)) return false;
+  if (agent.product === "memberlist") return ["alertmanager", "grafana"].includes(agent.system);
+
+  const advertised = advertisedAddress(agent);
+  const address = known(advertised) ?? "";
+  const isOwn =
+    isSockaddrTemplate(address) ||
+    agent.addresses.some(({ host, networks }) => networks !== undefined && host === address);
+  return agent.isClosed && advertised !== undefined && !isOwn;
+}
+
 function* withoutUdp(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
-  const port = agent.settings.scalar(WITHOUT_UDP);
+  const published = publishedGossip(agent) ?? [];
+  const [port] = published;
+  if (port === undefined || published.some(({ text }) => text.endsWith("/udp"))) return;
+
   const outside = agent.joins.find(
     (join) =>
+      join.list === "lan" &&
       join.target.kind === "host" &&
       !isShortName(join.target.host) &&
       !isLoopbackHost(join.target.host) &&
       !fleet.ownersOf(join, agent).some((owner) => owner.nameScope === agent.nameScope),
   );
-  if (port?.known !== true || outside === undefined) return;
+  if (outside === undefined) return;
   yield {
     at: port.at,
-    message: t`The gossip port is published for TCP only, but the peer \`${outside.text}\` is on another host and also needs UDP. Add \`${String(port.value)}/udp\`.`,
+    message: t`The gossip port is published for TCP only, but the peer \`${outside.text}\` is on another host and also needs UDP. Add \`${port.text.replace("/tcp", "")}/udp\`.`,
   };
 }

@@ -33,7 +33,7 @@ export const nomadRegionLacksServers: Rule = {
       const names = [...new Set(elsewhere.flatMap((other) => clusterOf(other) ?? []))];
       yield {
         at: clusterLocation(agent),
-        message: t`Region "${region}" has ${own.length} of the ${expected} servers that \`bootstrap_expect\` waits for, so it never elects a leader. The servers in this join list are in ${names.map((name) => `"${name}"`).join(", ")}. Give all servers of one cluster the same region.`,
+        message: t`Region "${region}" has ${own.length} of the ${expected} servers that \`bootstrap_expect\` waits for, so it never elects a leader. The servers in this join list are in ${names.map((name) => `"${name}"`).join(", ")}. For one cluster, give all the same region. For several, expect only each region's own servers.`,
         related: elsewhere.map((other) => ({
           at: clusterLocation(other),
           message: t`region "${clusterOf(other) ?? ""}"`,

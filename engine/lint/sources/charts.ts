@@ -1,6 +1,12 @@
 /** What the Helm charts of Loki, Mimir and Tempo take from their values, and what they ignore. */
-import type { Assignment, Document } from "../model/assignments.ts";
-import type { Location, Source } from "../model/source.ts";
+import {
+  Assignments,
+  readAssignments,
+  renamed,
+  type Assignment,
+  type Document,
+} from "../model/assignments.ts";
+import { known, type Location, type Source } from "../model/source.ts";
 import {
   entryOf,
   findBelow,
@@ -122,6 +128,53 @@ export function readLabelFlag(document: Document, values: ObjectNode): Assignmen
         : wordAssignment("cluster_label", label, at, at, "-memberlist.cluster-label", "flag");
     })
     .slice(0, 1);
+}
+
+/** Synthetic settings: the replication factor in a chart's values, and how many ingesters they start. */
+export const CHART_FACTOR = "chart's replication factor";
+export const CHART_INGESTERS = "chart's ingesters";
+
+/** A later key overrides an earlier one. */
+const FACTORS = [
+  "loki.commonconfig.replication_factor",
+  "loki.structuredconfig.common.replication_factor",
+  "loki.ingester.lifecycler.ring.replication_factor",
+  "loki.structuredconfig.ingester.lifecycler.ring.replication_factor",
+  "mimir.structuredconfig.ingester.ring.replication_factor",
+  "ingester.config.replication_factor",
+];
+
+/** The components that take writes, each with the `deploymentMode` in which Loki's chart starts it. */
+const MODES: Readonly<Record<string, string>> = {
+  singlebinary: "SingleBinary",
+  write: "SimpleScalable",
+  ingester: "Distributed",
+};
+
+/** Empty unless the values fix the number of ingesters. The charts' defaults change between versions. */
+export function readRingSize(document: Document, values: ObjectNode): Assignment[] {
+  const all = readAssignments({ ...document, root: values });
+  const settings = new Assignments(all);
+  const valueOf = (key: string): unknown => known(settings.scalar(key));
+
+  const [writer, another] = Object.keys(MODES).filter(
+    (name) => settings.has(`${name}.replicas`) && valueOf(`${name}.replicas`) !== 0,
+  );
+  if (writer === undefined || another !== undefined) return [];
+
+  const mode = valueOf("deploymentmode");
+  const isDeployed = mode === undefined || mode === MODES[writer];
+  const isScaled = ["autoscaling", "kedaautoscaling"].some(
+    (key) => valueOf(`${writer}.${key}.enabled`) === true,
+  );
+  // Each zone gets a pod of its own. Only Tempo's chart has no zones by default.
+  const hasZones =
+    writer === "ingester" &&
+    (valueOf("ingester.zoneawarereplication.enabled") ??
+      !settings.has("ingester.config.replication_factor")) !== false;
+  if (!isDeployed || isScaled || hasZones) return [];
+
+  return [...renamed(all, FACTORS, CHART_FACTOR), ...renamed(all, [`${writer}.replicas`], CHART_INGESTERS)];
 }
 
 /** A setting whose value the chart computes. */

@@ -15,7 +15,7 @@ import {
   type ObjectNode,
 } from "../parse/tree.ts";
 import { wordAssignment } from "./commandLine.ts";
-import { containerCommands, bridgedPort, startedBy, variablesOf } from "./containers.ts";
+import { containerCommands, bridgedPort, publishedPort, startedBy, variablesOf } from "./containers.ts";
 import { readExtraHosts } from "./hostNames.ts";
 
 /** All services of a Compose file that run an agent. */
@@ -72,7 +72,8 @@ function readService(
       embedded: [
         ...embedded,
         ...ports.flatMap((port) => bridgedPort(stringOf(port), document.locate(port.span))),
-        ...(line.system === "alertmanager" ? portWithoutUdp(document, service) : []),
+        ...publishedPorts(document, service),
+        ...openEnds(document, service),
       ],
       configDirs: line.product === "consul" ? ["/consul/config"] : [],
       mounts,
@@ -83,18 +84,33 @@ function readService(
   ];
 }
 
-/** A synthetic setting: Alertmanager's gossip port, if it is published for TCP only. */
-export const WITHOUT_UDP = "port without udp";
+function publishedPorts(document: Document, service: ObjectNode): Assignment[] {
+  if (entryOf(service, "network_mode") !== undefined) return [];
+  return itemsOf(entryOf(service, "ports")?.value).map((port) =>
+    publishedPort(inShortSyntax(port), document.locate(port.span)),
+  );
+}
 
-function portWithoutUdp(document: Document, service: ObjectNode): Assignment[] {
-  const ports = itemsOf(entryOf(service, "ports")?.value);
-  const hasUdp = ports.some(({ span }) => document.text.slice(span.start, span.end).includes("udp"));
-  if (hasUdp || entryOf(service, "network_mode") !== undefined) return [];
-  return ports.flatMap((port) => {
-    const published = /^(.*:9094)(?:\/tcp)?$/.exec(stringOf(port) ?? "")?.[1];
-    const at = document.locate(port.span);
-    return published === undefined ? [] : wordAssignment(WITHOUT_UDP, published, at, at, "ports", "flag");
-  });
+function inShortSyntax(port: ConfigNode): string {
+  if (port.kind !== "object") return "value" in port ? String(port.value) : "";
+  const [published, target, protocol = "tcp"] = ["published", "target", "protocol"]
+    .map((key) => nodeAt(port, key))
+    .map((node) => node && inShortSyntax(node));
+  return `${published ?? target ?? ""}:${target ?? ""}/${protocol}`;
+}
+
+/** A synthetic setting: the service may have several containers, or peers that this file doesn't show. */
+export const MAY_HAVE_MORE = "may have more containers";
+
+function openEnds(document: Document, service: ObjectNode): Assignment[] {
+  const isOpen =
+    [["scale"], ["deploy", "replicas"], ["deploy", "mode"], ["network_mode"]].some((keys) =>
+      nodeAt(service, ...keys),
+    ) ||
+    entryOf(document.root, "include") !== undefined ||
+    networksOf(document, service).length > 0;
+  const at = document.locate(service.span);
+  return isOpen ? [wordAssignment(MAY_HAVE_MORE, "true", at, at, "services", "flag")] : [];
 }
 
 function namesOf(

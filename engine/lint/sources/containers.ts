@@ -1,4 +1,5 @@
 /** Reads a container in any format: its image, command and variables determine which agent it starts. */
+import type { Agent } from "../model/agent.ts";
 import { innerSpan, type Assignment, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source, Location } from "../model/source.ts";
@@ -110,6 +111,32 @@ export function bridgedPort(port: string | undefined, at: Location): Assignment[
   return port !== undefined && /\b8301\b/.test(port)
     ? [wordAssignment(BRIDGED, port, at, at, "ports", "flag")]
     : [];
+}
+
+/** A synthetic setting: each port that a container publishes, such as `8301:8301/udp`. */
+const PUBLISHED = "published port";
+
+export function publishedPort(port: string, at: Location): Assignment {
+  return wordAssignment(PUBLISHED, port, at, at, "ports", "flag");
+}
+
+const INNER_PORTS = /(?:^|:)(\d+)(?:-(\d+))?(?:\/\w+)?$/;
+
+interface PublishedPort {
+  readonly text: string;
+  readonly at: Location;
+}
+
+/** The entries that publish the agent's gossip port; undefined if a placeholder hides a port. */
+export function publishedGossip({ settings, ports: { lan } }: Agent): PublishedPort[] | undefined {
+  const found: PublishedPort[] = [];
+  for (const { node, at } of settings.history(PUBLISHED)) {
+    const text = stringOf(node) ?? "";
+    const [, first, last = first] = INNER_PORTS.exec(text) ?? [];
+    if (first === undefined || lan === undefined) return undefined;
+    if (Number(first) <= lan && lan <= Number(last)) found.push({ text, at });
+  }
+  return found;
 }
 
 /** Variables whose value is config that the image writes into the agent's directory. */

@@ -2,11 +2,18 @@
  * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
  */
 import { RING_SYSTEMS } from "../../view/ring.ts";
-import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, renamed, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import { entryOf, stringOf, type ConfigEntry, type ObjectNode } from "../parse/tree.ts";
-import { chartOfValues, MISPLACED_LABEL, ofChart, placeInsteadOf, readLabelFlag } from "./charts.ts";
+import {
+  chartOfValues,
+  MISPLACED_LABEL,
+  ofChart,
+  placeInsteadOf,
+  readLabelFlag,
+  readRingSize,
+} from "./charts.ts";
 import { valuesIn } from "./embedded.ts";
 
 /** A block counts only if it has one of these settings. */
@@ -75,6 +82,7 @@ export function readMemberlist(source: Source, document: Document, context: Ring
         ...(usesChartList ? [ofChart("join_members", "the chart's own members", home)] : []),
         ...settings,
         ...readLabelFlag(document, values),
+        ...readRingSize(document, values),
         ...(path.length === 1 ? readOutsideBlock(document) : []),
       ],
       home,
@@ -97,6 +105,25 @@ function settingsOf({ block, instead }: Block, document: Document): Assignment[]
 /** A synthetic setting: the replication factor of a ring that is kept in memberlist. */
 export const RING_REPLICAS = "ring replicas";
 
+/** Synthetic settings: where the ingesters' ring is kept, and the address that an ingester enters into it. */
+export const RING_STORE = "ring store";
+export const RING_ADDRESS = "ring address";
+
+/** What each is read from. A later key overrides an earlier one. */
+const OF_INGESTERS = {
+  [RING_STORE]: [
+    "common.ring.kvstore.store",
+    "ingester.ring.kvstore.store",
+    "ingester.lifecycler.ring.kvstore.store",
+  ],
+  [RING_ADDRESS]: [
+    "common.instance_addr",
+    "common.ring.instance_addr",
+    "ingester.ring.instance_addr",
+    "ingester.lifecycler.address",
+  ],
+};
+
 /** The other ports of a ring's member, by their settings, with the default if all systems share it. */
 export const RING_PORTS: ReadonlyMap<string, { readonly service: string; readonly usual?: number }> = new Map(
   [
@@ -114,9 +141,12 @@ function readOutsideBlock(document: Document): Assignment[] {
     /^(?:common|ingester)\.(?:.*\.)?replication_factor$/.test(key),
   );
   const ports = settings.filter(({ key }) => RING_PORTS.has(key));
-  return isInMemberlist
-    ? [...ports, ...replicas.map((setting) => ({ ...setting, key: RING_REPLICAS }))]
-    : ports;
+  const ofIngesters = Object.entries(OF_INGESTERS).flatMap(([key, names]) => renamed(settings, names, key));
+  return [
+    ...ports,
+    ...ofIngesters,
+    ...(isInMemberlist ? replicas.map((setting) => ({ ...setting, key: RING_REPLICAS })) : []),
+  ];
 }
 
 /** A tag alone on its line, which may add settings. */

@@ -18,7 +18,7 @@ import {
 import type { GossipProduct } from "../model/agent.ts";
 import { fileDocument, type Document } from "../model/assignments.ts";
 import type { FileFacts, Launch } from "../model/facts.ts";
-import { hasPlaceholder, isFilledInByScript, isPlaceholderAddress } from "../model/placeholder.ts";
+import { hasPlaceholder, isFilledInLater, isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord } from "../model/site.ts";
 import { readSnapshotFile, SNAPSHOT_PATH } from "../model/snapshot.ts";
 import { VARIABLE, type Source } from "../model/source.ts";
@@ -307,7 +307,7 @@ function readConfig(
   const document = fileDocument(source, parsed.root);
   if (isJson && isManifest(parsed.root)) return readJsonManifest(source, parsed, isNamed);
 
-  const isFilledIn = parsed.problems.length > 0 && isFilledInByScript(source.text);
+  const isFilledIn = parsed.problems.length > 0 && isFilledInLater(source.path, source.text);
   const realProblems = parsed.problems.filter(({ span }) => {
     const word = source.slice(span);
     return !isPlaceholderAddress(word) && !(isFilledIn && /^[A-Za-z_]\w*$/.test(word));

@@ -1,5 +1,5 @@
 /** Reads Helm releases in Argo CD, Flux, Helmfile and Terraform: a chart's name and its values. */
-import type { Document } from "../model/assignments.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source, Location } from "../model/source.ts";
@@ -17,7 +17,7 @@ import {
   type Span,
   type StringNode,
 } from "../parse/tree.ts";
-import { hasComponents, ofChart, readLabelFlag } from "./charts.ts";
+import { hasComponents, ofChart, readLabelFlag, readRingSize } from "./charts.ts";
 import { valuesIn } from "./embedded.ts";
 import { readHelmValues } from "./helm.ts";
 import { readMemberlist } from "./memberlist.ts";
@@ -107,7 +107,11 @@ function readRelease(
     id: `${within}#defaults`,
     products: ["memberlist"],
     system: ring,
-    assignments: [join, ...label, ...(own?.assignments ?? readLabelFlag(inside, root))],
+    assignments: [
+      join,
+      ...label,
+      ...(own?.assignments ?? [...readLabelFlag(inside, root), ...readRingSize(inside, root)]),
+    ],
     home: at,
     alone: given.hasOthers ? "agent" : "closedAgent",
     nameScope: "",
@@ -122,7 +126,12 @@ function setsLabel(chart: string, version = ""): boolean {
 }
 
 /** The ring of a chart whose release is in no file that was read. */
-function chartDefault(source: Source, system: string, at: Location): Fragment {
+function chartDefault(
+  source: Source,
+  system: string,
+  at: Location,
+  size: readonly Assignment[] = [],
+): Fragment {
   const mayHaveLabel =
     system === "tempo" || /\bcluster[-_]label(?![-_]verification)/i.test(withoutCommentLines(source.text));
   const label = mayHaveLabel ? [ofChart("cluster_label", "a label", at)] : [];
@@ -131,7 +140,7 @@ function chartDefault(source: Source, system: string, at: Location): Fragment {
     id: `${source.path}#chart of ${system}`,
     products: ["memberlist"],
     system,
-    assignments: [ofChart("join_members", "the chart's own members", at), ...label],
+    assignments: [ofChart("join_members", "the chart's own members", at), ...label, ...size],
     home: at,
     alone: "closedAgent",
     nameScope: "",
@@ -167,10 +176,10 @@ export function readChartValues(source: Source, document: Document): Fragment[] 
     const system = /^(loki|mimir|tempo)(?:-distributed)?$/.exec(key?.text ?? "")?.[1];
     const enabled = nodeAt(value, "enabled");
     const isOff = enabled?.kind === "boolean" && !enabled.value;
-    const isChart = isRootOfChart || hasComponents(value);
-    return key === undefined || system === undefined || isOff || !isChart
-      ? []
-      : [chartDefault(source, system, document.locate(key.span))];
+    const values = isRootOfChart ? root : objectOf(value);
+    if (key === undefined || system === undefined || isOff || values === undefined || !hasComponents(values))
+      return [];
+    return [chartDefault(source, system, document.locate(key.span), readRingSize(document, values))];
   });
 
   const byName = itemsOf(nodeAt(root, "dependencies")).flatMap((dependency) => {

@@ -14,7 +14,7 @@ import { parseLiterals } from "../parse/literals.ts";
 import { overlaps } from "../parse/tree.ts";
 import { readAgentFlags, readCommandLine, type CommandLine, type Word } from "./commandLine.ts";
 import { mountOf } from "./compose.ts";
-import { bridgedPort, settingsOf, startedBy, wordsOfNode } from "./containers.ts";
+import { bridgedPort, publishedPort, settingsOf, startedBy, wordsOfNode } from "./containers.ts";
 import { mayBePart } from "./fragment.ts";
 import { programOf } from "./programs.ts";
 import { readShell, withoutCommentLines, type Command } from "./shell.ts";
@@ -97,9 +97,11 @@ function mountsIn({ path }: Source, words: readonly Word[]): Pick<Launch, "mount
 /** `docker run -p 8301:8301`, without another network than the bridge. */
 function publishedIn(words: readonly Word[]): Assignment[] {
   if (words.some(({ text }) => /^--net(?:work)?\b/.test(text))) return [];
-  return words.flatMap(({ text, at }, index) =>
-    /^(?:-p|--publish)$/.test(words[index - 1]?.text ?? "") ? bridgedPort(text, at) : [],
-  );
+  return words.flatMap(({ text, at }, index) => {
+    const isAfterFlag = /^(?:-p|--publish)$/.test(words[index - 1]?.text ?? "");
+    const port = isAfterFlag ? text : /^(?:-p=?|--publish=)(\d.*)/.exec(text)?.[1];
+    return port === undefined ? [] : [...bridgedPort(port, at), publishedPort(port, at)];
+  });
 }
 
 /** The settings in `docker run -e NAME=value`. */

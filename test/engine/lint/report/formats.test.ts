@@ -72,7 +72,10 @@ it("stylish says what was looked at when nothing was found", () => {
     "1 file: nothing found that could merge gossip pools.\n",
   );
   expect(stylishReport({ ...NOTHING, ...judged({ known: 1 }) }, { colours: false })).toBe(
-    "1 file: nothing new. 1 known finding in the baseline.\n",
+    "1 file: nothing new that could merge gossip pools. 1 known finding in the baseline.\n",
+  );
+  expect(stylishReport({ ...NOTHING, minor: 1 }, { colours: false })).toContain(
+    "nothing found that is likely to merge gossip pools.",
   );
   expect(stylishReport({ ...NOTHING, files: 0, ...judged({ agents: 0 }) }, { colours: false })).toBe(
     "No agent config was found there.\n",
