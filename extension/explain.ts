@@ -79,7 +79,7 @@ async function provideHover(
   if (line?.answer.kind !== "known") return undefined;
   const { means, todo } = line.answer.explanation;
   const reasons = line.causes.map((cause) => joinMessages([cause.means, cause.todo]));
-  const paragraphs = [means, ...reasons, t`What to do: ${todo}`];
+  const paragraphs = [joinMessages([means, line.usually]), ...reasons, t`What to do: ${todo}`];
   return new vscode.Hover(new vscode.MarkdownString(paragraphs.map(markdownSentence).join("\n\n")), range);
 }
 

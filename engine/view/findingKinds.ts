@@ -27,9 +27,9 @@ const MISSING_SERVERS = [
   { missing: "stopped", step: "startUnlessRecovered" },
 ] as const;
 
-const LIST_MEMBERS = { isEffect: true, step: "readMembers" } as const;
+const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
-const FIND_PODS = { isEffect: true, platform: "kubernetes", step: "findPods" } as const;
+const FIND_PODS = { isEffect: true, isListed: false, platform: "kubernetes", step: "findPods" } as const;
 
 export const KINDS = {
   pools: {
@@ -249,6 +249,7 @@ export const KINDS = {
       { cause: "oldAddresses", step: "awaitAddresses" },
       { cause: "portBlocked", step: "openRpc" },
       { cause: "ownEntry", step: "correctPeers" },
+      CHECK_LIVE,
     ],
     step: "readPeers",
   },
@@ -409,7 +410,7 @@ export const KINDS = {
     title: msg`Trouble in the log`,
     check: "members",
     severity: "trouble",
-    when: [LIST_MEMBERS],
+    when: [{ isEffect: true, step: "checkLive" }],
     step: "readLogLine",
   },
   connectionCut: { title: msg`Connections cut`, check: "network", severity: "trouble", step: "readOtherLog" },
@@ -417,7 +418,7 @@ export const KINDS = {
     title: msg`Not joined`,
     check: "members",
     severity: "trouble",
-    when: [LIST_MEMBERS],
+    when: [CHECK_LIVE, { isEffect: true, step: "readMembers" }],
     step: "startConsul",
   },
   ringUnusable: {
@@ -425,10 +426,16 @@ export const KINDS = {
     check: "rings",
     isOutage: true,
     severity: "trouble",
-    when: [START_PODS],
+    when: [START_PODS, { isListed: true, step: "compareReplicas" }],
     step: "readRing",
   },
-  noPath: { title: msg`Unknown destination`, check: "wan", severity: "trouble", step: "findCaller" },
+  noPath: {
+    title: msg`Destination not reached`,
+    check: "wan",
+    severity: "trouble",
+    when: [CHECK_LIVE],
+    step: "findCaller",
+  },
   apiUnreachable: {
     title: msg`API not reached`,
     check: "members",

@@ -28,6 +28,8 @@ export interface Facts {
     | undefined;
   /** One agent saw something fail, and nothing shows why. The step only reads. */
   readonly isEffect?: true;
+  /** The list that would say more about that effect was given too. */
+  readonly isListed?: boolean;
   /** The port that the step is about. */
   readonly port?: number;
   /** Where the trouble is, unless it is at the members that the finding names. */

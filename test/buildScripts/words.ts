@@ -5,6 +5,7 @@ import { parse } from "svelte/compiler";
 import { isSentence } from "../../engine/base/message.ts";
 import { sentenceOf } from "../../engine/diagnose/verdict/fillIn.ts";
 import { CATALOG } from "../../engine/diagnose/catalog/catalog.ts";
+import { USUAL_CAUSES } from "../../engine/diagnose/catalog/usualCauses.ts";
 import { CAUSES } from "../../engine/diagnose/catalog/causes.ts";
 
 /** What only the command line prints, which is English. */
@@ -39,7 +40,8 @@ export function shownSources(): ReturnType<typeof wordsIn> {
 /** The keys of a translation. */
 export function allPatterns(): string[] {
   const explained = [...CATALOG, ...CAUSES]
-    .flatMap(({ means, todo }) => [means, todo])
+    .flatMap(({ means, usually = [], todo }) => [means, usually, todo].flat())
+    .concat(Object.values(USUAL_CAUSES))
     .map((text) => sentenceOf(text))
     .flatMap((sentence) => [sentence, ...sentence.args.filter(isSentence)]);
   const written = shownSources().flatMap(({ keys }) => keys.map(({ text }) => text));

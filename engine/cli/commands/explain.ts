@@ -141,7 +141,7 @@ function explainJson(
     messages,
     unknown,
     cutOff: isCutOff,
-    explained: explained.map(({ first, from, count, others, answer, causes }) => ({
+    explained: explained.map(({ first, from, count, others, answer, causes, usually }) => ({
       from,
       line: first.line,
       count,
@@ -160,6 +160,7 @@ function explainJson(
             source: answer.explanation.of.source,
           }
         : { nearest: answer.nearest.map(({ id, example, source }) => ({ id, example, source })) }),
+      usually,
       reasons: causes.map(({ of, means, todo }) => ({ id: of.id, means, todo, source: of.source })),
     })),
   };

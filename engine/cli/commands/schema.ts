@@ -171,10 +171,11 @@ const explained = record(
     id: text,
     saidBy: text,
     means: text,
+    usually: text,
     todo: text,
     source: text,
   },
-  ["id", "saidBy", "means", "todo", "source"],
+  ["id", "saidBy", "means", "usually", "todo", "source"],
 );
 
 export const OUTPUT_SCHEMA = {

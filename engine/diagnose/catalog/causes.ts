@@ -207,8 +207,7 @@ export const CAUSES: readonly Cause[] = [
     words: /connection refused|actively refused it/,
     example: "dial tcp 10.1.0.3:8301: connect: connection refused",
     isPassing: true,
-    means:
-      "The host answers, but nothing listens on that port. The agent is down, or listens on another port or address.",
+    means: "The host answers, but nothing listens on that port.",
     todo: "Check that the agent is running. Check its port and its bind address.",
     fails: "refused",
     source: "Go net package; the kernel's ECONNREFUSED",
@@ -218,8 +217,7 @@ export const CAUSES: readonly Cause[] = [
     words: /i\/o timeout|i\/o deadline reached|deadline exceeded/,
     example: "dial tcp 10.1.0.3:8301: i/o timeout",
     isPassing: true,
-    means:
-      "No answer arrived in time. Either packets are dropped on the way, for example by a firewall, or the host is gone.",
+    means: "No answer arrived in time.",
     todo: "Check that the host is there, and look for a firewall rule that drops packets.",
     fails: "noAnswer",
     source: "Go net package",
@@ -260,8 +258,7 @@ export const CAUSES: readonly Cause[] = [
     words: /connection reset by peer|broken pipe|\bEOF\b|connection was (?:aborted|forcibly closed)/,
     example: "read tcp 10.1.0.1:43124->10.1.0.3:8301: read: connection reset by peer",
     isPassing: true,
-    means:
-      "The other side closed the connection before the exchange was complete. It restarted, speaks another protocol, or refused what it received.",
+    means: "The other side closed the connection before the exchange was complete.",
     todo: "Check the other side's log for the same time. It has the reason.",
     fails: "cut",
     source: "Go net and io packages",
@@ -272,9 +269,10 @@ export const CAUSES: readonly Cause[] = [
     example: "Raft leader not found in server lookup mapping",
     endedBy: ["election"],
     isPassing: true,
-    means:
-      "The server that was asked follows a Raft leader that isn't a live server in its own LAN pool. Either the leader just failed, or it belongs to another cluster that added this server to its Raft.",
-    todo: "If no server of yours just failed, Raft may be merged. {copyRaft} Then run `{listPeers}` on that server. With `-stale` it answers without a leader. Don't apply firewall rules before you know which cluster the leader belongs to.",
+    means: "The server that was asked follows a Raft leader that isn't a live server in its own LAN pool.",
+    usually:
+      "Usually that leader has just failed or got a new address, or gossip between the two is blocked.",
+    todo: "Run `{listPeers}` on that server. If the leader isn't one of your servers, give that output and the member list to `lanekeeper diagnose` at once.",
     source: "consul agent/structs/errors.go, ErrLeaderNotTracked; agent/consul/rpc.go, getLeader",
     fact: () => ({ kind: "leaderUntracked", leader: "" }),
   },
@@ -317,7 +315,7 @@ export const CAUSES: readonly Cause[] = [
       /at least \d+ (?:live|healthy) replicas? required(?: across different availability zones)?, could only find \d+(?: - unhealthy instances: [\w.:,[\]-]+)?|too many (?:unhealthy instances in the ring|failed ingesters)/,
     example: "at least 2 live replicas required, could only find 1 - unhealthy instances: 10.1.0.3:9095",
     means: "The ring has too few healthy instances for this request.",
-    todo: "Open the page {ringPage}. If the error names a partition, that partition has no running owner. Otherwise, if no instance is unhealthy, there are fewer replicas than `replication_factor` needs. If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
+    todo: "Open the page {ringPage}. If the error names a partition, that partition has no running owner. If instances are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, restart it, and set `rejoin_interval`.",
     fails: "tooFewInstances",
     source: "grafana/dskit ring/replication_strategy.go, Filter",
   },
@@ -334,7 +332,7 @@ export const CAUSES: readonly Cause[] = [
     words: /\bempty ring\b/,
     example: "empty ring",
     means: "This member sees no instances in the ring that it asked.",
-    todo: "For some seconds after a start, this is normal. If it stays, the member is alone in its pool. Compare its page /memberlist with another member's.",
+    todo: "For some seconds after a start, this is normal. If it stays, compare its page /memberlist with another member's.",
     fails: "emptyRing",
     source: "grafana/dskit ring/ring.go, ErrEmptyRing",
   },
@@ -376,7 +374,7 @@ export const CAUSES: readonly Cause[] = [
     example: "ACL not found",
     isPassing: true,
     means: "The servers don't know the ACL token that was used.",
-    todo: "Use a valid token. This one was deleted or mistyped, or belongs to another cluster. After pools have merged, the tokens of the side that lost its data are unknown.",
+    todo: "Use a valid token. This one was deleted or mistyped, or hasn't been created yet.",
     source: "consul acl/errors.go, ErrNotFound",
   },
   {
@@ -406,6 +404,8 @@ export const CAUSES: readonly Cause[] = [
     endedBy: ["election"],
     isPassing: true,
     means: "The server lost leadership while it worked on this.",
+    usually:
+      "Usually a server restarted or stalled on a slow disk or processor, or TCP port {rpcPort} between the servers is closed or loses packets.",
     todo: "Nothing for this line alone. Find out why the leader changed.",
     source: "raft api.go, ErrNotLeader and ErrLeadershipLost",
   },
@@ -414,7 +414,7 @@ export const CAUSES: readonly Cause[] = [
     words: /removing the majority of servers (?<count>\d+\/\d+) is not safe/,
     example: "denied, because removing the majority of servers 3/6 is not safe",
     means: "{count} of the servers would be removed at once. Raft couldn't decide anything after that.",
-    todo: "Remove failed servers, or those of another cluster, one at a time. Check list-peers after each.",
+    todo: "Start the failed servers again. Remove only those that are gone for good, one at a time, and check list-peers after each.",
     source: "consul agent/consul/autopilot, pruneDeadServers",
   },
   {
@@ -430,7 +430,7 @@ export const CAUSES: readonly Cause[] = [
     words: /address already in use/,
     example: "listen udp 10.1.0.3:8301: bind: address already in use",
     means: "This port is already in use, often by a second agent of the same or another product.",
-    todo: "Give each agent its own ports. If two memberlist products share a port across hosts, they become one pool.",
+    todo: "Give each agent its own ports.",
     source: "Go net package; EADDRINUSE",
   },
   {

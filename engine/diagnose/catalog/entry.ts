@@ -76,6 +76,8 @@ interface Explanation {
    * product, such as `{rpcPort}` or `{copyRaft}`, is in `verdict/fillIn.ts`.
    */
   readonly means: string;
+  /** The usual causes of a line that names none, with only a product's placeholders. See also `usualCauses.ts`. */
+  readonly usually?: string;
   readonly todo: string;
   /** `todo` is about gossip keys, which not every product has. */
   readonly blamesKey?: true;

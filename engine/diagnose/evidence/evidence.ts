@@ -125,7 +125,12 @@ export interface LoggedWarning extends RepeatedLine {
   readonly isOfConsul: boolean;
   /** What the catalog says of the message and its causes; "" if it knows neither. */
   readonly means: Message;
+  readonly usually: Message;
   readonly todo: Message;
+  /** The pool whose memberlist or Serf wrote it; undefined for other lines. */
+  readonly poolType: PoolType | undefined;
+  /** The name of the other member that its first line is about; "" if it names none. */
+  readonly member: string;
   /** It was also read as a `Failure`, which knows both ends of the call. */
   readonly isFailure: boolean;
   /** Whether it says why something failed, or only that it did. Undefined for an unknown message. */

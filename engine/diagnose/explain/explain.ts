@@ -6,7 +6,7 @@ import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
 import type { Diagnosis } from "../verdict/diagnosis.ts";
-import { adviceFor, type Filled } from "../verdict/fillIn.ts";
+import { adviceFor, usuallyOf, type Filled } from "../verdict/fillIn.ts";
 
 /** What we know of a message. Only a whole match is `known`, because a similar line may mean the contrary. */
 export type Answer =
@@ -27,6 +27,7 @@ export interface Explained {
   /** What ended these messages, if a diagnosis has found them to be over. */
   readonly end: Message | undefined;
   readonly causes: readonly Filled<Cause>[];
+  readonly usually: Message;
 }
 
 export interface ExplainedText {
@@ -74,6 +75,7 @@ function explainGroup(group: MessageGroup, end: Message | undefined): Explained 
         ? { kind: "unknown", nearest: nearestTo(first.text) }
         : { kind: "known", explanation: entry },
     causes,
+    usually: usuallyOf(group),
   };
 }
 

@@ -14,6 +14,7 @@ import { toTerminal, type Terminal } from "../../base/terminal.ts";
 import { joinMessages, series, t, textOf, type Message } from "../../base/message.ts";
 import type { Explained, ExplainedText } from "./explain.ts";
 import { NOTHING } from "../catalog/entry.ts";
+import { inOneLine } from "../input/failures.ts";
 import { WARNING_LEVEL } from "../input/messageGroups.ts";
 
 /** In the order in which they are listed. */
@@ -31,7 +32,6 @@ function rankOf({ answer, causes, first: { level }, count, end }: Explained, isW
 }
 
 const LISTED_MAX = 5;
-const SHOWN_CHARS_MAX = 300;
 const NAME_WIDTH = 8;
 
 interface ExplainOptions {
@@ -113,17 +113,17 @@ function placeOf({ first, from, count, others }: Explained, { hasSeveralTexts }:
 }
 
 function explanation(explained: Explained, layout: Layout, dropRepeats: (words: Message) => string): Block[] {
-  const { first, answer, causes, end } = explained;
+  const { first, answer, causes, usually, end } = explained;
   const { all, isAlone, hasAnswer } = layout;
   const place = isAlone ? "" : ` (${placeOf(explained, layout)})`;
   // An unknown message may say little without its error, as `module failed` does.
-  const text = answer.kind === "unknown" ? [first.text, ...first.more].join(": ") : first.text;
-  const line = logLine(literal(`${shortened(text)}${place}`));
+  const text = inOneLine(answer.kind === "unknown" ? [first.text, ...first.more] : [first.text]);
+  const line = logLine(literal(`${text}${place}`));
   const row = (name: string, words: Message): Row => [name, literal(dropRepeats(words))];
 
   if (answer.kind === "unknown" && causes.length === 0) {
     // Similar lines are quoted but not explained, because they may mean the opposite.
-    const similar = answer.nearest.map(({ example }) => row(t`Similar`, shortened(example)));
+    const similar = answer.nearest.map(({ example }) => row(t`Similar`, inOneLine([example])));
     return [line, rows([[t`Unknown`, t`Lanekeeper has no explanation.`], ...similar], NAME_WIDTH)];
   }
 
@@ -132,13 +132,9 @@ function explanation(explained: Explained, layout: Layout, dropRepeats: (words: 
   // For failed connections, the answer above has better advice: it knows the product and the platform.
   const isAnswered =
     hasAnswer && !all && causes.length > 0 && causes.every(({ of }) => of.fails !== undefined);
-  const means = row(t`Means`, joinMessages(parts.map((part) => part.means)));
+  const means = row(t`Means`, joinMessages([...parts.map((part) => part.means), usually]));
   const advice = isAnswered ? "" : joinMessages(parts.map((part) => part.todo));
   const todo: Row = end === undefined ? row(t`Do`, advice) : [t`Over`, literal(t`That ended when ${end}.`)];
   const source = all && entry !== undefined ? entry.of.source : "";
   return [line, rows([means, todo, [t`Source`, literal(source)]], NAME_WIDTH)];
-}
-
-function shortened(text: string): string {
-  return text.length > SHOWN_CHARS_MAX ? `${text.slice(0, SHOWN_CHARS_MAX)}…` : text;
 }

@@ -165,12 +165,22 @@ export function upTo(words: RegExp, line: string): string {
   return head.length > QUOTED_CHARS_MAX ? head.slice(-QUOTED_CHARS_MAX).replace(/^.*?(?:: |=")/, "…") : head;
 }
 
-/** Joins the lines of a message. A long one loses its middle: its start says what failed, and its end why. */
+/** Joins the lines of a message. A long one keeps its start, which says what failed, and its error, which says why. */
 export function inOneLine(lines: readonly string[]): string {
   const whole = lines.join(": ").replaceAll(":: ", ": ");
   if (whole.length <= 3 * QUOTED_CHARS_MAX) return whole;
 
-  // Cut between words: half of a secret could no longer be recognized and hidden.
-  const start = whole.slice(0, 1.5 * QUOTED_CHARS_MAX).replace(/\S*$/, "");
-  return `${start}…${whole.slice(-QUOTED_CHARS_MAX).replace(/^\S*/, "")}`;
+  const errorAt = whole.search(/ err(?:or)?=/);
+  if (errorAt === -1) return withoutMiddle(whole);
+  return startOf(whole.slice(0, errorAt), QUOTED_CHARS_MAX) + withoutMiddle(whole.slice(errorAt));
+}
+
+function withoutMiddle(text: string): string {
+  if (text.length <= 3 * QUOTED_CHARS_MAX) return text;
+  return startOf(text, 1.5 * QUOTED_CHARS_MAX) + text.slice(-QUOTED_CHARS_MAX).replace(/^\S*/, "");
+}
+
+/** Cuts between words: half of a secret could no longer be recognized and hidden. */
+function startOf(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length).replace(/\S*$/, "")}…`;
 }

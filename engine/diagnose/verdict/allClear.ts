@@ -20,7 +20,7 @@ import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
 import type { NextStart } from "./nextStart.ts";
 import { unusedPods } from "./podGaps.ts";
 import { byCluster, grouped, isComplete, type Pool } from "./pools.ts";
-import { openWarnings, shownByExcerpt } from "./warningGaps.ts";
+import { bestClue, openWarnings } from "./warningGaps.ts";
 
 /** The conditions for an all-clear. Each yields the gaps that leave it unproved. */
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
@@ -53,9 +53,7 @@ export function examineText(
   const { findings } = examination;
   const questions = openQuestions(given);
   const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
-  const isOnlyExcerpt =
-    findings.length + questions.length === 0 && unproved.every(({ kind }) => kind === "excerpt");
-  const excerpts = isOnlyExcerpt && unproved[0] !== undefined ? shownByExcerpt(given, unproved[0]) : [];
+  const excerpts = findings.length + questions.length === 0 ? bestClue(given, unproved) : [];
 
   const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));
   const hasText = given.texts.length > 0;
@@ -69,8 +67,11 @@ export function examineText(
   };
 }
 
-function toReason({ kind, what, todo = "", check = "members" }: Gap, hasFinding: boolean): ReportGap {
-  const reason = { kind: "gap", sentence: what, step: [{ text: todo }] } as const;
+function toReason(
+  { kind, what, todo = "", step = [], check = "members" }: Gap,
+  hasFinding: boolean,
+): ReportGap {
+  const reason = { kind: "gap", sentence: what, step: [{ text: todo }, ...step] } as const;
   if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
 
   // Beside a finding, warnings are mostly its effects. They are quoted, but mark no row.

@@ -204,7 +204,7 @@ function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool):
   return { ...found, certainty: "likely", checks: [isCatalog ? "members" : "oneList"] };
 }
 
-function complete(found: Detection, ofSource: ProductId, all: Pools): Candidate {
+export function complete(found: Detection, ofSource: ProductId, all: Pools): Candidate {
   const {
     kind,
     certainty,

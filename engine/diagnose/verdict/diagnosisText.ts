@@ -23,15 +23,14 @@ import { isMerge, titleOf } from "../../view/findingKinds.ts";
 import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import { hasProblem, reportDocument, type Report } from "../../view/report/report.ts";
 import { uncheckedBy } from "../../view/report/unchecked.ts";
-import { placeOf } from "../../view/seen.ts";
 import { namesOfSelected } from "../census/sides.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
-import { wordsOf } from "./effects.ts";
+import { quotesOutside, wordsOf } from "./effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "./finding.ts";
 import { asSentence, findingBlocks, findingTitle } from "./findingText.ts";
-import { gapsToShow } from "./gaps.ts";
+import type { Gap } from "./gaps.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */
@@ -60,7 +59,7 @@ export function firstAnswer(diagnosis: Diagnosis): Document {
 /** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
   const { report, why } = diagnosis.read.lists > 0 ? ofLists(diagnosis, files) : ofLogs(diagnosis);
-  const [headline = [], checks = [], ...step] = reportDocument(report);
+  const [headline = [], checks = [], ...step] = reportDocument(withExplanation(report, diagnosis));
 
   return [
     headline,
@@ -79,7 +78,7 @@ interface Answer {
 
 /** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
 function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
-  const { examined, findings, gaps } = diagnosis;
+  const { examined, findings } = diagnosis;
   const selectors = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides ?? [];
   const sides = namesOfSelected(
     selectors,
@@ -89,22 +88,23 @@ function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
 
   const [first] = report.problems;
   const logged = findings.find(({ loggedIn }) => loggedIn !== undefined);
-  const warning = gaps.find(({ kind }) => kind === "warning");
 
   let { headline } = report;
   if (logged?.loggedIn !== undefined && first?.finding?.id === logged.id && !isMerge(logged))
     headline = msg`${logged.loggedIn}: ${titleOf(logged.kind)} (${CERTAINTY_TEXTS[logged.certainty]})`;
-  else if (first?.kind === "gap" && first.status === "warning")
-    headline = msg`Can't tell whether the warnings in the log still apply to ${placeOf(report.seen)}`;
+  else if (first?.kind === "gap" && first.status === "warning") headline = first.sentence;
 
-  return { report: { ...report, headline }, why: logged ? mainEvidence(logged) : (warning?.quotes ?? []) };
+  return {
+    report: { ...report, headline },
+    why: logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []),
+  };
 }
 
 const OTHERS_MAX = 2;
 
 /** A log has no rows, because it doesn't show the cluster. */
 function ofLogs(diagnosis: Diagnosis): Answer {
-  const { examined, allClear = "", findings, gaps } = diagnosis;
+  const { examined, allClear = "", findings } = diagnosis;
   // Beside a finding, what a log leaves open and whom it saw fail would only distract.
   const onlyFindings = {
     ...examined,
@@ -115,7 +115,9 @@ function ofLogs(diagnosis: Diagnosis): Answer {
     ...(findings.length > 0 ? makeReport({ examined: onlyFindings }) : diagnosis.report),
     rows: [],
   };
-  const [first, ...others] = report.problems;
+  const explained = explainedGap(diagnosis)?.what;
+  const [first, ...rest] = report.problems;
+  const others = rest.filter(({ sentence }) => first?.kind !== "failed" || sentence !== explained);
 
   // "Nothing wrong in these 80 lines."
   if (first === undefined) {
@@ -124,22 +126,42 @@ function ofLogs(diagnosis: Diagnosis): Answer {
   }
 
   const finding = findings.find(({ id }) => id === first.finding?.id);
-  const isOpen = first.status === "unchecked" || first.kind === "question";
+  const isOpen = (first.status === "unchecked" && first.sentence !== explained) || first.kind === "question";
   const withoutFinding = isOpen ? msg`Can't tell: ${first.sentence}` : first.sentence;
   return {
     report: { ...report, status: first.status, headline: finding ? findingTitle(finding) : withoutFinding },
     why: [
-      ...(finding
-        ? mainEvidence(finding)
-        : (gaps.find(({ quotes }) => quotes)?.quotes ?? [whatWasRead(diagnosis)])),
+      ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? [whatWasRead(diagnosis)])),
       ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
       others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
     ],
   };
 }
 
-function mainEvidence({ evidence, isEffect }: Finding): readonly Message[] {
-  return evidence.slice(0, isEffect ? QUOTES_MAX : 1);
+function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Message[] {
+  const { evidence, isEffect, loggedIn } = finding;
+  const ofOthers = loggedIn === undefined || isMerge(finding) ? [] : quotesOutside(loggedIn, warnings);
+  return [...evidence.slice(0, isEffect ? QUOTES_MAX : 1), ...ofOthers];
+}
+
+/** The lines that make no finding, because they may be old. */
+function openLines({ gaps, warnings, findings }: Diagnosis): readonly Message[] | undefined {
+  const { quotes, loggedIn } = gaps.find((gap) => gap.quotes !== undefined) ?? {};
+  if (quotes === undefined || loggedIn === undefined) return quotes;
+
+  const remark = findings.length === 0 ? msg`The log doesn't show whether that is over.` : "";
+  return [...quotes, ...quotesOutside(loggedIn, warnings), remark];
+}
+
+function explainedGap({ gaps }: Diagnosis): Gap | undefined {
+  return gaps.find(({ step }) => step !== undefined);
+}
+
+/** A member that has failed comes first in a report, but only the log's lines say why it may have. */
+function withExplanation(report: Report, diagnosis: Diagnosis): Report {
+  const { step = [] } = explainedGap(diagnosis) ?? {};
+  const isBehindFailure = report.problems[0]?.kind === "failed" && diagnosis.findings.length === 0;
+  return isBehindFailure ? { ...report, step: [...report.step, ...step] } : report;
 }
 
 /** The limit of an all-clear for a list that ACLs may have filtered. */
@@ -289,8 +311,9 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
     );
   }
 
-  const [first] = gapsToShow(gaps);
-  const asks = first?.kind === "warning" ? [first.ask] : gaps.map(({ ask }) => ask);
+  // An explained line has brought its own command. Only a possible merge is worth a second one.
+  const open = explainedGap(diagnosis) === undefined ? gaps : gaps.filter(({ check }) => check === "merges");
+  const asks = open.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
   if (hasProblem(report, "merge", "problem", "doubt") || ask === undefined) return [];

@@ -14,6 +14,8 @@ import { CLI } from "../../view/commandWords.ts";
 import { ringPageIn } from "../../view/ring.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
+import { USUAL_CAUSES } from "../catalog/usualCauses.ts";
+import { isEffect, type FailureError } from "../evidence/failure.ts";
 import { membersPath } from "../evidence/pods.ts";
 import type { MessageGroup } from "../input/messageGroups.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
@@ -39,6 +41,30 @@ export function adviceFor(group: MessageGroup): {
   return { entry: entry && { ...entry, todo: todo ?? entry.todo }, causes: filled };
 }
 
+/** What usually leads to these messages. The reason inside a line says more than its entry. */
+export function usuallyOf(group: MessageGroup): Message {
+  const { match, causes, hasFailure } = group;
+  const kind = writerOf(group);
+  const reason = causes[0]?.of;
+
+  if (reason?.usually !== undefined) return inWordsOf(kind, reason.usually);
+  if (reason !== undefined && (hasFailure || !isEffect(reason.fails)))
+    return usuallyOfError(reason.fails, kind);
+
+  // An error of the network is no failure if the other end called. The entry then knows more about it.
+  if (match?.of.usually !== undefined) return inWordsOf(kind, match.of.usually);
+  return usuallyOfError(match?.of.fails?.(match.names)?.error, kind);
+}
+
+export function usuallyOfError(error: FailureError | undefined, kind: ProductId): Message {
+  const text = error && USUAL_CAUSES[error];
+  return text === undefined ? "" : inWordsOf(kind, text);
+}
+
+function inWordsOf(kind: ProductId, text: string): Message {
+  return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "") ?? "");
+}
+
 /** A line that doesn't show whether Consul or Nomad wrote it gets the words of both. */
 function ofRaft(words: (product: RaftProduct) => string | number): (kind: ProductId) => Message {
   return (kind) =>
@@ -53,7 +79,13 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
   letPingsPass: (kind) =>
     PRODUCTS[kind].isTcpOnly
       ? msg`Pings use TCP here, and each answer needs a connection back. Check this member's advertised address, the load of both, and any proxy between them.`
-      : msg`Open UDP on the gossip port in both directions between the two. A firewall, a security group, or an overlay allows only TCP.`,
+      : msg`Open UDP on the gossip port in both directions between the two.`,
+  whyPingsFail: (kind) =>
+    PRODUCTS[kind].isTcpOnly
+      ? msg`Usually this member advertises an address that the other can't reach, one is overloaded, or a proxy is between them.`
+      : msg`Usually a firewall, a security group, or Docker opens the gossip port only for TCP, or one of the two advertises a wrong address. If it rarely happens, packets were lost or late.`,
+  pings: (kind) => (PRODUCTS[kind].isTcpOnly ? msg`Pings` : msg`UDP pings`),
+  transports: (kind) => (PRODUCTS[kind].isTcpOnly ? "TCP" : msg`UDP or TCP`),
   replaceData: (kind) =>
     msg`Only if \`${listPeers(kind)}\` shows that the other servers have a leader while this one is stopped, move its data directory aside and start it. Let it become a voter before you touch the next.`,
   ownAddress: (kind) => ownAddress(kind),
@@ -80,7 +112,8 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
 };
 
 /** Rings and Alertmanager write alike, and any program may write the lines of Serf's library. */
-function writerOf({ first: { product }, program = "memberlist" }: MessageGroup): ProductId {
+function writerOf({ first: { product }, match, program = "memberlist" }: MessageGroup): ProductId {
+  if (match?.of.saidBy === "Nomad") return "nomad";
   if (product === "serf") return program === "serf" || program === "alertmanager" ? program : "memberlist";
   return poolKindOf(program) === product ? program : product;
 }
@@ -91,7 +124,7 @@ function findSender(kind: ProductId): Message {
 }
 
 function fillIn<Of extends CatalogEntry | Cause>({ of, names }: Match<Of>, group: MessageGroup): Filled<Of> {
-  const kind = "saidBy" in of && of.saidBy === "Nomad" ? "nomad" : writerOf(group);
+  const kind = writerOf(group);
   const valueOf = (name: string): Message => {
     const found = names[name]?.trim() ?? "";
     return (

@@ -63,6 +63,9 @@ export interface Situation extends Facts {
   readonly whoCount?: number;
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
+  /** For an effect in a log: its usual causes, and the command that looks at the running cluster. */
+  readonly usually?: readonly Message[];
+  readonly liveCheck?: string;
   /** The host, range or datacenter that the step leads to, and the namespace in Kubernetes. */
   readonly host?: string;
   readonly purpose?: Failure["purpose"];

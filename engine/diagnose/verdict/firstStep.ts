@@ -20,7 +20,7 @@ import {
   type Situation,
 } from "./finding.ts";
 import { FIRST } from "./steps.ts";
-import { caution, inFull, inReport, partsOf, type Parts } from "./stepParts.ts";
+import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts.ts";
 
 const ROWS: Readonly<Record<FindingKind, KindRow<FirstStep>>> = KINDS;
 
@@ -72,7 +72,8 @@ export function chooseStep(situation: Situation): { readonly step: FirstStep; re
     Object.entries(each).every(([name, value]) => name === "step" || facts.get(name) === value),
   );
   const { step } = rule ?? row;
-  return { step, parts: partsOf(FIRST[step], situation) };
+  const usually = (situation.usually ?? []).filter((text) => text !== "").map((text) => say(text));
+  return { step, parts: [...usually, ...partsOf(FIRST[step], situation)] };
 }
 
 /** The first step for a merged Raft, for use in texts other than findings. */

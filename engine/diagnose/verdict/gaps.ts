@@ -4,7 +4,7 @@ import { joinMessages, listed, msg, textOf, type Message } from "../../base/mess
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
-import type { Check } from "../../view/report/parts.ts";
+import type { Check, Step } from "../../view/report/parts.ts";
 import { hostOf } from "../../view/ring.ts";
 import { environmentOf } from "../census/names.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
@@ -36,9 +36,13 @@ export interface Gap {
   readonly ask: Ask;
   /** Its row in the report, unless it is about the members. */
   readonly check?: Check | undefined;
-  /** The log lines that it is about, and what to do if one names its cause. */
+  /** The log lines that it is about, and their text. */
   readonly quotes?: readonly Message[];
+  readonly loggedIn?: string | undefined;
+  /** The repair, if a line names its cause. */
   readonly todo?: Message;
+  /** The usual causes of those lines, and how to tell them apart. It is shown in place of `ask`. */
+  readonly step?: Step;
 }
 
 /** That a log is an excerpt is worth saying only if nothing else is open. */

@@ -176,8 +176,16 @@ export const LAYER_STEPS = {
     say(msg`That shows whether the others have a leader, and who votes.`),
     caution(msg`Don't delete any data.`),
   ],
-  readRing: ({ program, ringPage }) =>
-    msg`Open the page ${ringPage ?? ingestersPage(program)}. It shows which instances this member sees, and which are healthy.`,
+  readRing: ({ program, ringPage = PRODUCTS[program].ingestersPage }) => [
+    say(
+      ringPage === undefined
+        ? msg`See which instances this member lists, and which are healthy (Loki: /ring):`
+        : msg`See which instances this member lists, and which are healthy:`,
+      `curl http://MEMBER${ringPage ?? "/ingester/ring"}`,
+    ),
+  ],
+  compareReplicas: msg`Compare the healthy instances with \`replication_factor\`: a write needs more than half of that number.`,
+  checkLive: ({ liveCheck = "" }) => [say(msg`See what fails now, from where this agent runs:`, liveCheck)],
   readMembers: ({ program }) => [
     say(msg`See which members this agent lists now:`, askFor(program).members.command),
   ],

@@ -1,82 +1,85 @@
 /** Warnings that make no finding, but that nothing shows to be harmless or over. */
-import { joinMessages, msg, type Message } from "../../base/message.ts";
-import { hasRaft, PRODUCTS } from "../../base/products.ts";
+import { joinMessages, msg, textOf } from "../../base/message.ts";
+import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { kindRow } from "../../view/findingKinds.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
-import { roleOf, type Failure } from "../evidence/failure.ts";
-import { peerName } from "../evidence/raft.ts";
 import { isHarmless, WARNING_LEVEL } from "../input/messageGroups.ts";
-import { askFor, type Ask } from "./checks.ts";
-import { effectsIn, quotesBeside, wordsOf } from "./effects.ts";
-import { quoted } from "./finding.ts";
+import { complete } from "./detect.ts";
+import { describeEffect, describeWarning, effectsIn, UNKNOWN_WARNING } from "./effects.ts";
+import { quoted, type Detection } from "./finding.ts";
+import { chooseStep } from "./firstStep.ts";
 import type { Case, Gap } from "./gaps.ts";
-import { ringProduct } from "./setup.ts";
-import { errorIn } from "./warnings.ts";
-
-const UNKNOWN = msg`Lanekeeper doesn't know this warning.`;
+import { inReport } from "./stepParts.ts";
+import { errorIn, explainedMessages } from "./warnings.ts";
 
 export function openWarnings(given: Case): Gap[] {
-  const worst = given.evidence.warnings.find(({ severity }) => severity !== "notice");
-  const effects = effectsIn(given, "open");
-  const failure = effects[0]?.failure;
-  if (failure === undefined) return worst === undefined ? [] : [aboutWarning(worst, given)];
-
   // One "No cluster leader", or any number of them after `grep ERROR`.
-  const what = joinMessages([
-    ...effects.slice(0, 2).map(({ sentence }) => sentence),
-    failure.isCurrent ? "" : msg`The log doesn't show whether that is still so.`,
-    effects[0]?.kind === "noLeader" ? listedLeader(given) : "",
-  ]);
-  const check = kindRow(effects[0]?.kind ?? "")?.check;
-  return [
-    { kind: "warning", check, what, quotes: quotesBeside(failure, given), ask: askAbout(failure, given) },
-  ];
+  const [effect, next] = effectsIn(given, "open");
+  if (effect !== undefined) {
+    const gap = toGap(describeEffect(effect, given), given);
+    return [{ ...gap, what: joinMessages([gap.what, next?.sentence ?? ""]) }];
+  }
+
+  const worst = given.evidence.warnings.find((each) => each.severity !== "notice" || mayFlap(each, given));
+  return worst === undefined ? [] : [aboutWarning(worst, given)];
+}
+
+/** Rings and Alertmanager keep no failed members, so one that fails and returns all the time is listed as alive. */
+function mayFlap(
+  { id, key, first, member }: LoggedWarning,
+  { program, pools, texts, history }: Case,
+): boolean {
+  if (id !== "marked-failed" || poolKindOf(program) !== "ring") return false;
+
+  const text = texts.find(({ name }) => name === first.from);
+  const isOver = text !== undefined && history.courseOf(text, key, ["quiet"]).end !== undefined;
+  return !isOver && pools.some(({ present }) => present.some(({ name }) => name === member));
 }
 
 function aboutWarning(warning: LoggedWarning, given: Case): Gap {
-  const { shows, means, todo, isFailure, first } = warning;
-  const isAboutRaft = given.pools.length > 0 && /raft|leader/i.test(first.text);
-  const gap = {
-    kind: "warning",
-    quotes: quotesBeside(warning, given),
-    ask: nextReading(given, isAboutRaft),
-    check: isAboutRaft && hasRaft(given.program) ? "servers" : "members",
-  } as const;
-
-  if (shows === undefined) return { ...gap, what: UNKNOWN };
-  if (shows === "cause" && !isFailure) return { ...gap, what: means, todo };
+  const { todo, isFailure, first } = warning;
+  const isAboutRaft = given.pools.length > 0 && hasRaft(given.program) && /raft|leader/i.test(first.text);
   return {
-    ...gap,
-    what: msg`This agent logged "${wordsOf(warning)}". The log doesn't show whether that is over.`,
+    ...toGap(describeWarning(warning, given), given),
+    check: isAboutRaft ? "servers" : "members",
+    todo: isFailure || todo === "" ? "" : msg`What to do: ${todo}`,
   };
 }
 
-function listedLeader({ evidence }: Case): Message {
-  for (const { from, peers } of evidence.raft)
-    for (const peer of peers) if (peer.leader) return msg`In ${from}, ${peerName(peer)} leads.`;
-  return "";
+/** A line that may be over gets the words and the step that it would get as a finding. */
+function toGap(detection: Detection, given: Case): Gap {
+  const { kind, sentence, evidence, loggedIn, liveCheck = "" } = detection;
+  const step = inReport(chooseStep(complete(detection, given.program, given)).parts);
+  const [command = liveCheck] = step.flatMap(({ commands = [] }) => commands);
+  return {
+    kind: "warning",
+    check: kindRow(kind)?.check,
+    what: sentence,
+    quotes: evidence,
+    loggedIn,
+    step,
+    ask: { command: textOf(command), where: "" },
+  };
 }
 
-function askAbout(failure: Failure, given: Case): Ask {
-  const { error, ringPage = PRODUCTS[ringProduct(given.evidence)].ingestersPage } = failure;
-  if (error === "noPath" && given.program === "consul") return { command: "consul members -wan", where: "" };
-  if (error !== "emptyRing" && error !== "tooFewInstances")
-    return nextReading(given, error === "noLeader" || error === "noPeers" || roleOf(failure) === "rpc");
+/** What the logs do show, where they prove too little anyway. A line that is too mild for a warning raises none. */
+export function bestClue(given: Case, unproved: readonly Gap[]): Gap[] {
+  const [first] = unproved;
+  const saysMore = ({ kind, check }: Gap): boolean =>
+    kind === "warning" || kind === "mismatch" || check === "merges";
+  if (first === undefined || unproved.some(saysMore)) return [];
 
-  return ringPage === undefined
-    ? { command: "curl http://MEMBER/ingester/ring", where: msg`for that member (Loki: /ring)` }
-    : { command: `curl http://MEMBER${ringPage}`, where: msg`for that member` };
-}
+  const isOnlyExcerpt = unproved.every(({ kind }) => kind === "excerpt");
+  const shown = isOnlyExcerpt ? shownByExcerpt(given, first) : [];
+  if (given.pools.length > 0 || shown.some(({ kind }) => kind === "warning")) return shown;
 
-/** Asks for a list that wasn't given yet, or else for a live check. */
-function nextReading({ program, pools, evidence }: Case, isAboutRaft: boolean): Ask {
-  if (isAboutRaft && hasRaft(program) && evidence.raft.length === 0) return askFor(program).raft;
-  if (pools.length === 0) return askFor(program).members;
-  return { command: `lanekeeper check-pool HOST:${PRODUCTS[program].gossipPort}`, where: "" };
+  const explained = explainedMessages(given.texts, given.history);
+  const clue = explained.find(({ usually }) => usually !== "") ?? (isOnlyExcerpt ? explained[0] : undefined);
+  return clue === undefined ? shown : [{ ...aboutWarning(clue, given), kind: "unfinished" }];
 }
 
 /** Where nothing is open but that the logs are excerpts: their worst line, or that no line shows trouble. */
-export function shownByExcerpt(given: Case, { ask }: Gap): Gap[] {
+function shownByExcerpt(given: Case, { ask }: Gap): Gap[] {
   const { warnings, logs } = given.evidence;
   const notice = warnings.find(({ end }) => end === undefined);
   if (notice !== undefined) return [aboutWarning(notice, given)];
@@ -86,7 +89,7 @@ export function shownByExcerpt(given: Case, { ask }: Gap): Gap[] {
   const other = groups.find(({ match, first }) => match === undefined && WARNING_LEVEL.test(first.level));
   if (other?.lines[0] !== undefined) {
     const first = { ...other.lines[0], text: errorIn(other) };
-    return [{ kind: "warning", what: UNKNOWN, ask, quotes: [quoted({ first, count: other.count })] }];
+    return [{ kind: "warning", what: UNKNOWN_WARNING, ask, quotes: [quoted({ first, count: other.count })] }];
   }
 
   // Only lines such as "[DEBUG] memberlist: Stream connection from=…".

@@ -10,7 +10,7 @@ import { inOneLine, upTo } from "../input/failures.ts";
 import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOfRestart } from "./failures.ts";
-import { adviceFor } from "./fillIn.ts";
+import { adviceFor, usuallyOf } from "./fillIn.ts";
 import type { Course, History } from "./history.ts";
 
 type Severity = LoggedWarning["severity"];
@@ -44,20 +44,37 @@ function worstFirst(a: LoggedWarning, b: LoggedWarning): number {
 }
 
 function weigh(group: MessageGroup, text: Paste, history: History): LoggedWarning | undefined {
-  const {
-    key,
-    match,
-    count,
-    lines: [first],
-  } = group;
-  if (first === undefined || (isHarmless(group) && group.causes.length === 0)) return undefined;
+  const { key, match } = group;
+  if (isHarmless(group) && group.causes.length === 0) return undefined;
 
   const course = history.courseOf(text, key, endingsOf(group));
   const severity =
     match === undefined && group.causes.length === 0 ? severityOfUnknown(group) : severityOf(group, course);
-  if (severity === undefined) return undefined;
+  return severity && toWarning(group, course, severity);
+}
 
-  const { end, lastTime } = course;
+/** The open troubles and warnings that the catalog explains, however mild: one missed ping is enough. */
+export function explainedMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
+  const all = texts.flatMap((text) =>
+    text.messages.groups
+      .filter((group) => group.match !== undefined && !isHarmless(group))
+      .filter(({ match, first }) => match?.of.usually !== undefined || WARNING_LEVEL.test(first.level))
+      .flatMap(
+        (group) => toWarning(group, history.courseOf(text, group.key, endingsOf(group)), "notice") ?? [],
+      ),
+  );
+  return all.filter(({ end }) => end === undefined).sort(worstFirst);
+}
+
+function toWarning(
+  group: MessageGroup,
+  { end, lastTime }: Course,
+  severity: Severity,
+): LoggedWarning | undefined {
+  const { key, match, count } = group;
+  const [first] = group.lines;
+  if (first === undefined) return undefined;
+
   const { entry, causes } = adviceFor(group);
   const advice = causes.find(({ of }) => isLasting(of)) ?? entry ?? causes[0];
   const reason = lastingCause(group) ?? group.causes[0]?.of;
@@ -73,13 +90,21 @@ function weigh(group: MessageGroup, text: Paste, history: History): LoggedWarnin
     level: group.first.level,
     product: group.first.product,
     isOfConsul: match?.of.saidBy === "Consul",
+    poolType: poolTypeOf(group),
+    member: match?.names["member"] ?? match?.names["by"] ?? "",
     first: { ...first, text: errorIn(group) },
     count,
     lastTime,
     end,
     means: joinMessages([advice?.means ?? "", advice === entry ? (causes[0]?.means ?? "") : ""]),
+    usually: usuallyOf(group),
     todo: end === undefined && needsFix(group) ? (advice?.todo ?? "") : "",
   };
+}
+
+function poolTypeOf({ match, first }: MessageGroup): LoggedWarning["poolType"] {
+  if (match?.of.saidBy !== "memberlist" && match?.of.saidBy !== "Serf") return undefined;
+  return first.logger.endsWith(".wan") ? "wan" : "lan";
 }
 
 /** The first message with its fields, or only its part that names a lasting cause. */

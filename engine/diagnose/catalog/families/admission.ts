@@ -10,9 +10,10 @@ export const ADMISSION = family("memberlist", [
       "memberlist: Conflicting address for web-3. Mine: 10.1.0.3:7946 Theirs: 10.2.0.3:7946 Old state: 0",
     weight: "act",
     endedBy: ["departure", "return"],
-    means:
-      "Two agents use the name {member}: one at {mine}, which this agent keeps, and one at {theirs}. This happens when two pools with the same names have met, or when a host was cloned.",
-    todo: "Check whether {theirs} belongs to another pool. If it does, the pools are merging. If not, give one of the two agents another node name.",
+    means: "Two addresses have the name {member}: {mine}, which this agent keeps, and {theirs}.",
+    usually:
+      "Usually the host came back with a new address before its old entry was gone, or a second host has the same node name.",
+    todo: "If agents run at both addresses, give one of them another node name.",
     source: "memberlist state.go, aliveNode",
     fact: ({ member = "", mine = "", theirs = "", state = "0" }) => ({
       kind: "addressConflict",
@@ -29,7 +30,7 @@ export const ADMISSION = family("memberlist", [
     weight: "watch",
     means:
       "{member} was gone and is back at another address, {fresh} instead of {old}. Its name was free for any agent to use.",
-    todo: "Nothing, if the host was moved or rebuilt. If {fresh} is in another cluster's network, an agent there took this name.",
+    todo: "Nothing, if the host was moved or rebuilt.",
     source: "memberlist state.go, aliveNode; config.go, DeadNodeReclaimTime",
   },
   {
@@ -39,7 +40,7 @@ export const ADMISSION = family("memberlist", [
     weight: "act",
     means:
       "The pool gossips about {member}, but this agent doesn't accept it: {reason}. Other members did, because only members that accept it pass it on.",
-    todo: "Find out which members list {member}. The pools may have merged in part already.",
+    todo: "Find out which members list {member}, and which join brought it there.",
     source: "memberlist state.go, aliveNode (the alive delegate)",
     fact: refusedHere,
   },

@@ -73,7 +73,8 @@ export const CONSUL_AGENT = family("Consul", [
     call: "broken",
     means:
       "A connection between agents on the RPC port ({rpcPort}) stopped answering and was closed: {reason}.",
-    todo: "Check the network and the other agent. Either packets on that port are dropped, or the other agent was killed.",
+    usually: "Usually the other agent was killed or is overloaded, or a firewall drops packets on that port.",
+    todo: "Check the network and the other agent.",
     source: "hashicorp/yamux session.go, keepalive",
   },
   {
@@ -83,7 +84,8 @@ export const CONSUL_AGENT = family("Consul", [
     weight: "watch",
     call: "broken",
     means: "The RPC connection from {from|another agent} ended: {reason}.",
-    todo: "Nothing, if {from} was stopped. With a keepalive timeout, port 8300 between the two is blocked, or {from} is gone.",
+    usually: "Usually that agent was stopped, or packets on port {rpcPort} between the two are dropped.",
+    todo: "Nothing, if {from|that agent} was stopped.",
     source: "consul agent/consul/rpc.go, handleMultiplex",
   },
   {
@@ -152,7 +154,7 @@ export const CONSUL_AGENT = family("Consul", [
     example: "agent: Discovered 3 servers from EC2",
     weight: "watch",
     means: "The agent searched {where} for machines with its tag and found {count}. It joins all of them.",
-    todo: "Check that only machines of this cluster have the tag. If two clusters share a tag, they become one.",
+    todo: "Check that the servers of this cluster have the tag, and no others.",
     source: "consul command/agent/command.go, retryJoin (before 1.0)",
   },
   {

@@ -8,7 +8,7 @@ export const CONSUL_API = family("Consul", [
     example: "Request finished: method=PUT url=/v1/agent/join/10.1.0.3 from=127.0.0.1:58902 latency=1.7ms",
     weight: "watch",
     means: "{from} sent this agent an API request: {what}.",
-    todo: "If it was a join, check that the address belongs to its own pool. One wrong join merges two pools.",
+    todo: "Nothing, if that request was intended.",
     source: "consul agent/http.go; agent/agent_endpoint.go, AgentJoin",
   },
   {
@@ -38,7 +38,7 @@ export const CONSUL_API = family("Consul", [
     weight: "watch",
     call: "broken",
     means: "This client sent a request to the server {server} and got an error.",
-    todo: "Check the reason. If {server} doesn't belong to this client's cluster, the client has joined another one.",
+    todo: "Check the reason.",
     source: "consul agent/consul/client.go, RPC",
   },
   {

@@ -54,6 +54,8 @@ export const CONSUL_JOINS = family("Consul", [
     isEffect: true,
     means:
       "Before it joins, this client asks a server in its join list for a certificate. No server gave it one.",
+    usually:
+      "Usually TCP port 8300 of the servers is closed, or the client's `datacenter`, CA, or token doesn't fit theirs.",
     todo: "Check the reason. With “No path to datacenter”, the servers are in another datacenter than the client's `datacenter` setting.",
     source: "consul agent/auto-config/auto_encrypt.go",
   },
@@ -64,7 +66,7 @@ export const CONSUL_JOINS = family("Consul", [
     weight: "watch",
     means:
       "The agent looks for addresses to join. It joins everything that it discovers, even if the tags were meant for something else.",
-    todo: "Check that it discovers only agents of this datacenter. A filter that is too wide finds another cluster's servers.",
+    todo: "Check that it discovers the agents of this datacenter.",
     source: "consul agent/retry_join.go",
   },
   {
@@ -115,7 +117,7 @@ export const CONSUL_JOINS = family("Consul", [
       "Successfully performed flood-join for server at address: server=web-3.dc1 address=10.1.0.3:8302",
     weight: "routine",
     means:
-      "This server added a server of its own LAN pool to the WAN pool. Consul does this automatically for each one. If LAN pools have merged, servers of the other cluster enter the WAN pool in this way too.",
+      "This server added a server of its own LAN pool to the WAN pool. Consul does this automatically for each one.",
     source: "consul agent/router/router.go and agent/consul/flood.go",
   },
   {
@@ -126,7 +128,9 @@ export const CONSUL_JOINS = family("Consul", [
     weight: "act",
     endedBy: ["join"],
     means: "This server tried to add {server} of its own LAN pool to the WAN pool, and couldn't: {reason}.",
-    todo: "If {server} has a datacenter suffix, it is a WAN member in the LAN pool. The LAN and WAN pools have merged.",
+    usually:
+      "Usually port 8302 is closed between the servers, or that server advertises a WAN address that this one can't reach.",
+    todo: "Check TCP and UDP port 8302 between the two.",
     source: "consul agent/consul/flood.go and agent/router/serf_flooder.go",
   },
   {
@@ -159,6 +163,8 @@ export const CONSUL_JOINS = family("Consul", [
     weight: "watch",
     isEffect: true,
     means: "{server} is in the list but didn't answer on its RPC port (8300).",
+    usually:
+      "Usually that server is down or overloaded, or TCP port {rpcPort} is closed at the address that it advertises.",
     todo: "If there are many such lines, port 8300 is blocked while gossip still passes.",
     source: "consul agent/router/manager.go, RebalanceServers",
   },

@@ -17,7 +17,7 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "New leader elected: payload=web-3",
     weight: "watch",
     means: "{leader} announced in a gossip event that it is the leader.",
-    todo: "If {leader} is a server of another cluster, its events reach this pool. The two pools have merged. If they have one datacenter name, Raft may be merged too. {copyRaft}",
+    todo: "Nothing, unless the leader changes often.",
     source: "consul agent/consul/server_serf.go, localEvent",
     fact: ({ leader = "" }) => ({ kind: "leaderElected", leader }),
   },
@@ -69,7 +69,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "watch",
     means:
       "The leader records in the catalog that {member}{name} {change}. Its health check serfHealth becomes {health}.",
-    todo: "If this member belongs to another cluster, it is now in your catalog, and stays there until it is force-left.",
+    todo: "Nothing, if that member was started or stopped.",
     source: "consul agent/consul/leader.go, handleAliveMember and handleFailedMember",
   },
   {
@@ -103,6 +103,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     isEffect: true,
     means: "The leader couldn't update the catalog and Raft to match what gossip reports about a member.",
+    usually: "Usually the leader has just changed, or a member came back with another address or node ID.",
     todo: "Check the error. The leader tries again every minute. If it just lost leadership, this is only a consequence.",
     source: "consul agent/consul/leader.go, reconcile",
   },
@@ -126,7 +127,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     means:
       "{member}{old} has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
-    todo: "If {member}{old} belongs to another cluster, the two have met in one LAN pool. {copyRaft} If it belongs to this one, set the same `bootstrap_expect` on all servers.",
+    todo: "Set the same `bootstrap_expect` on all servers.",
     source: "consul agent/consul/server_serf.go, maybeBootstrap",
   },
   {
@@ -180,6 +181,8 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "watch",
     call: "raft",
     means: "The leader asked {server}{quoted} for its health over the RPC port, and got no answer in time.",
+    usually:
+      "Usually that server is down or overloaded, or TCP port {rpcPort} is closed at the address that it advertises.",
     todo: "Check whether {server}{quoted} is running, and whether its RPC port ({rpcPort}) is open between the two.",
     source: "consul agent/consul/stats_fetcher.go, fetch",
   },
@@ -190,7 +193,7 @@ export const CONSUL_SERVERS = family("Consul", [
       "Found expected number of peers, attempting bootstrap: peers=10.1.0.1:8300,10.1.0.2:8300,10.1.0.3:8300",
     weight: "watch",
     means: "As many new servers as bootstrap_expect requires have met. They bootstrap a cluster: {peers}.",
-    todo: "Check that all of them should be in it. If two clusters start at the same time, they may bootstrap one together.",
+    todo: "Check that all of them should be in it.",
     source: "consul agent/consul/server_serf.go, maybeBootstrap",
   },
   {
@@ -208,8 +211,10 @@ export const CONSUL_SERVERS = family("Consul", [
     example: 'failed to add raft peer: error="leadership lost while committing log"',
     weight: "act",
     isEffect: true,
-    means: "The leader couldn't {what} a Raft peer: {rest}.",
-    todo: "Check the error. “Leadership lost” after servers of another cluster were added means that their Raft won. {copyRaft} Then follow the runbook.",
+    means: "The leader couldn't {what} a Raft peer.",
+    usually:
+      "Usually the leader lost its majority meanwhile, or Raft has that server under another address or ID.",
+    todo: "Check the error, and compare `{listPeers}` with the servers that run.",
     source: "consul agent/consul/leader.go, joinConsulServer and removeConsulServer",
   },
   {
@@ -218,9 +223,8 @@ export const CONSUL_SERVERS = family("Consul", [
     example:
       'Failed to remove dead servers: error="denied, because removing the majority of servers 3/6 is not safe"',
     weight: "act",
-    means:
-      "Autopilot wants to remove failed servers but doesn't, because too few would remain. After merged pools were separated, servers of the other cluster stay in Raft for this reason. Newer versions remove them in their next rounds.",
-    todo: "Start the failed servers again. Remove only those that are gone for good or belong to another cluster, one at a time: `{removePeer}`. Check `{listPeers}` after each.",
+    means: "Autopilot wants to remove failed servers but doesn't, because too few would remain.",
+    todo: "Start the failed servers again. Remove only those that are gone for good, one at a time: `{removePeer}`. Check `{listPeers}` after each.",
     source: "consul agent/consul/autopilot; raft-autopilot run.go",
   },
   {
@@ -239,9 +243,10 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     endedBy: ["election"],
     mayBeHarmless: true,
-    means:
-      "This server follows {leader} in Raft, but {leader} isn't a live server in its LAN pool. Either that leader just failed or was blocked, or it belongs to another cluster that added this server to its Raft.",
-    todo: "If {leader} belongs to another cluster, the two Raft clusters have merged and this is the losing side. {saveRaft} `{listPeers}` shows whose servers Raft has.",
+    means: "This server follows {leader} in Raft, but {leader} isn't a live server in its LAN pool.",
+    usually:
+      "Usually that leader has just failed or got a new address, or gossip between the two is blocked.",
+    todo: "Run `{listPeers}` on that server. If the leader isn't one of your servers, give that output and the member list to `lanekeeper diagnose` at once.",
     source: "consul agent/consul/rpc.go, getLeader",
     fact: ({ leader = "" }) => ({ kind: "leaderUntracked", leader }),
   },
@@ -303,7 +308,7 @@ export const CONSUL_SERVERS = family("Consul", [
     example: 'Promoting server to voter: server="Server (ID: "578440f4" Address: "10.1.0.3:8300")"',
     weight: "watch",
     means: "A new server was healthy for long enough (10 s by default) and gets a vote in Raft.",
-    todo: "If it belongs to another cluster, the merge has reached Raft. {saveRaft}",
+    todo: "Nothing, if you added or restarted that server.",
     source: "consul agent/consul/autopilot; raft-autopilot reconcile.go",
     fact: (_, message) => {
       const id = /(?:ID: "?|\bid=)([\w.:-]+)/.exec(message)?.[1];
@@ -319,7 +324,6 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "ignoring failed event for member because it does not exist in the catalog: member=web-3",
     weight: "watch",
     means: "{member} failed in gossip, but it was never in the catalog.",
-    todo: "If the name has a datacenter suffix, a WAN member is in the LAN pool. The LAN and WAN pools have merged.",
     source: "consul agent/consul/leader.go, handleFailedMember",
   },
   {

@@ -8,7 +8,9 @@ export const CONTAINER_NETWORKS = family("Docker", [
     example: "Node 9b21c07e55d4 change state NodeActive --> NodeFailed",
     weight: "watch",
     means: "In the gossip of overlay networks, the Swarm node {member} changed from {before} to {now}.",
-    todo: "If it changes back and forth, open port 7946 for UDP and TCP between all nodes, in both directions.",
+    usually:
+      "If it repeats without a restart, usually port 7946 is closed for UDP or TCP between the nodes, in at least one direction.",
+    todo: "Nothing, if that node was restarted.",
     source: "moby libnetwork/networkdb, changeNodeState",
   },
   {
@@ -60,7 +62,9 @@ export const CONTAINER_NETWORKS = family("Docker", [
     saidBy: "MetalLB or Alertmanager",
     weight: "watch",
     means: "A speaker of MetalLB joined or left, so this one decides again which addresses it announces.",
-    todo: "If no speaker was restarted, check port 7946 for UDP and TCP between the nodes.",
+    usually:
+      "If it repeats without a restart, usually port 7946 is closed for UDP or TCP between the nodes, in at least one direction.",
+    todo: "Nothing, if a speaker was restarted.",
     source: "metallb internal/speakerlist, memberlistWatchEvents",
   },
   {
@@ -72,6 +76,8 @@ export const CONTAINER_NETWORKS = family("Docker", [
     isEffect: true,
     means:
       "This speaker of MetalLB didn't reach all others. Speakers that don't see each other may announce the same address.",
+    usually:
+      "Usually port 7946 is closed for UDP or TCP between the nodes, or the speakers have different secrets.",
     todo: "Open port 7946 for UDP and TCP between the nodes. If the memberlist secret was changed, restart all speakers.",
     source: "metallb internal/speakerlist, mlJoin",
   },

@@ -8,7 +8,7 @@ export const NOMAD_CLIENT = family("Nomad", [
     example: 'discovered following servers: servers=["10.1.0.1:4647"]',
     weight: "watch",
     means: "The client looks for servers of its region.",
-    todo: "Check that the addresses belong to its own cluster. Consul may name servers of every cluster that shares it.",
+    todo: "Check that this client can reach those addresses.",
     source: "nomad client/client.go, consulDiscovery; client/servers/manager.go",
   },
   {

@@ -8,8 +8,8 @@ export const NOMAD_SERVERS = family("Nomad", [
     example: "lost contact with Nomad quorum, falling back to Consul for server list",
     weight: "act",
     means:
-      "This server knows no leader, so it asks Consul for the service `nomad`, also in other datacenters. It joins all servers that it finds, whatever cluster they belong to.",
-    todo: "If clusters share a Consul, or their Consuls are federated, set `server_auto_join = false` in the block `consul`, and join with `server_join`.",
+      "This server knows no leader, so it asks Consul for the service `nomad`, and joins all servers that it finds.",
+    todo: "See in `{listPeers}` why there is no leader. To choose the servers yourself, set `server_auto_join = false` in the block `consul`, and use `server_join`.",
     source: "nomad nomad/server.go, setupBootstrapHandler",
   },
   {
@@ -75,7 +75,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "watch",
     means:
       "This server received a request to join {urlAddress}, from `nomad server join` or through its API.",
-    todo: "If {urlAddress} belonged to another cluster, the two have been one pool since then. If both have the same region name, they also share one Raft cluster. {copyRaft}",
+    todo: "Nothing, if that join was intended.",
     source: "nomad command/agent/http.go, wrap; agent_endpoint.go, AgentJoinRequest",
   },
   {
@@ -95,6 +95,8 @@ export const NOMAD_SERVERS = family("Nomad", [
     call: "raft",
     means:
       "{server} didn't report its health to autopilot over the RPC port. Autopilot asks again every two seconds.",
+    usually:
+      "Usually that server is down or overloaded, or TCP port {rpcPort} is closed at the address that it advertises.",
     todo: "If {server} is running, this server can't reach its RPC port 4647. Check the error.",
     source: "nomad nomad/stats_fetcher.go, fetch",
   },
@@ -107,7 +109,9 @@ export const NOMAD_SERVERS = family("Nomad", [
     isEffect: true,
     means:
       "The servers no longer know this client, or refuse its identity. Its jobs keep running, but no server manages them.",
-    todo: "Check whether a merge with another cluster of this region replaced the servers' state. {copyRaft} The servers know this client again once their own data is restored. The runbook of `lanekeeper unmix plan` has the commands.",
+    usually:
+      "Usually the client was away long enough to be removed, it shares its node ID with a clone, or the servers lost their state.",
+    todo: "See whether `nomad node status` lists this client and the others. Don't restart it before you know that the servers still have its jobs.",
     source: "nomad client/client.go, updateNodeStatus; nomad/node_endpoint.go, UpdateStatus",
   },
   {
@@ -184,7 +188,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "act",
     means:
       "{member}{old} of this region has a different `bootstrap_expect` than this server, so this server doesn't bootstrap a cluster.",
-    todo: "If {member} belongs to another cluster, the two have met because their regions have the same name. {copyRaft} If it belongs to this one, set the same `bootstrap_expect` on all servers of the region.",
+    todo: "Set the same `bootstrap_expect` on all servers of the region.",
     source: "nomad nomad/serf.go, maybeBootstrap",
   },
   {
@@ -221,6 +225,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "watch",
     isEffect: true,
     means: "A scheduler of this server got no work from the leader. This is a consequence, not the cause.",
+    usually: "Usually the servers have no leader, or this agent can't reach them on TCP port {rpcPort}.",
     todo: "Find out why there is no leader, or why this server can't reach it.",
     source: "nomad nomad/worker.go, dequeueEvaluation",
   },
@@ -233,6 +238,8 @@ export const NOMAD_SERVERS = family("Nomad", [
     isEffect: true,
     means:
       "A Nomad client sent a request to a server and got an error. It tries the next server that it knows.",
+    usually:
+      "Usually the servers have no leader, or advertise an RPC address that this client can't reach on port 4647.",
     todo: "Check the reason. Clients don't gossip. They know servers from `servers`, `server_join`, Consul, or an earlier answer.",
     source: "nomad client/rpc.go, RPC; client/client.go, retryRegisterNode",
   },

@@ -12,7 +12,9 @@ export const PROBES = family("memberlist", [
     example: "memberlist: Failed UDP ping: web-3 (timeout reached)",
     weight: "watch",
     means:
-      "{member} didn't answer a direct UDP ping in time. This agent now asks other members to ping it, and tries a TCP connection. Only if these fail too does it suspect {member}.",
+      "{member} didn't answer a direct ping in time. It is suspected only if pings through other members and over TCP fail too.",
+    usually:
+      "Usually such a member is down or overloaded, the gossip port is closed for {transports} in one direction, or one of the two advertises a wrong address.",
     todo: "Nothing for a single line. If it repeats for one member, check that member's load and UDP between the two. If it repeats for many, check this agent's own network.",
     source: "memberlist state.go, probeNode",
   },
@@ -21,9 +23,10 @@ export const PROBES = family("memberlist", [
     line: /^memberlist: Suspect (?<member>.+) has failed, no acks received$/,
     example: "memberlist: Suspect web-3 has failed, no acks received",
     weight: "watch",
-    means:
-      "This agent got no answer from {member}: not to its ping, not through other members, not over TCP. It now reports {member} as suspect to the pool. {member} has some seconds to refute.",
-    todo: "Check whether {member} refutes (it logs “Refuting a suspect message”) or is marked failed. If it refutes again and again, packets between the two get lost, or one of them is overloaded.",
+    means: "This agent got no answer from {member}, directly or through other members, and so suspects it.",
+    usually:
+      "Usually such a member is down or overloaded, the gossip port is closed for {transports} in one direction, or one of the two advertises a wrong address.",
+    todo: "Check whether {member} refutes (it logs “Refuting a suspect message”) or is marked failed.",
     source: "memberlist state.go, probeNode",
     fact: ringMember,
   },
@@ -33,8 +36,9 @@ export const PROBES = family("memberlist", [
     example: "memberlist: Marking web-3 as failed, suspect timeout reached (2 peer confirmations)",
     weight: "act",
     isEffect: true,
-    means:
-      "{member} didn't refute in time, so this agent marks it as failed. The more members confirm a suspicion, the shorter that time is.",
+    means: "{member} was suspected and didn't answer in time, so this agent marked it as failed.",
+    usually:
+      "Usually such a member is down or overloaded, the gossip port is closed for {transports} in one direction, or one of the two advertises a wrong address.",
     todo: "Check {member} and the network to it.",
     source: "memberlist state.go, suspectNode; suspicion.go",
     fact: ringMember,
@@ -44,9 +48,10 @@ export const PROBES = family("memberlist", [
     line: /^memberlist: Refuting a suspect message \(from: (?<by>.+)\)$/,
     example: "memberlist: Refuting a suspect message (from: web-1)",
     weight: "watch",
-    means:
-      "{by} suspected this agent. This agent is alive and refuted with a higher incarnation number. It also lowers its own health score, which makes it more patient with others.",
-    todo: "If it repeats, this agent answers too slowly (CPU, swapping, a full network queue), or UDP packets from {by} to it get lost.",
+    means: "{by|A member} suspected this agent, which answered that it is alive.",
+    usually:
+      "Usually this agent is overloaded or was paused, its gossip port is closed for incoming {transports}, or it advertises an address that the others can't reach.",
+    todo: "If it repeats, check this agent's CPU and swapping, and the network from {by|that member} to it.",
     source: "memberlist state.go, suspectNode and refute",
     fact: ringMember,
   },
@@ -56,9 +61,10 @@ export const PROBES = family("memberlist", [
     example: "memberlist: Refuting a dead message (from: web-1)",
     weight: "act",
     endedBy: ["join"],
-    means:
-      "{by} had declared this agent failed, and the pool believed it. This agent is alive and refuted with a higher incarnation number. Other members log that it joined again.",
-    todo: "Find out why it was unreachable for so long: a pause, a network outage, or two agents with this name.",
+    means: "{by|A member} had declared this agent failed, although it runs.",
+    usually:
+      "Usually this agent is overloaded or was paused, its gossip port is closed for incoming {transports}, or it advertises an address that the others can't reach.",
+    todo: "Find out why it was unreachable for so long, or whether two agents have this name.",
     source: "memberlist state.go, deadNode and refute",
   },
   {
@@ -67,8 +73,8 @@ export const PROBES = family("memberlist", [
     example:
       "memberlist: Refuting an alive message for 'web-3' (10.1.0.3:7946) meta:([1] VS [2]), vsn:([1 5 2 2 5 4] VS [1 5 2 2 5 4])",
     weight: "watch",
-    means:
-      "The pool received outdated or wrong tags or versions for {member}, which is this agent. Usually they are left over from before a restart. They can also come from another agent with the same name and address.",
+    means: "The pool received outdated or wrong tags or versions for {member}, which is this agent.",
+    usually: "Usually they are left over from before a restart, or come from a second agent with this name.",
     todo: "Nothing, if it appears once after a restart. If it repeats, look for a second agent with this name.",
     endedBy: ["join", "write"],
     source: "memberlist state.go, aliveNode",
@@ -80,8 +86,8 @@ export const PROBES = family("memberlist", [
       "memberlist: Was able to connect to web-3 over TCP but UDP probes failed, network may be misconfigured",
     weight: "act",
     endedBy: ["return", "update"],
-    means:
-      "{member} answers on a new TCP connection but misses pings, so it isn't suspected. Its gossip arrives late, by push/pull only.",
+    means: "{pings} didn't pass between this agent and {member}, while a new TCP connection did.",
+    usually: "{whyPingsFail}",
     todo: "{letPingsPass}",
     source: "memberlist state.go, probeNode",
   },
@@ -102,7 +108,7 @@ export const PROBES = family("memberlist", [
     weight: "act",
     means:
       "{from} looks for {member} at this agent's address, but this agent has another name. Either {member} had this address before, or two agents are confused with each other.",
-    todo: "If the address was reused, {dropName}. If {from} belongs to another cluster, this address belonged to that cluster. Keep the two apart before they merge.",
+    todo: "If the address was reused, {dropName}. Otherwise check that no two agents advertise this address and port.",
     source: "memberlist net.go, handlePing",
   },
   {
@@ -125,6 +131,7 @@ export const PROBES = family("memberlist", [
     weight: "act",
     call: "gossip",
     means: "This host couldn't send the ping: {reason}.",
+    usually: "Usually this host's firewall, routes, or bind address are at fault, or the agent was stopping.",
     todo: "Check this host. The cause is its firewall (“operation not permitted”), its routes (“no route to host”, “network is unreachable”), or its interface.",
     source: "memberlist state.go, probeNode; net.go, handleIndirectPing",
   },
@@ -137,6 +144,7 @@ export const PROBES = family("memberlist", [
     call: "gossip",
     means:
       "This agent was pinged and couldn't send the answer: {reason}. The member that pinged it will suspect it.",
+    usually: "Usually this host's firewall, routes, or bind address are at fault, or the agent was stopping.",
     todo: "Check this host's own firewall and routes for that address.",
     source: "memberlist net.go, handlePing and handleIndirectPing",
   },
@@ -148,6 +156,7 @@ export const PROBES = family("memberlist", [
     weight: "act",
     call: "gossip",
     means: "This host couldn't send gossip to {to}: {reason}.",
+    usually: "Usually this host's firewall, routes, or bind address are at fault, or the agent was stopping.",
     todo: "Check this host's firewall and routes for {to}.",
     source: "memberlist state.go, gossip",
   },

@@ -9,7 +9,8 @@ export const RAFT = family("Raft", [
     weight: "watch",
     call: "broken",
     means: "A connection from another server ended in the middle of a message.",
-    todo: "Nothing during a restart. If it repeats, something other than a server may use the RPC port.",
+    usually: "Usually that server restarted, or something other than a server uses the RPC port.",
+    todo: "Nothing during a restart.",
     source: "hashicorp/raft net_transport.go, handleConn and listen",
   },
   {
@@ -20,7 +21,9 @@ export const RAFT = family("Raft", [
     endedBy: ["replication"],
     means:
       "This server doesn't have the entry {at}{index} in its log. If a follower is that far behind, the leader sends it a snapshot.",
-    todo: "Nothing, if the follower catches up. If the line repeats, a server may have the log of another cluster. {copyRaft} Then compare `{listPeers}` on all servers.",
+    usually:
+      "If it repeats, usually the follower can't install that snapshot: it runs an older version, or its disk or network is too slow.",
+    todo: "Nothing, if the follower catches up. Otherwise read its log.",
     source: "hashicorp/raft raft.go, appendEntries; replication.go, setPreviousLog",
   },
   {
@@ -32,7 +35,9 @@ export const RAFT = family("Raft", [
     endedBy: ["election"],
     means:
       "This server received nothing from its leader for a while. It starts an election only if it is a voter.",
-    todo: "Nothing, if it happens once: it is a restart or a short outage. If it repeats, this server can't reach enough servers on their RPC port ({rpcPort}), or is no voter in `{listPeers}`.",
+    usually:
+      "Usually a server restarted or stalled on a slow disk or processor, or TCP port {rpcPort} between the servers is closed or loses packets.",
+    todo: "Nothing, if it happens once. If it repeats, see whether this server is a voter in `{listPeers}`.",
     source: "raft raft.go, runFollower",
   },
   {
@@ -42,7 +47,7 @@ export const RAFT = family("Raft", [
     weight: "act",
     endedBy: ["election"],
     means: "Too few servers voted. More than half of the servers in the Raft configuration must answer.",
-    todo: "Compare list-peers with the servers that are running. Servers of another cluster that a merge left in the configuration count as missing voters.",
+    todo: "Compare list-peers with the servers that are running.",
     fails: () => ({ error: "noLeader" }),
     source: "raft raft.go, runCandidate",
   },
@@ -79,7 +84,9 @@ export const RAFT = family("Raft", [
     call: "raft",
     endedBy: ["election", "promotion"],
     means: "Another server asks for a vote and doesn't get it: {why}.",
-    todo: "Check that server. If it isn't in the configuration, it belongs to another cluster, or was removed and still runs. If it asks while there is a leader, it can't reach that leader. Check the RPC port between the two.",
+    usually:
+      "Usually that server can't hear the leader on TCP port {rpcPort}, has stalled, or was removed from Raft and still runs.",
+    todo: "Look for that server in `{listPeers}`, and read its log.",
     source: "raft raft.go, requestVote",
   },
   {
@@ -90,8 +97,10 @@ export const RAFT = family("Raft", [
     call: "raft",
     endedBy: ["election"],
     means:
-      "The leader can't reach one or all of the other servers on their RPC port. Without more than half of them it steps down, and nothing can be written.",
-    todo: "Restore the servers or the network. If you just blocked servers of another cluster that are still Raft peers, repair Raft first: open the RPC port ({rpcPort}), remove those peers one by one, then block again.",
+      "The leader got no timely answer from one or all of the other servers. Without a majority it steps down.",
+    usually:
+      "Usually a server restarted or stalled on a slow disk or processor, or TCP port {rpcPort} between the servers is closed or loses packets.",
+    todo: "Check that those servers run, their load, and the network between them.",
     fails: ({ quorum }) => (quorum === undefined ? undefined : { error: "noLeader" }),
     source: "raft raft.go, checkLeaderLease",
     fact: ({ quorum }) => (quorum === undefined ? undefined : { kind: "quorumLost" }),
@@ -104,7 +113,7 @@ export const RAFT = family("Raft", [
     weight: "act",
     call: "raft",
     means: "Another server of the Raft configuration didn't answer on its RPC port.",
-    todo: "Check whether it is running and that port is open ({rpcPort}). If it isn't one of your servers, it must be removed from Raft.",
+    todo: "Check whether it is running and that port is open ({rpcPort}).",
     // Only a server without a leader asks for votes.
     fails: ({ vote }) => (vote === undefined ? undefined : { error: "noLeader" }),
     source: "raft replication.go, heartbeat and replicateTo; raft.go, electSelf",
@@ -119,7 +128,8 @@ export const RAFT = family("Raft", [
     call: "raft",
     means:
       "The server {id} is a Raft peer, but gossip doesn't know it now. Raft keeps using its last address, {address}.",
-    todo: "Compare list-peers with the members. The server is down, unreachable, or belongs to another cluster and was left in Raft by a merge.",
+    usually: "Usually that server is down, hasn't joined yet, or came back with a new node ID.",
+    todo: "Compare list-peers with the members.",
     source: "raft net_transport.go, getProviderAddressOrFallback",
   },
   {
@@ -139,7 +149,7 @@ export const RAFT = family("Raft", [
       'updating configuration: command=AddNonvoter server-id=578440f4 server-addr=10.1.0.3:8300 servers="[{Suffrage:Voter ID:0148 Address:10.1.0.1:8300}]"',
     weight: "act",
     means: "The leader changes the Raft peers. The list in this line is the new one.",
-    todo: "If the server belongs to another cluster, the merge has reached Raft. {saveRaft}",
+    todo: "Nothing, if you added or restarted that server.",
     source: "raft raft.go, appendConfigurationEntry",
     fact: ({ server, address }, message) => {
       const old = /\((\S+), (\S+)\)/.exec(message);
@@ -169,7 +179,7 @@ export const RAFT = family("Raft", [
     example: "added peer, starting replication: peer=578440f4-e3f0-be22-0c5c-e7c701409a79",
     weight: "watch",
     means: "The leader starts to copy its log to {peer}.",
-    todo: "If {peer} belongs to another cluster, the merge has reached Raft. {copyRaft}",
+    todo: "Nothing, if you added that server, or the leader is new.",
     source: "raft raft.go, startStopReplication",
   },
   {
@@ -188,9 +198,9 @@ export const RAFT = family("Raft", [
     weight: "act",
     endedBy: ["election", "replication"],
     mayBeHarmless: true,
-    means:
-      "The log of {peer} differs from the leader's. The leader goes back and will overwrite it from entry {next}. If the server was only away, this is normal. If it belongs to another cluster, it loses its own log.",
-    todo: "If {peer} belongs to another cluster, the merge has reached Raft. {saveRaft}",
+    means: "The log of {peer} differs from the leader's, which will overwrite it from entry {next}.",
+    usually: "Usually that server is new, was away for a while, or had a different leader before.",
+    todo: "Nothing, if it is one of your servers and catches up.",
     source: "raft replication.go, replicateTo",
     fact: (_, message) => {
       const [, id = "", address, next] = /\{\w+ (\S+) (\S+)\}.*next(?:=|: )(\d+)/.exec(message) ?? [];
@@ -207,6 +217,7 @@ export const RAFT = family("Raft", [
     endedBy: ["election"],
     means:
       "The leader's log continues from entries that this server doesn't have, or that differ here. The leader will correct them.",
+    usually: "Usually this server is new, was away for a while, or had a different leader before.",
     todo: "Nothing after a restart or a recovery. If there was none, check whether this leader is yours.",
     source: "raft raft.go, appendEntries",
   },
@@ -218,7 +229,9 @@ export const RAFT = family("Raft", [
     endedBy: ["election"],
     mayBeHarmless: true,
     means: "A server with a later election term appeared, so this one steps back.",
-    todo: "Nothing after a restart. If a server of another cluster was just added, its log may win. {copyRaft} Then follow the runbook.",
+    usually:
+      "Usually a server restarted or stalled on a slow disk or processor, or TCP port {rpcPort} between the servers is closed or loses packets.",
+    todo: "Nothing after a restart. If it repeats, check the load and log of that server.",
     source: "raft replication.go, replicateTo and handleStaleTerm; raft.go, requestVote",
   },
   {

@@ -9,9 +9,8 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     line: /^(?:joining memberlist cluster(?:: join_members=(?<members>.*))?|memberlist fast-join starting(?:: join_members=.*)?)$/,
     example: "joining memberlist cluster",
     weight: "watch",
-    means:
-      "This process joins every address in `join_members`. Any memberlist pool without a `cluster_label`, or with the same one, accepts it, whatever product it belongs to.",
-    todo: "Check that the names in `join_members` lead only to this system. The line appears again, as a warning, for every failed attempt.",
+    means: "This process joins every address in `join_members`.",
+    todo: "Nothing, unless the line appears again as a warning: then an attempt has failed.",
     source:
       "grafana/dskit kv/memberlist/memberlist_client.go, joinMembersOnStartup and joinMembersWithRetries",
     fact: ({ members }) =>
@@ -37,7 +36,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     endedBy: ["join"],
     means:
       "This process couldn't join any address in `join_members`. It keeps running with its own ring, unless `abort_if_cluster_join_fails` is set.",
-    todo: "Check the reason in `err`. Usually a name doesn't resolve yet, or port 7946 is closed.",
+    todo: "Check the reason in `err`.",
     fails: NOT_JOINED,
     source: "grafana/dskit kv/memberlist/memberlist_client.go, running and joinMembersOnStartup",
   },
@@ -56,9 +55,10 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     example: "WriteTo failed",
     weight: "watch",
     isEffect: true,
-    means:
-      "A gossip packet didn't reach its member. These systems send packets over TCP, so memberlist doesn't notice the error. It suspects the member only when its probes fail.",
-    todo: "Check `addr` and `err`. If the address no longer belongs to this system, a failed member is still listed.",
+    means: "A gossip packet, which these systems send over TCP, didn't reach its member.",
+    usually:
+      "Usually that pod is gone and still listed, or it advertises an address that this one can't reach.",
+    todo: "Check `addr` and `err`.",
     source: "grafana/dskit kv/memberlist/tcp_transport.go, WriteTo",
   },
   {
@@ -140,7 +140,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     weight: "watch",
     means:
       "{member|A member} hadn't renewed its entry in the ring for a long time, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command has the steps: {planRing}.",
+    todo: "Nothing, if the pod is gone.",
     source: "grafana/dskit ring/basic_lifecycler_delegates.go, AutoForgetDelegate",
   },
   {
@@ -166,7 +166,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
       "autoforget removed ingester loki-ingester-2 from the ring because it was not healthy after 1m0s",
     weight: "watch",
     means: "{member} hadn't renewed its entry in the ring for that long, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command has the steps: {planRing}.",
+    todo: "Nothing, if the pod is gone.",
     source: "grafana/loki pkg/ingester/ingester.go, setupAutoForget",
     fact: ({ member = "" }) => ({ kind: "ringInstance", member, system: "loki" }),
   },
@@ -177,7 +177,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     saidBy: "MetalLB or Alertmanager",
     weight: "watch",
     means: "{member|A member} joined or left this memberlist pool, or changed.",
-    todo: "Check that {member|that member} belongs to this cluster. Many unknown members at once mean that two clusters merged.",
+    todo: "Nothing, if {member|that member} was started or stopped.",
     source: "metallb internal/speakerlist; prometheus/alertmanager cluster/delegate.go",
     fact: ({ member: name, address }, message) => {
       if (name === undefined || address === undefined) return undefined;

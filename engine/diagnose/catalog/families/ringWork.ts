@@ -9,7 +9,7 @@ export const RING_WORK = family("Loki, Tempo or Mimir", [
     weight: "watch",
     means:
       "An instance that the ring names ({part}) didn't pass its health check, so this process stops using it.",
-    todo: "Nothing, if that instance restarts. If it keeps failing, look at `addr`: an address of another system means that two rings have merged.",
+    todo: "Nothing, if that instance restarts. If it keeps failing, check that `addr` is its address, and can be reached from here.",
     source: "grafana/dskit ring/client/pool.go, cleanUnhealthy",
   },
   {
@@ -44,7 +44,7 @@ export const RING_WORK = family("Loki, Tempo or Mimir", [
     example: "error contacting scheduler",
     weight: "watch",
     means: "A connection between the parts that answer queries was lost or refused.",
-    todo: "Nothing while pods restart. If it repeats, check on the page of the schedulers' ring that all instances belong to this system.",
+    todo: "Nothing while pods restart. If it repeats, check that the scheduler's address can be reached from here.",
     source:
       "grafana/loki pkg/scheduler, pkg/querier/worker and pkg/lokifrontend; dskit middleware/grpc_logging.go",
   },

@@ -8,8 +8,7 @@ export const SERF_MEMBERS = family("Serf", [
     ...memberEvent("Join", "memberJoined"),
     example: "serf: EventMemberJoin: web-3 10.1.0.3",
     weight: "routine",
-    means:
-      "This agent lists {member} at {address} as alive, either new or back from failed. Many such lines within a second mean that two pools merged, or that this agent just started.",
+    means: "This agent lists {member} at {address} as alive, either new or back from failed.",
     source: "serf serf.go, handleNodeJoin",
   },
   {
@@ -17,8 +16,9 @@ export const SERF_MEMBERS = family("Serf", [
     ...memberEvent("Failed", "memberFailed"),
     example: "serf: EventMemberFailed: web-3 10.1.0.3",
     weight: "act",
-    means:
-      "This agent lists {member} as failed, because it stopped answering and didn't leave gracefully. Serf tries to reconnect until it removes {member} from the list (after 24 h by default, 72 h in Consul).",
+    means: "{member} stopped answering without leaving, so this agent listed it as failed.",
+    usually:
+      "Usually such a member is down or overloaded, the gossip port is closed for {transports} in one direction, or one of the two advertises a wrong address.",
     todo: "Check the host. If it is gone for good, force-leave it. If it still answers, force-leave has no lasting effect.",
     source: "serf serf.go, handleNodeLeave",
   },
@@ -83,7 +83,7 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "watch",
     means:
       "{member} is failed, and this agent tries to reconnect to it with a push/pull to {address}. If that succeeds, both sides exchange everything that they know.",
-    todo: "If {address} now belongs to a machine of another pool, this is how two pools merge. Force-leave {member}.",
+    todo: "Nothing, if {member} will come back. If it is gone for good, force-leave it before another host gets its address.",
     source: "serf serf.go, reconnect",
   },
   {
@@ -102,7 +102,6 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "watch",
     means:
       "After a restart, this agent joins {node} because its snapshot file names it, whatever its config says now.",
-    todo: "If {node} belongs to another pool, the snapshot is stale. Stop the agent, and remove its serf folder before you start it again.",
     source: "serf serf.go, handleRejoin",
   },
   {
@@ -121,6 +120,7 @@ export const SERF_MEMBERS = family("Serf", [
     endedBy: ["join"],
     means:
       "This agent reached none of the members in its snapshot file. It is alone unless its join list brings it into the pool, or others reach it.",
+    usually: "Usually the others were down too, or have new addresses.",
     todo: "Check that it has a join list, and whether it joined later.",
     source: "serf serf.go, handleRejoin",
   },
@@ -131,7 +131,9 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "act",
     endedBy: ["departure", "return"],
     means: "{one} and {other} both use the name {member}. Each member keeps the one that it knew first.",
-    todo: "Give one of them another name. If many names conflict at once, two pools with the same names have met. Treat them as merged pools.",
+    usually:
+      "Usually the host came back with a new address before its old entry was gone, or a second host has the same node name.",
+    todo: "If agents run at both addresses, give one of them another name.",
     source: "serf serf.go, handleNodeConflict",
     fact: ({ member = "", one = "", other = "" }) => ({
       kind: "addressConflict",
@@ -158,7 +160,7 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "act",
     means:
       "Two agents use the name {member}. One of them asked all members which agent they know by that name. The agent in the minority shuts down.",
-    todo: "Give one of the two another name. If many names conflict at once, two pools have met.",
+    todo: "Give one of the two another name.",
     source: "serf internal_query.go, handleConflict",
   },
   {
@@ -178,7 +180,7 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "act",
     means:
       "Only {own} of {all} members know this agent by its name. The others know another agent by it, so this agent shuts down.",
-    todo: "Give it another name. If two pools have merged, agents of the smaller pool end like this.",
+    todo: "Give it another name.",
     source: "serf serf.go, resolveNodeConflict",
   },
   {

@@ -77,7 +77,7 @@ export const SERF_MESSAGES = family("Serf", [
     weight: "act",
     means:
       "{depth} messages in the {queue} queue wait to be gossiped. They arrive faster than they leave. Either many members join or leave at once, or this agent can't send.",
-    todo: "Look for a mass restart, a merge of two pools, or a burst of force-leaves. Do restarts and force-leaves in steps.",
+    todo: "Look for a mass restart or a burst of force-leaves. Do both in steps.",
     source: "serf serf.go, checkQueueDepth",
   },
   {
@@ -135,7 +135,7 @@ export const SERF_MESSAGES = family("Serf", [
     example: "serf: Received install-key query",
     weight: "watch",
     means: "A gossip keyring command ({what}) was run for the whole pool.",
-    todo: "Nothing, if you are rotating a key. If two pools share a key during the rotation, the key no longer keeps them apart.",
+    todo: "Nothing, if you are rotating a key.",
     source: "serf internal_query.go, handleInstallKey and its neighbours",
   },
   {

@@ -47,7 +47,7 @@ export const STREAMS = family("memberlist", [
     weight: "act",
     endedBy: ["join"],
     means: "The name {address} in a join list doesn't resolve on this host: {reason}.",
-    todo: "Check the name and this host's resolver. If a name means different hosts in different places, it can lead into another cluster.",
+    todo: "Check the name and this host's resolver.",
     source: "memberlist memberlist.go, Join",
   },
   {
@@ -81,7 +81,9 @@ export const STREAMS = family("memberlist", [
     weight: "act",
     isEffect: true,
     means: "This agent couldn't read a TCP connection from {from|another host}: {reason}.",
-    todo: "Check the reason. If it is only an end of file (EOF), it is often a health check or a port scan that doesn't speak gossip.",
+    usually:
+      "Usually the caller is a health check, a proxy, or a port scan, or an agent with another gossip key.",
+    todo: "Check the reason, and what runs at that address.",
     source: "memberlist net.go, handleConn",
     fact: (names) => (names["header"] === undefined ? refusedHere(names) : undefined),
   },

@@ -99,6 +99,6 @@ it.each([
   ["agent.server.raft", "consul"],
   ["nomad.raft", "nomad"],
 ] as const)("a line of %s names the folder of %s", (logger, kind) => {
-  const line = `2026-01-01T10:00:00.000Z [INFO]  ${logger}: added peer, starting replication: peer=578440f4`;
+  const line = `2026-01-01T10:00:00.000Z [ERROR] ${logger}: verification checksum FAILED: in-flight corruption: rangeEnd=9`;
   expect(explainText(explain(line)).replace(/\s+/g, " ")).toContain(copyRaft(kind));
 });

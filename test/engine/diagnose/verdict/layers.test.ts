@@ -109,11 +109,11 @@ it.each([
   expect(diagnosed(lines).findings.map(({ kind }) => kind)).toEqual(kinds);
 });
 
-it("says what is wrong, why, and what to do in four lines, and the rest only when asked", () => {
+it("says what is wrong, why, and what to do in five lines, and the rest only when asked", () => {
   const diagnosis = diagnosed(repeating(timeout(2)));
   const text = diagnosisText(diagnosis);
   expect(text).toMatch(
-    /^\[FAIL\] No answer \(likely\): .*10\.1\.0\.2.*\n\n {2}log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n\n.*\n {4}nc .*8301\n$/,
+    /^\[FAIL\] No answer \(likely\): .*10\.1\.0\.2.*\n\n {2}log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n\n.* usually .*\n.*\n {4}nc .*8301\n$/,
   );
   expect(diagnosisText(diagnosis, [], undefined, true).split(text)).toEqual([
     "",
@@ -203,16 +203,16 @@ it.each([
 });
 
 it.each([
-  ["Starting Loki", "page /ring.", `msg=push ${TOO_FEW}`],
-  ["Starting Tempo", "page /ingester/ring.", `msg=push ${TOO_FEW}`],
-  ["starting", "page /ingester/ring (Loki: /ring).", `msg=push ${TOO_FEW}`],
-  ["Starting Loki", "page /compactor/ring.", `msg="who should run the compactor" ${TOO_FEW}`],
+  ["Starting Loki", /(?:page |MEMBER)\/ring\b/, `msg=push ${TOO_FEW}`],
+  ["Starting Tempo", /\/ingester\/ring`?\./, `msg=push ${TOO_FEW}`],
+  ["starting", /^(?=.*\/ingester\/ring).*\(Loki: \/ring\)/, `msg=push ${TOO_FEW}`],
+  ["Starting Loki", "/compactor/ring", `msg="who should run the compactor" ${TOO_FEW}`],
   ["Starting Loki", "`memberlist.advertise_addr`", NO_PRIVATE_IP],
   ["Starting Alertmanager", "`--cluster.advertise-address`", NO_PRIVATE_IP],
 ])("after `%s`, both `diagnose` and `explain` name %s", (first, fact, error) => {
   const log = ringLog(first, error);
-  expect(textOf(diagnosed(repeating(...log)).findings[0]?.firstStep ?? "")).toContain(fact);
-  expect(textOf(explain(log.join("\n")).explained[1]?.causes[0]?.todo ?? "")).toContain(fact);
+  expect(textOf(diagnosed(repeating(...log)).findings[0]?.firstStep ?? "")).toMatch(fact);
+  expect(textOf(explain(log.join("\n")).explained[1]?.causes[0]?.todo ?? "")).toMatch(fact);
 });
 
 it.each([
@@ -373,6 +373,7 @@ it("gives no all-clear for an excerpt that ends with a failed member, unless a l
   const excerpt = { name: "a.log.1", text: `${event(1, "Join")}\n${event(2, "Failed")}` };
   expect(diagnose([excerpt]).report.problems).toMatchObject([
     { kind: "failed", names: ["n2"] },
+    { kind: "gap" },
     { kind: "gap" },
   ]);
   expect(outcomeOf(diagnose([excerpt, { name: "a.log", text: event(3, "Join") }]).report)).toBe("well");
