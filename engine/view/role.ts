@@ -30,6 +30,11 @@ function readRole(view: PoolView, id: MemberId): string {
   return role === raftProductOf(product).roles.server ? "server" : "client";
 }
 
+/** Whether it is a Lanekeeper that has joined the pool. It has no datacenter of its own. */
+export function isObserver(view: PoolView, id: MemberId): boolean {
+  return roleOf(view, id) === "observer" && tagRecord(view, id)["by"] === "lanekeeper";
+}
+
 export function rpcAddressOf(view: PoolView, id: MemberId): string {
   return addressOf(view, id).replace(/\d+$/, () => tagRecord(view, id)["port"] ?? "");
 }

@@ -39,8 +39,8 @@ describe.skipIf(isSkipped)("at the dashboard a person", () => {
     await members.first().focus();
     for (const key of ["ArrowRight", "ArrowDown", "Enter"]) await workbench.page.keyboard.press(key);
     await dashboard.locator(".details", { hasText: last }).waitFor();
-    await dashboard.getByRole("button", { name: "Clear Selection" }).click();
-    await dashboard.getByRole("tab", { name: "Overview" }).click();
+    await workbench.page.keyboard.press("Escape");
+    await dashboard.locator(".dot:focus", { hasText: last }).waitFor();
     await dashboard.getByRole("button", { name: "Show as Table" }).click();
     await dashboard.getByRole("cell", { name: "3 members" }).waitFor();
     await dashboard.getByRole("button", { name: "Show as Picture" }).click();

@@ -51,8 +51,8 @@ it.skipIf(isSkipped)(
     await look("timeline");
     await button("Undo Fault").click();
 
-    await page.getByRole("tab", { name: "Separate" }).click();
     await button("Merge the Pools").click();
+    await page.getByRole("tab", { name: "Separate" }).click();
     await page.locator(".finding.is-merge").waitFor();
     expect(await button("Merge the Pools").isDisabled()).toBe(true);
     await page.getByTitle("More actions", { exact: true }).click();

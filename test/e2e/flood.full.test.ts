@@ -73,7 +73,8 @@ describe.skipIf(isSkipped)("a pool under a hostile member", () => {
     member.kill("SIGUSR2");
     await eventually("a flood", () => Promise.resolve(/sent \d{4,}/.test(said)));
     for (let round = 0; round < 5; round += 1) {
-      for (const name of ["Overview", "Timeline", "Separate", "Members"]) {
+      await dashboard.getByRole("tab", { selected: true }).press("Alt+4");
+      for (const name of ["Separate", "Overview", "Timeline", "Members"]) {
         await dashboard.getByRole("tab", { name }).click();
         await dashboard.getByRole("tab", { name, selected: true }).waitFor();
       }

@@ -19,6 +19,7 @@ import {
 } from "../extension/unmix/sampleJournal.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
+import { numbered, poolOf, withFinding } from "../webview/overview/scenes.ts";
 import { samplePush } from "../webview/sampleDay.ts";
 import { samplePool } from "../webview/samplePool.ts";
 import { statusAt } from "../engine/view/judged.ts";
@@ -145,12 +146,48 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, "other");
   });
 
-  it("says in the head of a merged pool that it is merged, and since when at the finding", async () => {
+  it("says in the headline of a merged pool that it is merged, and since when at the finding", async () => {
     const page = await open("lan/10.1.0.1:8301", [snapshot(merged), { kind: "pools", pools }], "light");
-    await page.locator(".head .trouble", { hasText: "likely merged with dc2" }).waitFor();
+    await page.locator(".headline", { hasText: "probably merged" }).waitFor();
     await page.getByRole("button", { name: /^Merges/ }).click();
     await page.getByText("since before observing began").waitFor();
     await look(page, "merged");
+  });
+
+  it("moves no box when a link breaks, and explains the link beside the picture", async () => {
+    const names = ["ams", "fra", "nyc", "sfo", "sin"];
+    const servers = Object.fromEntries(names.map((name) => [name, numbered(`${name}-s`, 3)]));
+    const page = await open("a", [snapshot(poolOf("wan", servers, now))], "dark");
+    const places = () =>
+      page
+        .locator(".group")
+        .evaluateAll((boxes: HTMLElement[]) =>
+          boxes.map((box) => [box.ariaLabel, box.offsetLeft, box.offsetTop, box.offsetHeight]),
+        );
+    await page.getByRole("group", { name: "sin" }).waitFor();
+    const before = await places();
+
+    const wan = poolOf("wan", { ...servers, ams: "ams-s1:failed ams-s2 ams-s3" }, now);
+    const subject = { kind: "link", between: ["fra", "sfo"] } as const;
+    await post(page, snapshot(withFinding(wan, "wanUnreachable", /sfo/, { subject })));
+    const link = page.getByRole("button", { name: /^fra ↔ sfo: unreachable/ });
+    await link.waitFor();
+    expect(await places()).toEqual(before);
+
+    await link.click();
+    const details = page.getByRole("complementary", { name: "Details of fra ↔ sfo" });
+    await details.getByRole("button", { name: "Firewall Rules to Block fra ↔ sfo" }).waitFor();
+    expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Members", "Timeline"]);
+    await look(page, "link");
+  });
+
+  it("selects one of many small dots by keys, and returns to it", async () => {
+    const page = await open("a", [snapshot(poolOf("lan", { fra: numbered("web-", 50) }, now))], "dark");
+    for (const key of ["ArrowRight", "Enter"]) await page.locator(".crowd").press(key);
+    await page.getByRole("complementary", { name: "Details of web-2" }).locator(":focus").waitFor();
+    await page.keyboard.press("Escape");
+    expect(await page.locator(".crowd:focus").getAttribute("data-vscode-context")).toContain('"member":1,');
+    await page.close();
   });
 
   it("gives a merge one main button, and the other actions under “…”", async () => {

@@ -99,9 +99,9 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await agents.get("east-s1")?.command("join", "-wan", await startCluster("west", "west", 2, 1, 0));
     const page = await observe(`${east}:8301`);
     await headline(page, "east is healthy");
-    // Nothing is sent to another subnet, and so no time is known, until the user allows it.
+    // Nothing is sent to another subnet until the user allows it.
     await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
-    await page.locator(".link-label.kind-well", { hasText: /\d ms/ }).waitFor();
+    await page.locator(".link-label.kind-well").waitFor();
     await look(page, "federation");
 
     agents.get("west-s1")?.signal("SIGSTOP");
@@ -142,7 +142,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     expect(await names(1)).toEqual(["stage-s1", "stage-s2", "stage-s3", "stage-c1"]);
     await look(page, "merged");
 
-    await page.locator(".link-label.kind-merge", { hasText: "How to Separate" }).click();
+    await page.locator(".link-label.kind-merge").getByText("How to Separate").click();
     await page.getByRole("tab", { name: "Separate", selected: true }).waitFor();
     await page.locator(".finding", { hasText: "First step: Copy Raft's folder" }).first().waitFor();
     await look(page, "separate");

@@ -1,6 +1,6 @@
 <script lang="ts">
-  /** Which pool this is, its worst problem, how it is watched, and how old the picture is. */
-  import { worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
+  /** Which pool this is, how it is watched, and how old the picture is. */
+  import type { PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
@@ -32,7 +32,6 @@
   };
   const view = $derived(pool.view);
   const playback = $derived(pool.playback);
-  const trouble = $derived(status === undefined ? "" : worstText(status));
   const age = $derived.by(() => {
     const { pastMs } = pool;
     const shownMs = playback?.atMs ?? pastMs;
@@ -45,17 +44,6 @@
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
     {@const how = `${WATCHED[view.info.attach]} · ${view.info.kind} · ${encryptionText(view.info.encrypted)}`}
-    {#if trouble !== ""}
-      <button
-        type="button"
-        class="trouble is-{status?.tone}"
-        title={t`Show the findings`}
-        onclick={() => dashboard.goTo("overview")}
-      >
-        {status?.tone === "doubt" ? "?" : "⚠"}
-        {trouble}
-      </button>
-    {/if}
     {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  /** The tabs, and the menu of advanced pages, which have a tab only while they are shown. Arrow keys go from tab to tab. */
+  /** The tabs, and the menu of other pages, which have a tab only while they are shown. Arrow keys go from tab to tab. */
+  import { hasProblem, mergesIn } from "../../engine/view/report/report.ts";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { t } from "../l10n.ts";
   import { ADVANCED_PAGES, PAGES, type Page } from "../protocol.ts";
@@ -8,7 +9,14 @@
 
   let { page, onhelp }: { page: Page; onhelp: () => void } = $props();
 
-  const tabs = $derived([...PAGES, ...ADVANCED_PAGES.filter((each) => each === page)]);
+  const { report, remedy } = $derived(dashboard);
+  const hasSides = $derived(
+    mergesIn(report).length > 0 || hasProblem(report, "question") || remedy.runbook !== undefined,
+  );
+  const inMenu: readonly Page[] = $derived(hasSides ? ADVANCED_PAGES : ["separate", ...ADVANCED_PAGES]);
+  const tabs = $derived(
+    [...PAGES, ...ADVANCED_PAGES].filter((each) => each === page || !inMenu.includes(each)),
+  );
 
   function onkeydown(event: KeyboardEvent): void {
     const at = tabs.indexOf(page);
@@ -45,7 +53,7 @@
 <MoreMenu
   label={t`Advanced`}
   actions={[
-    ...ADVANCED_PAGES.map((each) => ({ label: PAGE_TITLES[each], run: () => dashboard.goTo(each) })),
+    ...inMenu.map((each) => ({ label: PAGE_TITLES[each], run: () => dashboard.goTo(each) })),
     { label: t`Keyboard Shortcuts`, run: onhelp },
   ]}
 />

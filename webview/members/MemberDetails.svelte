@@ -1,10 +1,11 @@
 <script lang="ts">
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
+  import type { Snippet } from "svelte";
   import { beliefsOf } from "../../engine/view/beliefs.ts";
   import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
   import { clockText, durationText, momentText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
-  import { passFocus } from "../controls/passFocus.ts";
+  import Details from "../controls/Details.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";
   import { isOwn } from "../overview/open.ts";
@@ -14,7 +15,7 @@
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
 
-  let { view, id }: { view: PoolView; id: MemberId } = $props();
+  let { view, id, children }: { view: PoolView; id: MemberId; children?: Snippet } = $props();
 
   /** The most events that are listed. */
   const EVENTS_MAX = 50;
@@ -46,19 +47,7 @@
   }
 </script>
 
-<aside class="details" aria-label={t`Details of ${member.name}`} use:passFocus>
-  <header>
-    <h2>{member.name}</h2>
-    <button
-      type="button"
-      class="close"
-      title={t`Close (Esc)`}
-      aria-label={t`Close details`}
-      onclick={() => dashboard.selection.clear()}
-    >
-      ✕
-    </button>
-  </header>
+<Details title={member.name}>
   <p>
     <StateBadge
       state={member.state}
@@ -105,6 +94,7 @@
       {/each}
     </p>
   {/if}
+  {@render children?.()}
   <dl>
     <dt>{t`Address`}</dt>
     <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>
@@ -168,4 +158,4 @@
         </dd>{/each}
     </dl>
   {/if}
-</aside>
+</Details>

@@ -10,6 +10,7 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { foreignText, raftText } from "../words.ts";
   import { cellText, gridOf, withRoomForNames, type ColumnKey, type TableColumn } from "./columns.ts";
+  import { memberMenu } from "./memberMenu.ts";
   import { accuserCounts, type Sort } from "./order.ts";
   import TableHead from "./TableHead.svelte";
 
@@ -65,12 +66,8 @@
     return () => clearTimeout(timer);
   });
 
-  /** Data for VS Code's context menu of a member, which opens by a right click, or by Shift+F10 on the focused one. */
   function contextOf(id: MemberId | undefined): string | undefined {
-    if (id === undefined) return undefined;
-    const place = dashboard.whole?.placeOf(id) ?? { view, id };
-    const about = { poolId: place.view.info.id, member: place.id, members: [place.id] };
-    return JSON.stringify({ webviewSection: "member", preventDefaultContextMenuItems: true, ...about });
+    return id === undefined ? undefined : memberMenu(dashboard.whole?.placeOf(id) ?? { view, id });
   }
 
   function moveTo(at: number, isExtending: boolean): void {

@@ -1,7 +1,6 @@
 <script lang="ts">
   /** The report's checks as one strip of marks. A click opens a check's facts and findings. */
   import { RANGES_NAMED_MAX } from "../../engine/view/poolStatus.ts";
-  import { liveAmong } from "../../engine/view/report/places.ts";
   import { CHECK_TITLES, type Report } from "../../engine/view/report/report.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
@@ -10,7 +9,7 @@
   import type { Params } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import ConnectVia from "../frame/ConnectVia.svelte";
-  import Findings from "./Findings.svelte";
+  import Problems from "./Problems.svelte";
   import { checkMarks, type CheckAction } from "./checkMarks.ts";
   import { connectionNotes } from "./hints.ts";
   import { KIND_SIGNS, type LinkKind } from "./links.ts";
@@ -83,16 +82,12 @@
   {/if}
 </ul>
 {#if row !== undefined}
-  {@const findings = liveAmong(row.problems)}
   <div class="check-facts">
     {#if row.ownFacts !== ""}<p>
         <strong>{textOf(CHECK_TITLES[row.check])}</strong>
         <Sentence text={row.ownFacts} />
       </p>{/if}
-    {#each row.problems.filter(({ live }) => live === undefined) as { sentence }, at (at)}
-      <p><Sentence text={sentence} /></p>
-    {/each}
-    {#if findings.length > 0}<Findings {findings} {whole} lead={report.problems[0]} />{/if}
+    <Problems problems={row.problems} />
   </div>
 {:else if opened === "connection" && notes.size > 0}
   <div class="check-facts">

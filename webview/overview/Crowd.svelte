@@ -1,46 +1,59 @@
 <script lang="ts">
-  /** The unnamed members of a group as small dots. The pointer names one, and a click opens it. */
-  import { memberName, stateOf, type MemberId } from "../../engine/view/view.ts";
+  /** The unnamed members of a group as small dots. They are one button, for the member at the pointer or the arrow keys. */
+  import { shownName, stateOf, type MemberId } from "../../engine/view/view.ts";
+  import { memberMenu } from "../members/memberMenu.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { STATE_WORDS } from "../words.ts";
+  import { isSelected, selectMember } from "./open.ts";
   import type { Card } from "./picture.ts";
-  import { crowdPaths, gridFor, indexAt } from "./shapes.ts";
+  import { crowdPaths, gridFor, indexAt, ringPath } from "./shapes.ts";
 
-  let { card, heightPx, onopen }: { card: Card; heightPx: number; onopen: (id: MemberId) => void } = $props();
+  let { card, heightPx }: { card: Card; heightPx: number } = $props();
 
   let widthPx = $state(0);
-  let pointed = $state<MemberId | undefined>();
+  let pointedAt = $state(0);
+  const { view, crowd, states } = $derived(card);
   const { filter } = $derived(dashboard.filter);
-  const grid = $derived(gridFor(card.crowd.length, widthPx, heightPx));
+  const grid = $derived(gridFor(crowd.length, widthPx, heightPx));
+  const at = $derived(Math.min(pointedAt, crowd.length - 1));
+  const pointed = $derived({ view, id: crowd[at] ?? 0 });
+  const text = $derived(`${shownName(view, pointed.id)}: ${STATE_WORDS[stateOf(states[pointed.id])]}`);
+  const selectedAt = $derived(
+    dashboard.selection.ids.size === 1 ? crowd.findIndex((id) => isSelected({ view, id })) : -1,
+  );
 
   function isShown(id: MemberId): boolean {
-    return filter.isEmpty || filter.matches(card.view, id);
+    return filter.isEmpty || filter.matches(view, id);
   }
 
-  function memberAt({ offsetX, offsetY }: MouseEvent): MemberId | undefined {
-    return card.crowd[indexAt(grid, offsetX, offsetY)];
+  function pointAt(index: number): void {
+    if (crowd[index] !== undefined) pointedAt = index;
   }
 
-  function onclick(event: MouseEvent): void {
-    const id = memberAt(event);
-    if (id !== undefined) onopen(id);
+  function onkeydown(event: KeyboardEvent): void {
+    const step = { ArrowRight: 1, ArrowLeft: -1, ArrowDown: grid.columns, ArrowUp: -grid.columns }[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+    pointAt(at + step);
   }
 </script>
 
-<!-- Without a pointer, the group's title leads to the same members in the table. -->
-<div
+<button
+  type="button"
   class="crowd"
-  aria-hidden="true"
-  title={pointed === undefined
-    ? undefined
-    : `${memberName(card.view, pointed)}: ${STATE_WORDS[stateOf(card.states[pointed])]}`}
+  title={text}
+  aria-label={text}
+  data-vscode-context={memberMenu(pointed)}
   bind:clientWidth={widthPx}
-  onmousemove={(event) => (pointed = memberAt(event))}
-  {onclick}
+  onmousemove={({ offsetX, offsetY }) => pointAt(indexAt(grid, offsetX, offsetY))}
+  onclick={() => selectMember(pointed)}
+  {onkeydown}
 >
   {#if widthPx > 0}
-    <svg height={grid.heightPx} style:--pitch={`${grid.pitch}px`}>
+    <svg height={grid.heightPx} style:--pitch={`${grid.pitch}px`} aria-hidden="true">
       {#each crowdPaths(card, grid, isShown) as [layer, d] (layer)}<path class="layer-{layer}" {d} />{/each}
+      <path class="layer-pointed" d={ringPath(grid, at)} />
+      {#if selectedAt >= 0}<path class="layer-selected" d={ringPath(grid, selectedAt)} />{/if}
     </svg>
   {/if}
-</div>
+</button>

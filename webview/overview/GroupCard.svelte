@@ -1,25 +1,26 @@
 <script lang="ts">
   /** One datacenter or side with its members. They are one tab stop, and the arrow keys go through them. */
+  import { memberName, stateOf } from "../../engine/view/view.ts";
   import Later from "../controls/Later.svelte";
-  import { t } from "../l10n.ts";
+  import { t, textOf } from "../l10n.ts";
+  import { memberMenu } from "../members/memberMenu.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { STATE_WORDS } from "../words.ts";
   import Crowd from "./Crowd.svelte";
   import { dotText, isTroubled, stateText } from "./dots.ts";
   import Glyph from "./Glyph.svelte";
-  import { namePx } from "./layout.ts";
-  import { openGroup, openMember } from "./open.ts";
+  import { seatingOf, TALL_PX, type Room } from "./layout.ts";
+  import { KIND_SIGNS, TONE_KINDS } from "./links.ts";
+  import { isSelected, selectMember } from "./open.ts";
   import { countsText, type Card } from "./picture.ts";
 
-  interface Props {
-    card: Card;
-    /** The height into which its small dots should fit, px. */
-    crowdPx: number;
-    nowMs: number;
-  }
-  let { card, crowdPx, nowMs }: Props = $props();
+  let { card, room, nowMs }: { card: Card; room: Room; nowMs: number } = $props();
 
   const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
+  const { selection } = dashboard;
   const { filter } = $derived(dashboard.filter);
+  const { names, columns, crowdPx } = $derived(seatingOf(card, room));
+  const counts = $derived(countsText(card));
 
   function onkeydown(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
     const step = STEPS[event.key];
@@ -35,46 +36,81 @@
   class={[
     "group",
     `is-${card.tone}`,
+    `names-${names}`,
     {
       "is-old": card.isStale,
       "is-unplaced": card.by === "unplaced",
+      "is-tall": room.heightPx >= TALL_PX,
+      "is-crowded": card.crowd.length > 0,
     },
   ]}
   role="group"
   aria-label={card.title}
   data-anchor={`group-${card.key}`}
-  style:--name={`${namePx(card)}px`}
+  style:--columns={columns}
+  style:--glyph={`${room.glyphPx}px`}
 >
-  <button type="button" class="group-title" title={t`Show in Members`} onclick={() => openGroup(card)}>
-    {card.title}
-  </button>
-  <span class="quiet group-counts">{countsText(card)}</span>
+  <div class="group-head">
+    <button
+      type="button"
+      class="group-title"
+      title={counts}
+      aria-expanded={selection.part === card.key}
+      onclick={() => selection.choosePart(card.key)}
+    >
+      {card.title}
+    </button>
+    <span class="quiet group-counts">{counts}</span>
+  </div>
+  {#if card.flag !== undefined}
+    {@const kind = TONE_KINDS[card.flag.tone]}
+    <p class="group-flag kind-{kind}">
+      <span aria-hidden="true">{KIND_SIGNS[kind]}</span>
+      {textOf(card.flag.label)}
+    </p>
+  {/if}
   {#if card.dots.length > 0}
-    <div class={["dots", { "is-list": card.crowd.length > 0 }]}>
+    <div class="dots">
       {#each card.dots as dot, index (dot.key)}
         {@const { view, id, name, state, warning } = dot}
         {@const text = `${name}: ${dotText(dot, nowMs)}`}
+        {@const isWarned = state === "alive" && warning !== ""}
         <button
           type="button"
-          class={["dot", { "is-warned": warning !== "", "is-hidden": !filter.matches(view, id) }]}
+          class={["dot", { "is-warned": isWarned, "is-hidden": !filter.matches(view, id) }]}
           tabindex={index === 0 ? 0 : -1}
           title={text}
-          onclick={() => openMember(view, id)}
+          aria-expanded={isSelected(dot)}
+          data-vscode-context={memberMenu(dot)}
+          onclick={() => selectMember(dot)}
           {onkeydown}
         >
           <Glyph {state} isServer={dot.isServer} leader={dot.leader} anchor={dot.key} />
           <span class="unseen">{text}</span>
           <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>
-          {#if state !== "alive"}
-            <span class="dot-note state-{state}" aria-hidden="true">{stateText(dot, nowMs)}</span>
-          {:else if warning !== ""}
-            <span class="dot-note state-suspect" aria-hidden="true">⚠ {warning}</span>
-          {/if}
+          <span class="dot-note state-{isWarned ? 'suspect' : state}" aria-hidden="true">
+            {state === "alive" ? warning : stateText(dot, nowMs)}
+          </span>
         </button>
       {/each}
     </div>
   {/if}
-  {#if card.crowd.length > 0}<Later>
-      <Crowd {card} heightPx={crowdPx} onopen={(id: number) => openMember(card.view, id)} />
-    </Later>{/if}
+  {#if card.crowd.length > 0}<Later><Crowd {card} heightPx={crowdPx} /></Later>{/if}
+  <p class="observers">
+    {#each card.observers as id (id)}
+      {@const place = { view: card.view, id }}
+      {@const state = stateOf(card.states[id])}
+      <button
+        type="button"
+        class="quiet"
+        title={memberName(card.view, id)}
+        aria-expanded={isSelected(place)}
+        data-vscode-context={memberMenu(place)}
+        onclick={() => selectMember(place)}
+      >
+        <span aria-hidden="true">◎</span>
+        {state === "alive" ? t`observer` : t`observer, ${STATE_WORDS[state]}`}
+      </button>
+    {/each}
+  </p>
 </div>

@@ -1,43 +1,26 @@
 <script lang="ts">
-  /** The label of a link. That of a merge or a federation is a button, unless the page shows the past. */
-  import { offersRules } from "../../engine/view/remediation.ts";
-  import { t } from "../l10n.ts";
+  /** The state of a link, which opens its details. A merge also has the button that ends it. */
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { isFederation, KIND_SIGNS, type Link } from "./links.ts";
+  import { endsText, KIND_SIGNS, type Link } from "./links.ts";
+  import RulesButton from "./RulesButton.svelte";
 
   let { link, onrules }: { link: Link; onrules: (link: Link) => void } = $props();
 
-  function showRules(): void {
-    const { from, to } = link;
-    dashboard.send("chooseRuleSides", {
-      pool: to.view.info.id,
-      datacenters: [from.datacenter, to.datacenter],
-    });
-  }
+  const { selection } = dashboard;
 </script>
 
-{#snippet words()}
-  <span class="link-word"><span aria-hidden="true">{KIND_SIGNS[link.kind]}</span> {link.label}</span>
-  {#if link.detail !== ""}<span class="link-detail">{link.detail}</span>{/if}
-{/snippet}
-
-{#if link.kind === "merge" && dashboard.pool.isLive}
-  <button type="button" class="link-label kind-merge" data-anchor={link.key} onclick={() => onrules(link)}>
-    {@render words()}
-    <span class="link">
-      {offersRules(link.to.view, link.finding) ? t`Firewall Rules` : t`How to Separate`} ›
-    </span>
-  </button>
-{:else if dashboard.pool.isLive && dashboard.whole !== undefined && isFederation(link, dashboard.whole)}
+<div class="link-label kind-{link.kind}" data-anchor={link.key}>
   <button
     type="button"
-    class="link-label kind-{link.kind}"
-    data-anchor={link.key}
-    title={t`Show the firewall rules that would end this federation`}
-    onclick={showRules}
+    class="link-state"
+    title={endsText(link)}
+    aria-label={`${endsText(link)}: ${link.label} ${link.detail}`}
+    aria-expanded={selection.part === link.key}
+    onclick={() => selection.choosePart(link.key)}
   >
-    {@render words()}
+    <span class="link-sign">{KIND_SIGNS[link.kind]}</span>
+    <span class="link-word">{link.label}</span>
+    {#if link.detail !== ""}<span class="link-detail">{link.detail}</span>{/if}
   </button>
-{:else}
-  <p class="link-label kind-{link.kind}" data-anchor={link.key}>{@render words()}</p>
-{/if}
+  {#if link.kind === "merge"}<RulesButton {link} look="link" {onrules} />{/if}
+</div>

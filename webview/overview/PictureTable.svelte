@@ -3,10 +3,11 @@
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
   import { dotText, isTroubled } from "./dots.ts";
   import LinkLabel from "./LinkLabel.svelte";
-  import type { Link } from "./links.ts";
-  import { openGroup, openMember } from "./open.ts";
+  import { endsText, type Link } from "./links.ts";
+  import { selectMember } from "./open.ts";
   import { countsText, type Picture } from "./picture.ts";
 
   let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: Link) => void } =
@@ -16,12 +17,14 @@
 <Table caption={t`Groups of members`} heads={[t`Group`, t`Members`, t`Servers, and members in trouble`]}>
   {#each picture.cards as card (card.key)}
     <tr>
-      <th scope="row"><Button label={card.title} look="link" onclick={() => openGroup(card)} /></th>
+      <th scope="row">
+        <Button label={card.title} look="link" onclick={() => dashboard.selection.choosePart(card.key)} />
+      </th>
       <td>{countsText(card)}</td>
       <td>
         {#each card.dots.filter((dot) => dot.isServer || isTroubled(dot)) as dot (dot.key)}
           <p>
-            <Button label={dot.name} look="link" onclick={() => openMember(dot.view, dot.id)} />:
+            <Button label={dot.name} look="link" onclick={() => selectMember(dot)} />:
             {dotText(dot, nowMs)}
           </p>
         {/each}
@@ -33,7 +36,7 @@
   <Table caption={t`Links between the groups`} heads={[t`Link`, t`State`]}>
     {#each picture.links as link (link.key)}
       <tr>
-        <th scope="row">{link.from.title} ↔ {link.to.title}</th>
+        <th scope="row">{endsText(link)}</th>
         <td><LinkLabel {link} {onrules} /></td>
       </tr>
     {/each}

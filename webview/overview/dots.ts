@@ -1,7 +1,7 @@
 /** The members of a group that the picture draws with their names, and what it says about each. */
 import { suspectingIds } from "../../engine/view/beliefs.ts";
 import { durationText } from "../../engine/view/formatting.ts";
-import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
+import { titleOf } from "../../engine/view/findingKinds.ts";
 import { isActive, isDown } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { hasCrashed } from "../../engine/view/poolFacts.ts";
@@ -40,7 +40,7 @@ export interface Dot {
 }
 
 /** Groups up to this size show every member's name. */
-const ALL_NAMED_MAX = 16;
+export const ALL_NAMED_MAX = 16;
 const SERVERS_NAMED_MAX = 7;
 /** The limit applies to each kind of trouble separately. */
 const TROUBLED_NAMED_MAX = 3;
@@ -72,19 +72,18 @@ export function warningsOf(
 }
 
 function warningText({ kind, finding, label }: Problem): string {
-  if (finding !== undefined)
-    return isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
+  if (finding !== undefined) return textOf(titleOf(finding.kind));
   if (kind === "returned") return t`Came back`;
   return kind === "offWan" ? t`Down in WAN` : textOf(label);
 }
 
 /**
- * The named dots: servers first, then by name. If the group is large or there are many groups (`isBrief`), only the
+ * The named dots: servers first, then by name. If the group is large, only the
  * most important members are named: members in findings, suspected and failed ones, and their accusers.
  */
-export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, Problem>, isBrief: boolean): Dot[] {
+export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, Problem>): Dot[] {
   const { view, ids } = group;
-  const shown = !isBrief && ids.length <= ALL_NAMED_MAX ? ids : notable(group, warnings, isBrief);
+  const shown = ids.length <= ALL_NAMED_MAX ? ids : notable(group, warnings);
   return shown
     .map((id): Dot => {
       const problem = warnings.get(id);
@@ -124,7 +123,7 @@ export const LEADERS = {
   heardOf: { star: "☆", words: t`last leader heard of` },
 } as const;
 
-function notable(group: Group, warnings: ReadonlyMap<MemberId, Problem>, isBrief: boolean): MemberId[] {
+function notable(group: Group, warnings: ReadonlyMap<MemberId, Problem>): MemberId[] {
   const { view, ids, states } = group;
   const inState = (code: number): MemberId[] => firstOf(ids, TROUBLED_NAMED_MAX, (id) => states[id] === code);
   const kinds = [
@@ -134,7 +133,7 @@ function notable(group: Group, warnings: ReadonlyMap<MemberId, Problem>, isBrief
   ];
   const shown = kinds.flat();
   const accusers = shown.flatMap((id) => accusersOf(view, id).slice(0, 1)).filter((id) => ids.includes(id));
-  const servers = isBrief ? [] : group.servers.slice(0, SERVERS_NAMED_MAX);
+  const servers = group.servers.slice(0, SERVERS_NAMED_MAX);
   return [...new Set([...servers, ...shown, ...accusers])];
 }
 

@@ -1,6 +1,7 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
 import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
+import { isObserver } from "../../engine/view/role.ts";
 import { sidesIn, type ShownSide } from "../../engine/view/sides.ts";
 import {
   MEMBER_STATES,
@@ -24,6 +25,8 @@ export interface Group extends Pick<ShownSide, "isUnnamed"> {
   readonly view: PoolView;
   readonly ids: readonly MemberId[];
   readonly servers: readonly MemberId[];
+  /** Lanekeeper's own members, which aren't among `ids`. */
+  readonly observers: readonly MemberId[];
   /** State codes by member. */
   readonly states: Uint8Array;
 }
@@ -37,8 +40,8 @@ const REAPED = stateCode("reaped");
 /** The pool's own datacenter first, then the others by name. */
 export function groupsOf({ view, meant }: ClusterPool): Group[] {
   const answered = meant.map(({ finding }) => finding);
-  const datacenters = datacentersOf(view);
-  return datacenters.flatMap(([datacenter, ids]) => {
+  const { datacenters, observers } = datacentersOf(view);
+  return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
     const sides: readonly Side[] = withUnplaced(ids, sidesIn(view, datacenter, answered)) ?? [
       { by: "datacenter", title: name, ids },
@@ -48,23 +51,34 @@ export function groupsOf({ view, meant }: ClusterPool): Group[] {
       datacenter,
       view,
       servers: side.ids.filter((id) => isServer(view, id)),
+      observers: at === 0 && index === 0 ? observers : [],
       states: view.columns.state,
       ...side,
     }));
   });
 }
 
-function datacentersOf(view: PoolView): (readonly [string, MemberId[]])[] {
+function datacentersOf(view: PoolView) {
+  const observers: MemberId[] = [];
   const byName = new Map<string, MemberId[]>();
   for (let id = 0; id < view.count; id += 1) {
     if (view.columns.state[id] === REAPED) continue;
+    if (isObserver(view, id)) {
+      if (view.columns.state[id] !== LEFT) observers.push(id);
+      continue;
+    }
+
     const name = shownDatacenter(view, id);
     const ids = byName.get(name);
     if (ids === undefined) byName.set(name, [id]);
     else ids.push(id);
   }
+
   const own = ownDatacenter(view);
-  return [...byName].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
+  const datacenters = [...byName].sort(
+    ([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b),
+  );
+  return { datacenters, observers };
 }
 
 /** Restricts the sides to `ids` and adds a group for the rest. Undefined if fewer than two sides have members. */

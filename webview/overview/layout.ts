@@ -1,75 +1,115 @@
-/** How wide the picture's cards would like to be, and its lines as SVG paths between the laid-out boxes. */
+/**
+ * Where the boxes stand: in two columns, so that each borders the aisle in which all links run. No state has a say.
+ *
+ *     ┌─────┐          ╭─ label ─[ nyc ]
+ *     │ fra ├──────────┤
+ *     └─────┘          ├─ label ─[ sfo ]
+ *     [ ams ]─ label ──┴─ label ─[ sin ]
+ */
+import { ALL_NAMED_MAX } from "./dots.ts";
 import type { Card } from "./picture.ts";
 
-const NAME_PX = { min: 84, max: 220, perLetter: 6.5, padding: 8, gap: 10 };
-const CARD_PX = { min: 230, padding: 32, crowdMax: 1_000, perCrowdColumn: 12 };
-
-/** The room for one member with its name, px. Longer names wrap. */
-export function namePx({ dots }: Card): number {
-  const widths = dots.map(({ name }) => NAME_PX.perLetter * name.length + NAME_PX.padding);
-  return Math.min(NAME_PX.max, Math.max(NAME_PX.min, ...widths));
+interface Size {
+  readonly widthPx: number;
+  readonly heightPx: number;
 }
 
-/** Room for up to `perRow` names in a row, and more for thousands of small dots, px. */
-export function cardPx(card: Card, perRow: number): number {
-  const { dots, ids } = card;
-  const rows = Math.max(1, Math.ceil(dots.length / perRow));
-  const namesPx = Math.ceil(dots.length / rows) * (namePx(card) + NAME_PX.gap);
-  const crowdPx = Math.min(CARD_PX.crowdMax, CARD_PX.perCrowdColumn * Math.sqrt(ids.length));
-  return CARD_PX.padding + Math.max(CARD_PX.min, namesPx, crowdPx);
+export interface Room extends Size {
+  /** The size of a member, which is the same in all boxes. */
+  readonly glyphPx: number;
 }
 
-export interface Box {
-  readonly left: number;
-  readonly top: number;
-  readonly right: number;
-  readonly bottom: number;
+/** The place of one datacenter. Its sides share it, so that a split moves no other box. */
+interface Cell {
+  readonly cards: readonly Card[];
+  readonly isLeft: boolean;
+  /** From 1, as in CSS. */
+  readonly row: number;
+  readonly rowSpan: number;
+  /** For each of its cards. */
+  readonly room: Room;
 }
 
-/** Lines keep this far from a box's corners, px. */
-const CORNER_PX = 11;
-
-function centerOf({ left, top, right, bottom }: Box): readonly [number, number] {
-  return [(left + right) / 2, (top + bottom) / 2];
+interface Layout {
+  readonly cells: readonly Cell[];
+  /** The widths of the left labels, the lanes, and the right labels. */
+  readonly aislePx: readonly number[];
+  /** Labels have room only for their signs. */
+  readonly isTight: boolean;
 }
 
-/** The path from a label to a card beside, below or above it. Follows the margin if other cards are in the way. */
-function legPath(label: Box, card: Box): string {
-  const [x, y] = centerOf(label);
-  const [cardX, cardY] = centerOf(card);
-  const isCardBelow = card.top >= label.bottom && card.left < x && x < card.right;
-  if (isCardBelow) return `M${x} ${label.bottom}V${card.top}`;
-  const isCardAbove = card.bottom <= label.top && card.left < label.left && x < card.right;
-  if (isCardAbove)
-    return Math.abs(x - cardX) < 1
-      ? `M${x} ${label.top}V${card.bottom}`
-      : `M${label.left} ${y}H${card.left + CORNER_PX}V${card.bottom}`;
-  const [startX, endX] = cardX < x ? [label.left, card.right] : [label.right, card.left];
-  const endY = Math.max(card.top + CORNER_PX, Math.min(card.bottom - CORNER_PX, cardY + (y - cardY) / 5));
-  const bendX = (startX + endX) / 2;
-  return `M${startX} ${y}C${bendX} ${y} ${bendX} ${endY} ${endX} ${endY}`;
+const AISLE_PX = { label: 120, sign: 34, lanes: 36 };
+const GLYPH_PX = { min: 20, max: 42, share: 0.16 };
+const TIGHT_BELOW_PX = 800;
+
+export function layoutOf(cards: readonly Card[], { widthPx, heightPx }: Size): Layout {
+  const datacenters = [...new Set(cards.map(({ datacenter }) => datacenter))].map((name) =>
+    cards.filter(({ datacenter }) => datacenter === name),
+  );
+  const stacks = datacenters.length > 1 ? datacenters : cards.map((card) => [card]);
+  const rows = Math.ceil(stacks.length / 2);
+  const leftCount = Math.max(1, stacks.length - rows);
+  const spareRows = rows - leftCount;
+
+  const isTight = leftCount > 1 && widthPx < TIGHT_BELOW_PX;
+  const labelPx = isTight ? AISLE_PX.sign : AISLE_PX.label;
+  const leftPx = leftCount > 1 || (stacks[0]?.length ?? 0) > 1 ? labelPx : 0;
+  const boxPx = stacks.length > 1 ? (widthPx - leftPx - AISLE_PX.lanes - labelPx) / 2 : widthPx;
+  const glyphPx = within(GLYPH_PX, GLYPH_PX.share * Math.min(boxPx, heightPx / rows));
+
+  const cells = stacks.map((stack, at): Cell => {
+    const isLeft = at < leftCount;
+    const rowSpan = at === 0 ? 1 + spareRows : 1;
+    const lastRow = 1 + (isLeft ? at + spareRows : at - leftCount);
+    const room = { widthPx: boxPx, heightPx: (rowSpan * heightPx) / rows / stack.length, glyphPx };
+    return { cards: stack, isLeft, row: lastRow - rowSpan + 1, rowSpan, room };
+  });
+  return { cells, aislePx: [leftPx, AISLE_PX.lanes, labelPx], isTight };
 }
 
-export function linkPath(from: Box, label: Box, to: Box): string {
-  return legPath(label, from) + legPath(label, to);
+const NAME_PX = { min: 64, max: 220, perLetter: 6.5, padding: 8, height: 28 };
+/** A lower box lists its members, and has one line for its title and counts. */
+export const TALL_PX = 200;
+/** A member with its name beside it. */
+const LIST_ROW_PX = 24;
+/** What a box needs for its border and its title. */
+const FRAME = { widthPx: 18, heightPx: 42 };
+const CROWD_PX = { min: 14, max: 400, share: 0.55 };
+
+interface Seating {
+  /** Where there is room for the members' names. */
+  readonly names: "below" | "beside" | "none";
+  readonly columns: number;
+  /** The height for small dots. */
+  readonly crowdPx: number;
 }
 
-const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.19 };
+/** How the members fill a box: in even rows, and with their names if those fit. */
+export function seatingOf({ ids, dots, crowd }: Card, room: Room): Seating {
+  const widthPx = room.widthPx - FRAME.widthPx;
+  const heightPx = room.heightPx - FRAME.heightPx;
+  const crowdPx = within(CROWD_PX, CROWD_PX.share * heightPx);
+  const longest = Math.max(...dots.map(({ name }) => name.length));
+  const namePx = within(NAME_PX, NAME_PX.perLetter * longest + NAME_PX.padding);
 
-/** An arc from one dot to another that bends upwards, where it covers no name. It ends with an arrowhead. */
-export function arrowPath(from: Box, to: Box): string {
-  const [x1, y1] = centerOf(from);
-  const [x2, y2] = centerOf(to);
-  const length = Math.hypot(x2 - x1, y2 - y1) || 1;
-  const bend = (x2 < x1 ? -1 : 1) * Math.min(ARROW.bendShareMax, ARROW.bendPxMax / length);
-  const viaX = (x1 + x2) / 2 + bend * (y2 - y1);
-  const viaY = (y1 + y2) / 2 - bend * (x2 - x1);
-  const radius = (to.right - to.left) / 2 + ARROW.gapPx;
-  const towardsVia = (x: number, y: number, distance: number, turn = 0): string => {
-    const angle = Math.atan2(viaY - y, viaX - x) + turn;
-    return `${x + distance * Math.cos(angle)} ${y + distance * Math.sin(angle)}`;
+  const count = Math.min(ids.length, ALL_NAMED_MAX);
+  const rowsOf = (memberPx: number): number => Math.ceil(count / Math.max(1, Math.floor(widthPx / memberPx)));
+
+  const rowsMax = Math.floor(heightPx / (room.glyphPx + NAME_PX.height));
+  if (crowd.length === 0 && room.heightPx >= TALL_PX && rowsOf(namePx) <= rowsMax) {
+    const squareRows = Math.floor(Math.sqrt((count * heightPx) / widthPx));
+    const rows = within({ min: rowsOf(namePx), max: rowsMax }, squareRows);
+    return { names: "below", columns: Math.ceil(count / rows), crowdPx };
+  }
+
+  const rows = rowsOf(LIST_ROW_PX + namePx);
+  return {
+    names: rows * LIST_ROW_PX <= heightPx ? "beside" : "none",
+    columns: Math.ceil(count / rows),
+    crowdPx,
   };
-  const tip = towardsVia(x2, y2, radius);
-  const barb = (side: 1 | -1): string => towardsVia(x2, y2, radius + ARROW.headPx, side * ARROW.headRadians);
-  return `M${towardsVia(x1, y1, radius)}Q${viaX} ${viaY} ${tip}M${barb(-1)}L${tip}L${barb(1)}`;
+}
+
+function within({ min, max }: { readonly min: number; readonly max: number }, value: number): number {
+  return Math.round(Math.min(max, Math.max(min, value)));
 }

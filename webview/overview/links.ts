@@ -4,7 +4,7 @@ import { clockText } from "../../engine/view/formatting.ts";
 import { hasTwoSides } from "../../engine/view/findingKinds.ts";
 import { mergeLabel } from "../../engine/view/poolStatus.ts";
 import { edgeOfFinding, mergeStart, offersRules } from "../../engine/view/remediation.ts";
-import { isOnLink, placesOf, problemsOfWan, unreadIn } from "../../engine/view/report/places.ts";
+import { isOnLink, placesOf, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
 import {
   hasProblem,
   mergesIn,
@@ -13,7 +13,7 @@ import {
   type Report,
   type Tone,
 } from "../../engine/view/report/report.ts";
-import type { FindingRow, PoolView } from "../../engine/view/view.ts";
+import { stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import type { RulesSubject } from "../protocol.ts";
@@ -54,13 +54,14 @@ export interface Link {
   readonly detail: string;
   /** The finding that the link shows. */
   readonly finding?: FindingRow | undefined;
+  readonly problems?: readonly Problem[];
 }
 
 type Described = Omit<Link, "key">;
 
 /**
  * Each datacenter is linked to the first, from which the pool is seen, and each side to the first side of its
- * datacenter. Lanekeeper can't see the link between two other datacenters, so it draws none.
+ * datacenter. Two other datacenters are linked only while the report has a problem between them.
  */
 export function linksOf(
   view: PoolView,
@@ -80,6 +81,13 @@ export function linksOf(
     return view.info.poolType === "wan" ? wanLink(home, to, whole, report) : lanLink(home, to, report);
   });
 
+  if (view.info.poolType === "wan")
+    for (const { subject } of report.problems) {
+      if (subject.kind !== "link" || subject.between.includes(home.key)) continue;
+      const [from, to] = subject.between.map((name) => groups.find(({ key }) => key === name));
+      if (from && to) links.push(wanLink(from, to, whole, report));
+    }
+
   const keyOf = ({ from, to }: Described): string =>
     [view.info.poolType, ...[from.key, to.key].sort()].join("\t");
   const isStale = hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
@@ -89,6 +97,10 @@ export function linksOf(
     key: keyOf(link),
     ...(isStale && link.kind === "well" ? unknown : {}),
   }));
+}
+
+export function endsText({ from, to }: Link): string {
+  return `${from.title} ↔ ${to.title}`;
 }
 
 /** Whether it links two datacenters over the WAN, and no finding of the cluster rules out firewall rules. */
@@ -117,6 +129,7 @@ function splitLink(from: Group, to: Group, report: Report): Described {
     kind: TONE_KINDS[worst.tone],
     label: t`split`,
     detail: t`each lists the other as failed`,
+    problems: splits,
     finding: splits.find(({ live }) => live !== undefined)?.live?.finding,
   };
 }
@@ -159,8 +172,9 @@ function unmergedLink(from: Group, to: Group, { problems, notes }: Report): Desc
   return isOpen ? { from, to, kind: "question", label: t`one pool?`, detail: "" } : plainLink(from, to);
 }
 
-function mergeLink(from: Group, to: Group, { kind, tone, finding, live }: Problem): Described {
-  const ends = { from, to, finding: live?.finding };
+function mergeLink(from: Group, to: Group, merge: Problem): Described {
+  const { kind, tone, finding, live } = merge;
+  const ends = { from, to, finding: live?.finding, problems: [merge] };
   if (kind === "pastMerge")
     return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip` };
 
@@ -174,23 +188,36 @@ function wanLink(from: Group, to: Group, whole: WholeCluster, report: Report): D
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
   if (merge !== undefined) return mergeLink(from, to, merge);
 
-  const worst = problemsOfWan(report, to.view, whole).find(
-    ({ check, subject }) => check !== "merges" && isOnLink(subject, [from.datacenter, to.datacenter]),
-  );
-  if (worst === undefined) return { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) };
+  const problems = report.problems.filter((each) => isOnLink(each, [from.datacenter, to.datacenter]));
+  const [worst] = problems;
+  if (worst !== undefined)
+    return {
+      from,
+      to,
+      kind: TONE_KINDS[worst.tone],
+      ...wanWords(worst),
+      problems,
+      finding: worst.live?.finding,
+    };
 
-  const end = placesOf(worst.subject).includes(to.datacenter) ? to : from;
-  return { from, to, kind: TONE_KINDS[worst.tone], ...wanWords(worst, end) };
+  const missing = [to, from].find((end) => isMissing(end, whole, report));
+  return missing === undefined
+    ? { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) }
+    : { from, to, kind: "question", label: t`unknown`, detail: t`${missing.title} is silent` };
 }
 
-function wanWords(
-  { subject, finding, status, tone }: Problem,
-  { title }: Group,
-): Pick<Link, "label" | "detail"> {
-  const unreachable = status !== "error" ? t`unreachable?` : t`unreachable`;
-  if (subject.kind === "link") return { label: unreachable, detail: subject.between[1] };
+/** Whether no server at this end could show that the link works. Accusations that the report dismisses don't count. */
+function isMissing({ view, ids, datacenter }: Group, whole: WholeCluster, report: Report): boolean {
+  if (problemsAt(report, datacenter, view).length === 0) return false;
+
+  const lists = [view.columns.state, whole.statesIn(view)];
+  return !ids.some((id) => lists.every((states) => stateOf(states[id]) === "alive"));
+}
+
+function wanWords({ subject, status }: Problem): Pick<Link, "label" | "detail"> {
   if (subject.kind === "sides") return { label: t`split`, detail: "" };
-  if (subject.kind === "datacenter" && finding?.kind === "wanUnreachable")
-    return { label: unreachable, detail: title };
-  return { label: tone === "outage" ? t`outage` : t`degraded`, detail: t`in ${title}` };
+  return {
+    label: status === "error" ? t`unreachable` : t`unreachable?`,
+    detail: placesOf(subject).join(" → "),
+  };
 }

@@ -1,5 +1,6 @@
-/** Opens what the picture shows. */
-import type { MemberId, PoolView } from "../../engine/view/view.ts";
+/** Selects and opens what the picture shows. */
+import type { PoolView } from "../../engine/view/view.ts";
+import type { Place } from "../../engine/view/wholeCluster.ts";
 import { dashboard } from "../state/dashboard.svelte.ts";
 import type { Group } from "./groups.ts";
 
@@ -7,8 +8,14 @@ export function isOwn({ info }: PoolView): boolean {
   return info.id === dashboard.pool.view?.info.id;
 }
 
-export function openMember(view: PoolView, id: MemberId): void {
-  dashboard.openPlace({ view, id });
+export function selectMember(place: Place): void {
+  const row = dashboard.whole?.rowOf(place);
+  if (row !== undefined) dashboard.selection.choose(row);
+}
+
+export function isSelected(place: Place): boolean {
+  const { ids } = dashboard.selection;
+  return ids.size === 1 && ids.has(dashboard.whole?.rowOf(place) ?? -1);
 }
 
 /** No filter describes a side, so its members are selected instead. */

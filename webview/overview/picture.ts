@@ -23,7 +23,10 @@ export interface Card extends Group {
   readonly crowd: readonly MemberId[];
   /** No member is running, and some have failed. */
   readonly isDown: boolean;
+  readonly problems: readonly Problem[];
   readonly tone: Tone;
+  /** The problem that the box names. A link names those that have two sides. */
+  readonly flag: Problem | undefined;
   readonly warnings: ReadonlyMap<MemberId, Problem>;
   readonly isStale: boolean;
 }
@@ -31,20 +34,16 @@ export interface Card extends Group {
 export interface Picture {
   readonly whole: WholeCluster;
   readonly pools: readonly DividedPool[];
-  /** The first is the one from which the pool is seen. */
   readonly cards: readonly Card[];
   /** Groups beyond `CARDS_MAX`. */
   readonly hidden: number;
   readonly links: readonly Link[];
   /** By the keys of their dots. */
   readonly suspicions: readonly { readonly from: string; readonly to: string }[];
-  /** Whether there are so many groups that each gets only one line. */
-  readonly isBrief: boolean;
 }
 
 /** A member can report any datacenter, so their number has no other limit. */
 const CARDS_MAX = 40;
-const BRIEF_FROM = 5;
 /** More arrows would hide the members. The earliest accusers take priority. */
 const ARROWS_MAX = 5;
 
@@ -54,7 +53,6 @@ export function pictureOf(whole: WholeCluster, report: Report): Picture {
   const groups = all
     .slice(0, CARDS_MAX)
     .map((group) => (group.by === "split" ? group : { ...group, states: whole.statesIn(group.view) }));
-  const isBrief = groups.length >= BRIEF_FROM;
 
   // The members of a finding that a link shows are just a side, and none of them is at fault.
   const onLinks = divided.flatMap((each) => each.links).map(({ finding }) => finding);
@@ -67,12 +65,15 @@ export function pictureOf(whole: WholeCluster, report: Report): Picture {
     const { isStale = false } = divided.find(({ view }) => view === group.view) ?? {};
     const counts = countGroup(group);
     const isDown = counts.failed > 0 && counts.alive + counts.suspect === 0;
-    const dots = isBrief && isDown ? [] : dotsOf(group, warnings, isBrief);
+    const dots = dotsOf(group, warnings);
+    const problems = problemsAt(report, group.datacenter, group.view);
     return {
       ...group,
       counts,
       isDown,
-      tone: toneOf(problemsAt(report, group.datacenter, group.view)),
+      problems,
+      tone: toneOf(problems),
+      flag: problems.find(({ subject }) => subject.kind !== "sides" && subject.kind !== "link"),
       dots,
       crowd: crowdOf(group, dots),
       warnings,
@@ -94,7 +95,6 @@ export function pictureOf(whole: WholeCluster, report: Report): Picture {
     hidden: all.length - groups.length,
     links,
     suspicions: suspicionsOf(cards),
-    isBrief,
   };
 }
 
@@ -128,8 +128,9 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
   const sources = new Map<string, PoolView>();
   for (const { datacenter, view } of preferred) if (!sources.has(datacenter)) sources.set(datacenter, view);
 
-  // In the order of the side bar, which no merge changes.
-  const isHome = ({ datacenter }: Group): number => Number(datacenter === own?.groups[0]?.datacenter);
+  // No state changes the order. A WAN pool has no home: it is seen from whichever member runs.
+  const home = own?.groups.find(isLan)?.datacenter;
+  const isHome = ({ datacenter }: Group): number => Number(datacenter === home);
   return pools
     .flatMap(({ groups }) => groups)
     .filter(({ datacenter, view }) => sources.get(datacenter) === view)

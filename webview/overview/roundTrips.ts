@@ -1,6 +1,5 @@
 /** The round-trip time of a link, where it is known. */
 import type { Coordinate } from "../../engine/view/view.ts";
-import { t } from "../l10n.ts";
 import { rttText } from "../words.ts";
 import type { Group } from "./groups.ts";
 
@@ -16,13 +15,11 @@ function estimatedMs(a: Coordinate, b: Coordinate): number {
   return 1_000 * (adjusted > 0 ? adjusted : raw);
 }
 
-/** Between the groups by Serf's coordinates, or else from this machine to `to`; "" if neither is known. */
+/** Between the groups by Serf's coordinates; "" until those have settled. */
 export function roundTripText(from: Group, to: Group): string {
   const far = coordinatesOf(to);
   const between = median(coordinatesOf(from).flatMap((a) => far.map((b) => estimatedMs(a, b))));
-  if (between !== undefined) return `≈ ${rttText(between)}`;
-  const fromHere = median(to.ids.map((id) => to.view.columns.rttMs[id] ?? NaN));
-  return fromHere === undefined ? "" : t`${rttText(fromHere)} from here`;
+  return between === undefined ? "" : `≈ ${rttText(between)}`;
 }
 
 function coordinatesOf({ view, ids }: Group): Coordinate[] {

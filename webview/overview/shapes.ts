@@ -21,9 +21,9 @@ export interface Grid {
   readonly heightPx: number;
 }
 
-/** The largest dots, of 4 to 12 px, with which all members fit into about `heightPx`. */
+/** The largest dots, of 4 to 24 px, with which all members fit into about `heightPx`. */
 export function gridFor(count: number, widthPx: number, heightPx: number): Grid {
-  const pitch = Math.max(4, Math.min(12, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
+  const pitch = Math.max(4, Math.min(24, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
   const columns = Math.max(1, Math.floor(widthPx / pitch));
   return { pitch, columns, heightPx: pitch * Math.ceil(count / columns) };
 }
@@ -31,6 +31,15 @@ export function gridFor(count: number, widthPx: number, heightPx: number): Grid 
 export function indexAt({ pitch, columns }: Grid, x: number, y: number): number {
   const column = Math.floor(x / pitch);
   return column < 0 || column >= columns ? -1 : Math.floor(y / pitch) * columns + column;
+}
+
+/** Around the member at `index`. */
+export function ringPath({ pitch, columns }: Grid, index: number): string {
+  return circle(
+    ((index % columns) + 0.5) * pitch,
+    (Math.floor(index / columns) + 0.5) * pitch,
+    pitch / 2 + 1,
+  );
 }
 
 /** Members in trouble stay this large, px, however small the others get. */

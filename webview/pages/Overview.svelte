@@ -2,7 +2,7 @@
   /** The Overview page: the report, then the picture. */
   import { escapeControlChars } from "../../engine/view/formatting.ts";
   import { offersRules } from "../../engine/view/remediation.ts";
-  import { liveAmong } from "../../engine/view/report/places.ts";
+  import { otherFindings } from "../../engine/view/report/places.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
@@ -16,13 +16,15 @@
   import Findings from "../overview/Findings.svelte";
   import Legend from "../overview/Legend.svelte";
   import { kindOf } from "../overview/checkMarks.ts";
-  import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
+  import { isFederation, KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import NextStep from "../overview/NextStep.svelte";
   import { isOwn } from "../overview/open.ts";
   import { pictureOf } from "../overview/picture.ts";
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
   import RecentChanges from "../overview/RecentChanges.svelte";
+  import RulesButton from "../overview/RulesButton.svelte";
+  import Selected from "../overview/Selected.svelte";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -33,13 +35,21 @@
   const { report } = $derived(dashboard);
   const picture = $derived(pictureOf(whole, report));
   const result = $derived(pool.isLive && dashboard.result?.of === "health" ? dashboard.result : undefined);
-  const otherFindings = $derived(liveAmong([...report.problems.slice(1), ...report.notes]));
+  const findings = $derived(otherFindings(report));
+  const [federation, ...otherFederations] = $derived(
+    picture.links.filter((link) => link.kind !== "merge" && isFederation(link, whole)),
+  );
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
 
-  function onrules({ key, to, finding }: Link): void {
-    if (!isOwn(to.view)) dashboard.send("openPool", { pool: to.view.info.id, page: "separate" });
+  function onrules({ key, kind, from, to, finding }: Link): void {
+    if (kind !== "merge")
+      dashboard.send("chooseRuleSides", {
+        pool: to.view.info.id,
+        datacenters: [from.datacenter, to.datacenter],
+      });
+    else if (!isOwn(to.view)) dashboard.send("openPool", { pool: to.view.info.id, page: "separate" });
     else if (!offersRules(view, finding)) dashboard.goTo("separate");
     else rulesKey = key === rulesKey ? "" : key;
   }
@@ -59,28 +69,40 @@
   {#if report.step.length > 0}<NextStep {report} {whole} />{/if}
   <Question {view} />
   {#if whole.view.count > 0}
-    <section class="picture" aria-label={t`Members and links`}>
-      <Later>
-        {#if dashboard.picture.isTable}
-          <PictureTable {picture} {nowMs} {onrules} />
-        {:else}
-          <Drawing {picture} {nowMs} {onrules} />
-        {/if}
-      </Later>
-      <div class="picture-foot">
+    <div class="picture-and-details">
+      <section class="picture" aria-label={t`Members and links`}>
         <Later>
-          {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+          {#if dashboard.picture.isTable}
+            <PictureTable {picture} {nowMs} {onrules} />
+          {:else}
+            <Drawing {picture} {nowMs} {onrules} />
+          {/if}
         </Later>
-        {#if picture.hidden > 0}<span class="quiet">
-            {t`${picture.hidden} more groups aren't drawn. See Members.`}
-          </span>{/if}
-        <Button
-          label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
-          look="link"
-          onclick={() => dashboard.picture.toggle()}
-        />
-      </div>
-    </section>
+        <div class="picture-foot">
+          <Later>
+            {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+          </Later>
+          {#if picture.hidden > 0}<span class="quiet">
+              {t`${picture.hidden} more groups aren't drawn. See Members.`}
+            </span>{/if}
+          {#if federation !== undefined && otherFederations.length === 0}
+            <RulesButton link={federation} look="link" {onrules} />
+          {:else if federation !== undefined && pool.isLive}
+            <Button
+              label={t`Firewall Rules to Block a Link…`}
+              look="link"
+              onclick={() => dashboard.send("chooseRuleSides", { pool: federation.to.view.info.id })}
+            />
+          {/if}
+          <Button
+            label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
+            look="link"
+            onclick={() => dashboard.picture.toggle()}
+          />
+        </div>
+      </section>
+      <Later><Selected {picture} {onrules} /></Later>
+    </div>
   {/if}
   {#if rulesLink !== undefined}
     <div class="link-rules" tabindex="-1" use:passFocus {@attach reveal}>
@@ -88,10 +110,10 @@
     </div>
   {/if}
   {#if result !== undefined}<Result {result} />{/if}
-  {#if otherFindings.length > 0}
+  {#if findings.length > 0}
     <section aria-label={t`Other findings`}>
       <h2>{t`Other findings`}</h2>
-      <Later><Findings findings={otherFindings} {whole} /></Later>
+      <Later><Findings {findings} {whole} /></Later>
     </section>
   {/if}
   <Later><RecentChanges view={whole.view} {nowMs} /></Later>

@@ -20,6 +20,8 @@ export class FilterState {
 export class SelectionState {
   ids = $state.raw<ReadonlySet<MemberId>>(idSet());
   focus = $state<MemberId | undefined>();
+  /** The key of the picture's box or link that is selected instead of members. */
+  part = $state<string | undefined>();
   private anchor: MemberId | undefined;
 
   constructor(private readonly onSelect: (ids: readonly MemberId[]) => void) {}
@@ -40,6 +42,11 @@ export class SelectionState {
     this.select([id]);
     this.focus = id;
     this.anchor = id;
+  }
+
+  choosePart(key: string): void {
+    this.clear();
+    this.part = key;
   }
 
   /** Ctrl or Cmd click, Space. */
@@ -73,6 +80,7 @@ export class SelectionState {
 
   private select(ids: readonly MemberId[]): void {
     this.ids = idSet(ids);
+    this.part = undefined;
     this.onSelect([...this.ids]);
   }
 }

@@ -6,7 +6,7 @@ import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import { liveAmong } from "../../engine/view/report/places.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
-import { WholeCluster, type ObservedPool, type Place } from "../../engine/view/wholeCluster.ts";
+import { WholeCluster, type ObservedPool } from "../../engine/view/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
 import { pageHints } from "../overview/hints.ts";
 import {
@@ -174,10 +174,6 @@ class Dashboard {
     this.goTo("members");
   }
 
-  openPlace(place: Place): void {
-    this.openMember(this.whole?.rowOf(place));
-  }
-
   showRules(subject: RulesSubject): void {
     this.goTo("separate", subject);
   }
@@ -236,7 +232,7 @@ class Dashboard {
     else if (push.kind === "select") {
       const view = this.federation.views.find(({ info }) => info.id === push.pool) ?? pool.view;
       const [id] = push.members;
-      if (view !== undefined && id !== undefined) this.openPlace({ view, id });
+      if (view !== undefined && id !== undefined) this.openMember(this.whole?.rowOf({ view, id }));
     }
   }
 }

@@ -1,8 +1,8 @@
 /** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
-import { datacentersIn, type Subject } from "../subject.ts";
+import { areOneCut, datacentersIn, type Subject } from "../subject.ts";
 import { shownName, type MemberId, type PoolView } from "../view.ts";
 import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
-import type { ProblemKind } from "./parts.ts";
+import { isUrgent, type ProblemKind } from "./parts.ts";
 import { problemsIn, shareOf, type Problem, type Report } from "./report.ts";
 
 /** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */
@@ -13,7 +13,15 @@ export function problemsAt(report: Report, datacenter: string, view: PoolView): 
   return [
     ...report.problems.filter((each) => placed.includes(each) || (takesUnplaced && isUnplaced(each.subject))),
     ...unreadIn(report, view),
+    ...(view.info.poolType === "wan" ? cutsBefore(report, datacenter) : []),
   ];
+}
+
+/** A link blames neither end. But a datacenter that is known only through that link isn't known to be well. */
+function cutsBefore({ problems }: Report, datacenter: string): Problem[] {
+  return problems
+    .filter(({ subject }) => subject.kind === "link" && subject.between[1] === datacenter)
+    .map((problem) => ({ ...problem, tone: "doubt" }));
 }
 
 function isUnplaced(subject: Subject): boolean {
@@ -41,10 +49,15 @@ export function problemsOfWan(report: Report, wan: PoolView, { pools }: WholeClu
   });
 }
 
-export function isOnLink(subject: Subject, ends: readonly [string, string]): boolean {
-  const places = placesOf(subject);
-  const isBetween = subject.kind !== "members" && places.length > 1;
-  return isBetween ? ends.every((end) => places.includes(end)) : ends.some((end) => places.includes(end));
+/** The findings about a datacenter that concern all its links. */
+const CUTS = ["wanUnreachable", "forwardingFails"];
+
+/** Whether the problem lies between two datacenters, rather than within one of them. */
+export function isOnLink({ subject, finding, check }: Problem, ends: readonly [string, string]): boolean {
+  if (subject.kind === "datacenter") return CUTS.includes(finding?.kind ?? "") && ends.includes(subject.name);
+  return (
+    subject.kind !== "members" && check !== "merges" && ends.every((end) => placesOf(subject).includes(end))
+  );
 }
 
 /** Its datacenters, or the ends of its link. */
@@ -75,6 +88,20 @@ export type LiveProblem = Problem & { readonly live: PoolFinding };
 /** Those that are findings of a watched pool. */
 export function liveAmong(problems: readonly Problem[]): LiveProblem[] {
   return problems.filter((problem): problem is LiveProblem => problem.live !== undefined);
+}
+
+/** The findings besides the headline's. Those that tell the same trouble in other words stay under their checks. */
+export function otherFindings({ problems: [lead, ...rest], notes }: Report): LiveProblem[] {
+  return liveAmong([...rest.filter((each) => lead === undefined || !repeats(each, lead)), ...notes]);
+}
+
+function repeats({ subject, check, tone, step = [] }: Problem, lead: Problem): boolean {
+  if (check === "merges" || step.some(isUrgent)) return false;
+
+  const isSamePlace =
+    areOneCut(subject, lead.subject) || JSON.stringify(subject) === JSON.stringify(lead.subject);
+  const isSameLayer = (check === "wan") === (lead.check === "wan");
+  return isSamePlace && isSameLayer && tone === "outage" && lead.tone === "outage";
 }
 
 /** Whether it comes from comparing two observed pools. Then it has no sides, and no command can look it up. */

@@ -1,16 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
+import { otherFindings } from "../../../engine/view/report/places.ts";
 import type { Subject } from "../../../engine/view/subject.ts";
 import type { Coordinate } from "../../../engine/view/view.ts";
 import { kindOf } from "../../../webview/overview/checkMarks.ts";
+import { linkDetails } from "../../../webview/overview/details.ts";
 import { dotText } from "../../../webview/overview/dots.ts";
 import { textOf } from "../../../webview/l10n.ts";
 import { pageHints } from "../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
-import { idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
+import { askedAt, idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
 import { wholeOf } from "../../engine/view/judged.ts";
 
 /** The picture as lines of text. */
@@ -20,6 +22,7 @@ function read(...pools: Parameters<typeof wholeOf>) {
   const picture = pictureOf(cluster, report);
   return {
     picture,
+    report,
     headline: `${kindOf(report)}: ${textOf(report.headline)}`,
     cards: picture.cards.map((card) => `${card.title}: ${countsText(card)}`),
     links: picture.links.map(({ from, to, kind, detail }) =>
@@ -47,23 +50,53 @@ describe("a federation", () => {
       });
   });
 
-  it("has a link in the headline's colour to a datacenter whose only server has failed", () => {
+  it("has no healthy link to a datacenter whose only server has failed", () => {
     const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed" });
     expect(read(EAST, wan)).toMatchObject({
       headline: "degraded: west-s1.west has failed",
-      links: ["east west degraded in west"],
+      links: ["east west question west is silent"],
     });
     expect(read(EAST, withFinding(wan, "wanUnreachable", /west/)).links).toEqual(["east west broken west"]);
   });
 
-  it.each<[Subject, string]>([
-    [{ kind: "datacenter", name: "west" }, "outage"],
-    [{ kind: "link", between: ["east", "west"] }, "well"],
-  ])("colours only what is cut off: %o", (subject, west) => {
+  it.each<[Subject, string, string]>([
+    [{ kind: "datacenter", name: "west" }, "outage", "west"],
+    [{ kind: "link", between: ["east", "west"] }, "doubt", "east → west"],
+  ])("colours only what is cut off: %o", (subject, west, detail) => {
     const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1:failed" });
     const { picture, links } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
     expect(picture.cards.map(({ tone }) => tone)).toEqual(["well", "well", west]);
-    expect(links).toEqual(["east north well", "east west broken west"]);
+    expect(links).toEqual(["east north well", `east west broken ${detail}`]);
+  });
+
+  it("draws a cut between two other datacenters, and marks none of their servers", () => {
+    const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1" });
+    const subject = { kind: "link", between: ["north", "west"] } as const;
+    const { links, dots } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
+    expect(links).toEqual(["east north well", "east west well", "north west broken north → west"]);
+    expect(dots).toContain("west-s1: server, alive");
+  });
+
+  it("says who misses whom on a link, and which end wasn't asked", () => {
+    const wan = askedAt(poolOf("wan", { east: "east-s1", west: "west-s1:failed west-s2" }), "east-s1.east");
+    expect(read(EAST, wan).picture.links.flatMap((link) => linkDetails(link).accounts)).toEqual([
+      expect.stringContaining("east-s1.east: 1 of 2 alive in west"),
+      "Lanekeeper has no current member list from west.",
+    ]);
+  });
+
+  it("shows an outage within a datacenter on its box, not on its link, and only once", () => {
+    const wan = poolOf("wan", { east: "east-s1", west: "west-s1 west-s2:failed west-s3:failed" });
+    const lost = withFinding(withFinding(wan, "quorumLost", /s[23]/), "noLeader", /west/);
+    const { picture, links, report } = read(withFinding(EAST, "flapping", /c2/), lost);
+    expect(links).toEqual(["east west well"]);
+    expect(picture.cards.map(({ flag }) => flag?.finding?.kind)).toEqual(["flapping", "quorumLost"]);
+    expect(otherFindings(report).map(({ finding }) => finding?.kind)).toEqual(["flapping"]);
+  });
+
+  it("keeps its order when the datacenter from which it was seen fails", () => {
+    const { picture } = read(poolOf("wan", { a: "a-s1:failed", b: "b-s1", c: "c-s1" }));
+    expect(picture.cards.map(({ title }) => title)).toEqual(["a", "b", "c"]);
   });
 
   it("shows a server that is alive in its LAN pool, but failed in the WAN pool", () => {
@@ -75,14 +108,14 @@ describe("a federation", () => {
     expect(dots).toContain("west-s1: server, alive, Down in WAN");
   });
 
-  it("has a degraded link while some servers are suspected or failed, and none to a datacenter that left", () => {
+  it("has a healthy link while a server at each end is alive, and none to a datacenter that left", () => {
     const wan = poolOf("wan", {
       a: "a-s1",
       b: "b-s1:suspect",
       c: "c-s1 c-s2:failed c-s3:left",
       d: "d-s1:left",
     });
-    expect(read(wan).links).toEqual(["a b degraded in b", "a c degraded in c"]);
+    expect(read(wan).links).toEqual(["a b question b is silent", "a c well"]);
   });
 
   it("has no healthy link in a pool that no longer answers", () => {
@@ -95,7 +128,7 @@ describe("a federation", () => {
     expect(links).toEqual(["east west well"]);
   });
 
-  it("gives a round-trip time only from settled coordinates, or else says that it is this machine's", () => {
+  it("gives a round-trip time only from settled coordinates, and never this machine's", () => {
     const at = (seconds: number, error: number): Coordinate => ({
       vec: [seconds],
       error,
@@ -109,19 +142,21 @@ describe("a federation", () => {
     expect(read(placed(0.2)).links).toEqual(["east west well ≈ 40 ms"]);
     expect(read(placed(1.5)).links).toEqual(["east west well"]);
     const columns = { ...WAN.columns, rttMs: Float32Array.of(1, 12) };
-    expect(read({ ...placed(1.5), columns }).links).toEqual(["east west well 12 ms from here"]);
+    expect(read({ ...placed(1.5), columns }).links).toEqual(["east west well"]);
   });
 
-  it("of 20 datacenters has 19 links, and names only members in trouble", () => {
+  it("of 20 datacenters has 19 links, and flags only the one in trouble", () => {
     const names = numbered("dc", 20).split(" ");
     const wan = poolOf("wan", {
       ...Object.fromEntries(names.map((name) => [name, numbered(`${name}-s`, 3)])),
       dc7: "dc7-s1 dc7-s2:failed",
     });
-    const { picture, dots } = read(wan);
+    const { picture } = read(wan);
     expect(picture.cards.map(({ title }) => title)).toEqual(names);
     expect(picture.links).toHaveLength(19);
-    expect(dots).toEqual(["dc7-s2: server, failed 6 s"]);
+    expect(picture.cards.flatMap(({ flag }) => (flag ? textOf(flag.label) : []))).toEqual([
+      "dc7-s2.dc7 failed",
+    ]);
   });
 });
 
@@ -178,6 +213,19 @@ describe("members", () => {
     const [card] = read(poolOf("lan", { east: `${numbered("web-", 30)} east-s1 db-1:failed` })).picture.cards;
     expect(card?.dots.map(({ id }) => id)).toEqual([30, 31]);
     expect(card?.crowd).toEqual([...Array(30).keys()]);
+  });
+
+  it("don't include our observer, which is a mark on its pool's box", () => {
+    const view = poolOf("lan", { "": "laptop", east: "east-s1 east-c1" });
+    const tags = ["role", "observer", "by", "lanekeeper"];
+    view.columns.tags[0] = view.tagSets.length;
+    const { cards, picture } = read({
+      ...view,
+      strings: [...view.strings, ...tags],
+      tagSets: [...view.tagSets, tags.map((_, at) => view.strings.length + at)],
+    });
+    expect(cards).toEqual(["east: 1 of 1 server · 1 client"]);
+    expect(picture.cards[0]?.observers).toEqual([0]);
   });
 
   it("of which only the name is known stay in the box of their LAN pool", () => {

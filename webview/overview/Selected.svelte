@@ -1,0 +1,96 @@
+<script lang="ts">
+  /** The details of the member, box or link that is selected in the picture. */
+  import type { Snippet } from "svelte";
+  import { liveAmong, rowsNamedBy } from "../../engine/view/report/places.ts";
+  import { stateAt } from "../../engine/view/wholeCluster.ts";
+  import Button from "../controls/Button.svelte";
+  import Details from "../controls/Details.svelte";
+  import { t } from "../l10n.ts";
+  import MemberDetails from "../members/MemberDetails.svelte";
+  import ForceLeave from "../remediation/ForceLeave.svelte";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { cardDetails, linkDetails, type PartDetails } from "./details.ts";
+  import { canPing } from "./findingActions.ts";
+  import type { Group } from "./groups.ts";
+  import { endsText, KIND_SIGNS, type Link } from "./links.ts";
+  import { openGroup } from "./open.ts";
+  import type { Picture } from "./picture.ts";
+  import Problems from "./Problems.svelte";
+  import RulesButton from "./RulesButton.svelte";
+
+  let { picture, onrules }: { picture: Picture; onrules: (link: Link) => void } = $props();
+
+  const { selection } = dashboard;
+  const { report } = $derived(dashboard);
+  const { whole } = $derived(picture);
+  const [row] = $derived(selection.ids.size === 1 ? selection.ids : []);
+  const card = $derived(picture.cards.find(({ key }) => key === selection.part));
+  const link = $derived(picture.links.find(({ key }) => key === selection.part));
+
+  let panel: HTMLElement;
+  let opener: HTMLElement | null = null;
+
+  // The keyboard's focus goes into the details, and back when they close.
+  $effect(() => {
+    if (row === undefined && selection.part === undefined) {
+      if (document.hasFocus()) opener?.focus();
+      opener = null;
+    } else if (!panel.contains(document.activeElement)) {
+      document.querySelector(".picture :focus")?.scrollIntoView({ block: "nearest" });
+      opener = document.querySelector(".picture :focus-visible");
+      if (opener !== null) panel.querySelector("button")?.focus();
+    }
+  });
+</script>
+
+{#snippet part(
+  { kind, state, since, facts, accounts, problems }: PartDetails,
+  { view }: Group,
+  action: Snippet,
+)}
+  <p class="part-state kind-{kind}"><span aria-hidden="true">{KIND_SIGNS[kind]}</span> {state}</p>
+  <p class="quiet">{since}</p>
+  {#each facts as fact (fact)}<p>{fact}</p>{/each}
+  {#if accounts.length > 0}
+    <h3>{t`As seen by`}</h3>
+    <ul>
+      {#each accounts as account, at (at)}<li>{account}</li>{/each}
+    </ul>
+  {/if}
+  <Problems {problems} />
+  <p class="offers-row">
+    {#if canPing(view) && liveAmong(problems).length === 0}
+      <Button
+        label={t`Check Pool Health…`}
+        look="tool"
+        needsPool
+        onclick={() => dashboard.send("poolCommand", { command: "checkHealth", pool: view.info.id })}
+      />
+    {/if}
+    {@render action()}
+  </p>
+{/snippet}
+
+<div class="selected" bind:this={panel}>
+  {#if card !== undefined}
+    {#snippet members()}<Button
+        label={t`Show Members`}
+        look="tool"
+        onclick={() => openGroup(card)}
+      />{/snippet}
+    <Details title={card.title}>{@render part(cardDetails(card), card, members)}</Details>
+  {:else if link !== undefined}
+    {#snippet rules()}<RulesButton {link} look="tool" {onrules} />{/snippet}
+    <Details title={endsText(link)}>{@render part(linkDetails(link), link.to, rules)}</Details>
+  {:else if row !== undefined && row < whole.view.count}
+    {@const place = whole.placeOf(row)}
+    <MemberDetails {...place}>
+      {#if report.isCalm && stateAt(place) === "failed"}
+        <p>{t`Force-leave a member only if it is gone for good.`}</p>
+        <p class="offers-row"><ForceLeave view={place.view} members={[place.id]} /></p>
+      {:else}
+        <Problems problems={report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))} />
+      {/if}
+    </MemberDetails>
+  {/if}
+</div>

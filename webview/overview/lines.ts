@@ -1,0 +1,84 @@
+/** The picture's links and suspicions as SVG paths between the laid-out boxes. */
+import type { Link } from "./links.ts";
+import type { Picture } from "./picture.ts";
+
+export interface Box {
+  readonly left: number;
+  readonly top: number;
+  readonly right: number;
+  readonly bottom: number;
+}
+
+/** The way of a link: out of the box `near`, along a lane of the aisle, and through its label into the box `far`. */
+interface Route {
+  readonly link: Link;
+  readonly near: string;
+  readonly far: string;
+  /** Links of one kind leave a box at the same point and share a lane, so that many look like one with branches. */
+  readonly start: string;
+  /** From the middle of the aisle. */
+  readonly lanePx: number;
+}
+
+const LANES_PX = [10, -10, 16, -16];
+const CORNER_PX = 10;
+
+/** Healthy links keep the middle lane. They come first, so that the others are drawn over them. */
+export function routesOf({ cards, links }: Picture): Route[] {
+  const routes = links.map((link) => {
+    const [near, far] = link.to.key === cards[0]?.key ? [link.to, link.from] : [link.from, link.to];
+    return { link, near: near.key, far: far.key, start: `${link.kind}-${near.key}`, lanePx: 0 };
+  });
+
+  const troubled = routes.filter(({ link }) => link.kind !== "well");
+  const starts = [...new Set(troubled.map(({ start }) => start))];
+  return [
+    ...routes.filter(({ link }) => link.kind === "well"),
+    ...troubled.map((route) => ({
+      ...route,
+      lanePx: LANES_PX[starts.indexOf(route.start) % LANES_PX.length] ?? 0,
+    })),
+  ];
+}
+
+function centerOf({ left, top, right, bottom }: Box): readonly [number, number] {
+  return [(left + right) / 2, (top + bottom) / 2];
+}
+
+/** "" until all its boxes have been measured. */
+export function routePath(route: Route, boxes: ReadonlyMap<string | undefined, Box>): string {
+  const anchors = [`group-${route.near}`, route.start, "lanes", route.link.key, `group-${route.far}`];
+  const [near, start, lanes, label, far] = anchors.map((anchor) => boxes.get(anchor));
+  if (!near || !start || !lanes || !label || !far) return "";
+
+  const x = centerOf(lanes)[0] + route.lanePx;
+  const edgeOf = ({ left, right }: Box): number => (left < x ? right : left);
+  const [x1, y1] = [edgeOf(near), centerOf(start)[1]];
+  const [x2, y2] = [edgeOf(far), centerOf(label)[1]];
+
+  const radius = Math.min(CORNER_PX, Math.abs(y2 - y1) / 2);
+  const towards = (from: number, to: number): number => from + radius * Math.sign(to - from);
+  const intoLane = `H${towards(x, x1)}Q${x} ${y1} ${x} ${towards(y1, y2)}`;
+  const outOfLane = `V${towards(y2, y1)}Q${x} ${y2} ${towards(x, x2)} ${y2}`;
+  return `M${x1} ${y1}${intoLane}${outOfLane}H${x2}`;
+}
+
+const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.19 };
+
+/** An arc from one dot to another that bends upwards, where it covers no name. It ends with an arrowhead. */
+export function arrowPath(from: Box, to: Box): string {
+  const [x1, y1] = centerOf(from);
+  const [x2, y2] = centerOf(to);
+  const length = Math.hypot(x2 - x1, y2 - y1) || 1;
+  const bend = (x2 < x1 ? -1 : 1) * Math.min(ARROW.bendShareMax, ARROW.bendPxMax / length);
+  const viaX = (x1 + x2) / 2 + bend * (y2 - y1);
+  const viaY = (y1 + y2) / 2 - bend * (x2 - x1);
+  const radius = (to.right - to.left) / 2 + ARROW.gapPx;
+  const towardsVia = (x: number, y: number, distance: number, turn = 0): string => {
+    const angle = Math.atan2(viaY - y, viaX - x) + turn;
+    return `${x + distance * Math.cos(angle)} ${y + distance * Math.sin(angle)}`;
+  };
+  const tip = towardsVia(x2, y2, radius);
+  const barb = (side: 1 | -1): string => towardsVia(x2, y2, radius + ARROW.headPx, side * ARROW.headRadians);
+  return `M${towardsVia(x1, y1, radius)}Q${viaX} ${viaY} ${tip}M${barb(-1)}L${tip}L${barb(1)}`;
+}
