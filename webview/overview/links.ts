@@ -208,7 +208,7 @@ function wanLink(from: Group, to: Group, whole: WholeCluster, report: Report): D
 
 /** Whether no server at this end could show that the link works. Accusations that the report dismisses don't count. */
 function isMissing({ view, ids, datacenter }: Group, whole: WholeCluster, report: Report): boolean {
-  if (problemsAt(report, datacenter, view).length === 0) return false;
+  if (whole.isOutdated(view) || problemsAt(report, datacenter, view).length === 0) return false;
 
   const lists = [view.columns.state, whole.statesIn(view)];
   return !ids.some((id) => lists.every((states) => stateOf(states[id]) === "alive"));
