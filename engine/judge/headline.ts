@@ -50,6 +50,7 @@ const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
   tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
   clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
   notReporting: ({ place, who }) => msg`${who} may no longer reach the servers of ${place}`,
+  split: ({ place }) => splitIn(place),
   cutOff: ({ place, who }) => msg`${who} runs, but is probably cut off from ${place}`,
 } satisfies Partial<Record<FindingKind, (words: Words) => Message>>;
 
@@ -163,17 +164,26 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
     return FINDINGS[kind]?.({ place, who, count, isCertain, isLeaderless }) ?? title;
   }
 
+  // These lists change every few seconds, so the rows have the names. A suspect's accuser may be the one at fault.
+  if (kind === "offWan" && problem.status === "warning") return msg`Gossip over the WAN is unsteady`;
+  if (kind === "suspect" && count > 1) return msg`Several members of ${place} are suspected`;
+  if (kind === "serverLeft" && count > 1) return msg`Several servers of ${place} have just left`;
+
   if ((kind === "failed" || kind === "suspect") && count > 0) {
     const down = check === "wan" ? who : membersOf(names, place, seen);
     return kind === "failed"
       ? msg`${down} ${count}{has|have} failed`
       : msg`${down} ${count}{is|are} suspected`;
   }
-  if (kind === "split") return msg`Gossip in ${place} is split in two`;
+  if (kind === "split") return splitIn(place);
   if (kind !== "gap" || check === "wan" || seen.hasLogs) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`
     : msg`Some members of ${place} don't answer reliably`;
+}
+
+function splitIn(place: Message): Message {
+  return msg`Gossip in ${place} is split in two`;
 }
 
 function merged(

@@ -3,15 +3,15 @@ import type * as vscode from "vscode";
 import {
   faultText,
   parseDatacenters,
-  USUAL_TURNS,
   type ClusterSpec,
   type Fault,
   type FaultRequest,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { askText, pickOne } from "../quickInput.ts";
+import { askText, chooseOne, pickOne } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
+import { faultMenu } from "./faultMenu.ts";
 import type { ClusterStart, TestCluster } from "./testCluster.ts";
 
 type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> & { readonly isEncrypted?: boolean };
@@ -129,12 +129,8 @@ async function askShape(): Promise<Shape | undefined> {
   if (text === undefined || !datacenters.ok) return undefined;
 
   const kinds = [
-    { label: t`Consul on loopback, with a Serf cluster beside it`, product: "consul", runs: "sockets" },
-    {
-      label: t`Consul in simulated time, with a Serf cluster beside it`,
-      product: "consul",
-      runs: "simulated",
-    },
+    { label: t`Consul on loopback`, product: "consul", runs: "sockets" },
+    { label: t`Consul in simulated time`, product: "consul", runs: "simulated" },
     { label: t`Serf on loopback`, product: "serf", runs: "sockets" },
     { label: t`Serf in simulated time`, product: "serf", runs: "simulated" },
   ] as const;
@@ -149,9 +145,7 @@ async function askShape(): Promise<Shape | undefined> {
   if (key === undefined) return undefined;
 
   const { product, runs } = kind;
-  const isTaken = datacenters.value.some(({ name }) => name === SERF_CLUSTER.name);
-  const beside = product === "consul" && !isTaken ? [SERF_CLUSTER] : [];
-  return { product, runs, datacenters: [...datacenters.value, ...beside], isEncrypted: key.isEncrypted };
+  return { product, runs, datacenters: datacenters.value, isEncrypted: key.isEncrypted };
 }
 
 /** The first of `wan`, `wan-2` and so on that no test cluster has. */
@@ -183,76 +177,10 @@ async function askTarget({ status }: TestCluster): Promise<string | undefined> {
   return chosen?.label;
 }
 
-async function askKind({ status }: TestCluster, who: string): Promise<Fault | undefined> {
-  const agents = status?.agents ?? [];
-  const datacenters = [...new Set(agents.map(({ datacenter }) => datacenter))];
-  const isDatacenter = datacenters.includes(who);
-  const others = isDatacenter ? datacenters.filter((name) => name !== who) : ["all"];
-  const home = isDatacenter ? who : agents.find(({ name }) => name === who)?.datacenter;
-  const pool = agents.filter(({ datacenter }) => datacenter === home).map(({ name }) => name);
-  const troubles = isDatacenter ? poolTroubles(pool) : memberTroubles(who, pool);
-  const items = [...faultsOf(who, others, isDatacenter), ...troubles].map((fault) => ({
+function askKind({ status }: TestCluster, who: string): Promise<Fault | undefined> {
+  return chooseOne(faultMenu(status?.agents ?? [], who), t`What should happen to ${who}?`, (fault) => ({
     label: textOf(faultText(fault)),
-    fault,
   }));
-  const chosen = await pickOne(items, { placeHolder: t`What should happen to ${who}?` });
-  return chosen?.fault;
-}
-
-function faultsOf(who: string, others: readonly string[], isDatacenter: boolean): Fault[] {
-  const targets = [who];
-  const link = { from: targets, to: others, isOneWay: false };
-  return [
-    { kind: "kill", targets },
-    { kind: "pause", targets },
-    { kind: "slow", targets, ...USUAL_TURNS.slow },
-    { kind: "clockSlow", targets, rate: 0.25 },
-    { kind: "leave", targets },
-    ...(others.length === 0 ? [] : betweenFaults(link)),
-    { kind: "wrongKey", targets },
-    ...(isDatacenter ? [{ kind: "rogueJoin", targets } as const] : []),
-  ];
-}
-
-/** The everyday troubles of one member. The link that is cut leads to the next member of its pool. */
-function memberTroubles(who: string, pool: readonly string[]): Fault[] {
-  const targets = [who];
-  const next = pool[(pool.indexOf(who) + 1) % pool.length] ?? who;
-  return [
-    { kind: "blockUdp", targets },
-    { kind: "blockTcp", targets },
-    { kind: "dropLarge", targets, bytesMax: 400 },
-    ...(next === who ? [] : [{ kind: "partition", from: targets, to: [next], isOneWay: false } as const]),
-    { kind: "flap", targets, ...USUAL_TURNS.flap },
-    { kind: "wrongAddress", targets },
-    { kind: "duplicateName", targets },
-  ];
-}
-
-/** A pool that is split in two halves, or whose halves never joined. */
-function poolTroubles(pool: readonly string[]): Fault[] {
-  if (pool.length < 2) return [];
-  const middle = Math.ceil(pool.length / 2);
-  return [
-    { kind: "partition", from: pool.slice(0, middle), to: pool.slice(middle), isOneWay: false },
-    { kind: "separate", targets: pool.slice(middle) },
-  ];
-}
-
-function betweenFaults(link: {
-  readonly from: readonly string[];
-  readonly to: readonly string[];
-  readonly isOneWay: boolean;
-}): Fault[] {
-  return [
-    { kind: "partition", ...link },
-    { kind: "partition", ...link, isOneWay: true },
-    { kind: "loss", probability: 0.2, ...link },
-    { kind: "loss", probability: 0.5, ...link },
-    { kind: "delay", delayMs: 300, jitterMs: 200, ...link },
-    { kind: "duplicate", probability: 0.3, ...link },
-    { kind: "reorder", probability: 0.3, byMs: 300, ...link },
-  ];
 }
 
 async function askDuration(): Promise<{ readonly forMs: number | undefined } | undefined> {

@@ -73,7 +73,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await workbench.quickInput
       .locator("input.input")
       .first()
-      .fill("us-east-1=5+135,us-west-2=3+87,eu-central-1=3+64");
+      .fill("us-east-1=5+135,us-west-2=3+87,eu-central-1=3+67");
     await workbench.answer();
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Not encrypted").click();

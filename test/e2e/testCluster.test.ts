@@ -127,7 +127,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await bar.waitFor({ state: "detached" });
   });
 
-  it("shows all of 1,000 members in ten datacenters, and the three of the Serf cluster", async () => {
+  it("shows all of 1,000 members in ten datacenters", async () => {
     const clients = [88, 90, 92, 94, 96, 98, 100, 102, 104, 106];
     const sizes = clients.map((count, at) => `site${at}=3+${count}`).join();
     await workbench.run("View: Close All Editors");
@@ -145,10 +145,10 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
       await box.getByText(`3 of 3 servers · ${count} clients`, { exact: true }).waitFor();
     }
     expect(await dashboard.locator(".link-label.kind-well").count()).toBe(9);
-    await dashboard.locator(".foot", { hasText: "1,003 alive · 0 suspect · 0 failed · 0 left" }).waitFor();
+    await dashboard.locator(".foot", { hasText: "1,000 alive · 0 suspect · 0 failed · 0 left" }).waitFor();
     await workbench.screenshot("cluster-1000");
     await dashboard.getByRole("tab", { name: "Members" }).click();
-    expect(await dashboard.getByRole("grid").getAttribute("aria-rowcount")).toBe("1004");
+    expect(await dashboard.getByRole("grid").getAttribute("aria-rowcount")).toBe("1001");
   });
 
   it("shows an error and no members after a damaged message, until it is loaded again", async () => {
@@ -160,6 +160,6 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await dashboard.getByRole("alert").getByText("damaged data").waitFor();
     expect(await dashboard.locator(".frame").innerText()).not.toMatch(/alive|failed/);
     await dashboard.getByRole("button", { name: "Load Again" }).click();
-    await dashboard.locator(".foot", { hasText: "1,003 alive" }).waitFor();
+    await dashboard.locator(".foot", { hasText: "1,000 alive" }).waitFor();
   });
 });

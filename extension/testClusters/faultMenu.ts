@@ -1,0 +1,72 @@
+/** The faults that *Inject Fault…* offers. No VS Code here. */
+import { USUAL_TURNS, type Fault } from "../../engine/index.ts";
+
+/** `who` is the name of a datacenter or of an agent. */
+export function faultMenu(
+  agents: readonly { readonly name: string; readonly datacenter: string }[],
+  who: string,
+): Fault[] {
+  const datacenters = [...new Set(agents.map(({ datacenter }) => datacenter))];
+  const isDatacenter = datacenters.includes(who);
+  const others = isDatacenter ? datacenters.filter((name) => name !== who) : ["all"];
+  const home = isDatacenter ? who : agents.find(({ name }) => name === who)?.datacenter;
+  const pool = agents.filter(({ datacenter }) => datacenter === home).map(({ name }) => name);
+  const troubles = isDatacenter ? poolTroubles(pool) : memberTroubles(who, pool);
+  return [...faultsOf(who, others, isDatacenter), ...troubles];
+}
+
+function faultsOf(who: string, others: readonly string[], isDatacenter: boolean): Fault[] {
+  const targets = [who];
+  const link = { from: targets, to: others, isOneWay: false };
+  return [
+    { kind: "kill", targets },
+    { kind: "pause", targets },
+    { kind: "slow", targets, ...USUAL_TURNS.slow },
+    { kind: "clockSlow", targets, rate: 0.25 },
+    { kind: "leave", targets },
+    ...(others.length === 0 ? [] : betweenFaults(link)),
+    { kind: "wrongKey", targets },
+    ...(isDatacenter ? [{ kind: "rogueJoin", targets } as const] : []),
+  ];
+}
+
+/** The everyday troubles of one member. The link that is cut leads to the next member of its pool. */
+function memberTroubles(who: string, pool: readonly string[]): Fault[] {
+  const targets = [who];
+  const next = pool[(pool.indexOf(who) + 1) % pool.length] ?? who;
+  return [
+    { kind: "blockUdp", targets },
+    { kind: "blockTcp", targets },
+    { kind: "dropLarge", targets, bytesMax: 400 },
+    ...(next === who ? [] : [{ kind: "partition", from: targets, to: [next], isOneWay: false } as const]),
+    { kind: "flap", targets, ...USUAL_TURNS.flap },
+    { kind: "wrongAddress", targets },
+    { kind: "duplicateName", targets },
+  ];
+}
+
+/** A pool that is split in two halves, or whose halves never joined. */
+function poolTroubles(pool: readonly string[]): Fault[] {
+  if (pool.length < 2) return [];
+  const middle = Math.ceil(pool.length / 2);
+  return [
+    { kind: "partition", from: pool.slice(0, middle), to: pool.slice(middle), isOneWay: false },
+    { kind: "separate", targets: pool.slice(middle) },
+  ];
+}
+
+function betweenFaults(link: {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  readonly isOneWay: boolean;
+}): Fault[] {
+  return [
+    { kind: "partition", ...link },
+    { kind: "partition", ...link, isOneWay: true },
+    { kind: "loss", probability: 0.2, ...link },
+    { kind: "loss", probability: 0.5, ...link },
+    { kind: "delay", delayMs: 300, jitterMs: 200, ...link },
+    { kind: "duplicate", probability: 0.3, ...link },
+    { kind: "reorder", probability: 0.3, byMs: 300, ...link },
+  ];
+}
