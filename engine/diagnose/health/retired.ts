@@ -14,10 +14,11 @@ export function isRetired(
   servers: readonly HealthMember[],
   raft: RaftCluster | undefined,
 ): boolean {
-  if (raft === undefined || !isOutOfRaft(server, raft)) return false;
+  // While Raft is unread, only having watched its replacement shows that.
+  if (raft === undefined ? server.state !== "left" : !isOutOfRaft(server, raft)) return false;
 
   const expected = Math.max(0, ...servers.map(expectedServers));
-  const voters = raft.answers.map(({ peers }) => peers.filter(({ voter }) => voter).length);
+  const voters = (raft?.answers ?? []).map(({ peers }) => peers.filter(({ voter }) => voter).length);
   return [...voters, ...countsSince(server, servers)].some((count) => isFullSet(count, expected));
 }
 

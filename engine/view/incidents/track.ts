@@ -99,8 +99,7 @@ export function track(
 
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
-    const waitMs = own === undefined || isWorse(symptom, own.symptoms) ? waitFor(problem, symptom) : 0;
-    if (nowMs - sinceMs < waitMs) {
+    if (nowMs - sinceMs < waitFor(problem, symptom)) {
       pending.push({ ...symptom, sinceMs });
       continue;
     }

@@ -11,6 +11,8 @@ import type { EarlierAlert } from "./earlierAlerts.ts";
 const PAUSES_MS = [1_000, 5_000, 20_000];
 /** The pause after further failures, and between repeats for a receiver that keeps alarms. */
 const REPEAT_MS = 60_000;
+/** New words reach such a receiver sooner, since somebody may be reading the old advice. */
+const REWORD_MS = 5_000;
 const RETRY_AFTER_MAX_MS = 3_600_000;
 /** Long, so that an alarm doesn't look resolved just because Lanekeeper has stopped. */
 const LASTS_MS = 24 * 3_600_000;
@@ -65,13 +67,15 @@ export class Pager {
     return [...this.pages.values()].flat().some(({ alarm }) => isSameAlert(alarm.labels, labels));
   }
 
-  /** Gives an open incident's alerts their current words, for the next repeat. */
+  /** Gives an open incident's alerts their current words. */
   reword(incident: Incident, report: Report): void {
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
       const problem = problemOf(incident, report);
       const last = problem === undefined ? page.alarm.text : pageText(pool, problem, report);
       const text = incident.unreadSinceMs === undefined ? last : t`${pool}: ${unreadSentence(incident)}`;
+      if (text !== page.alarm.text && this.receiver.ends === "resolved")
+        page.dueAtMs = Math.min(page.dueAtMs, this.clock() + REWORD_MS);
       page.alarm = { ...page.alarm, text, incident };
     }
   }

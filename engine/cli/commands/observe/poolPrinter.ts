@@ -6,6 +6,7 @@ import { t, textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/updateSink.ts";
+import { ownDatacenter } from "../../../view/datacenters.ts";
 import type { ViewDelta } from "../../../view/delta.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { eventSentence } from "../../../view/eventWords.ts";
@@ -73,7 +74,7 @@ export class PoolPrinter implements UpdateSink {
   ) {
     const first = this.view();
     this.summary = new HealthSummary(first);
-    this.showLeaders = leaderChanges(first);
+    this.showLeaders = leaderChanges(first, (datacenter) => this.tellsLeaderOf(datacenter));
     this.lastPlan = planCommand(first, pool);
   }
 
@@ -98,6 +99,13 @@ export class PoolPrinter implements UpdateSink {
     this.showLeaders(delta);
     // The events that announce these findings follow at once, and are printed first.
     if (delta.findings !== undefined) queueMicrotask(() => this.followFindings());
+  }
+
+  /** Several pools may know a datacenter's leader. Its own LAN pool has the name. */
+  private tellsLeaderOf(datacenter: string): boolean {
+    const { own, pools } = this.pool.cluster().whole;
+    const lan = pools.find(({ view }) => view.info.poolType === "lan" && ownDatacenter(view) === datacenter);
+    return (lan?.view ?? own).info.id === this.pool.view().info.id;
   }
 
   private printEvents(events: readonly PoolEvent[]): void {
@@ -188,11 +196,11 @@ export function printIncident(
 }
 
 /** Returns a handler that prints leader changes. It uses standard error, because scripts read the events on stdout. */
-function leaderChanges(first: PoolView): (delta: ViewDelta) => void {
+function leaderChanges(first: PoolView, isTold: (datacenter: string) => boolean): (delta: ViewDelta) => void {
   const leaders = new Map(first.servers?.map(({ cluster, leader }) => [cluster, leader]));
   return ({ servers = [], atMs }) => {
     const changed = servers.filter(
-      ({ cluster, leader }) => leader !== undefined && leader !== leaders.get(cluster),
+      ({ cluster, leader }) => leader !== undefined && leader !== leaders.get(cluster) && isTold(cluster),
     );
     for (const { cluster, leader } of changed) leaders.set(cluster, leader);
     for (const sentence of leaderSentences(changed)) warn(`${clockText(atMs)}  ${textOf(sentence)}`);
