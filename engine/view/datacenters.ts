@@ -4,7 +4,7 @@ import { hasRaft, isWanPool } from "../base/products.ts";
 import { countsServers } from "./findingKinds.ts";
 import { wholeText } from "./formatting.ts";
 import { hasLeft, isActive, takesPart } from "./memberStates.ts";
-import { roleOf } from "./role.ts";
+import { isObserver, roleOf } from "./role.ts";
 import {
   addressOf,
   memberDatacenter,
@@ -20,18 +20,19 @@ import {
 export function ownDatacenter(view: PoolView): string {
   const { edges, reporters, info, columns } = view;
   if (info.poolType === "lan" && edges[0] !== undefined) return edges[0].from;
-  const runs = (code: number | undefined): boolean => isActive(stateOf(code));
-  const running = reporters.find(({ member = -1 }) => runs(columns.state[member]));
-  return memberDatacenter(view, running?.member ?? Math.max(0, columns.state.findIndex(runs)));
+  const isAgent = (id: MemberId): boolean => isActive(stateOf(columns.state[id])) && !isObserver(view, id);
+  const asked = reporters.find(({ member = -1 }) => isAgent(member))?.member;
+  const first = columns.state.findIndex((_, id) => isAgent(id));
+  return memberDatacenter(view, asked ?? Math.max(0, first));
 }
 
 /**
  * The member's datacenter. For a member that failed long ago, gossip keeps only the name, so this falls back to a LAN
- * pool's own datacenter, or to the name's suffix in a WAN pool.
+ * pool's own datacenter, or to the name's suffix in a WAN pool. An observer is where it has joined.
  */
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
-  if (tagged !== "" || addressOf(view, id) !== "") return tagged;
+  if (tagged !== "" || (addressOf(view, id) !== "" && !isObserver(view, id))) return tagged;
   if (view.info.poolType === "lan") return ownDatacenter(view);
   const [, suffix = ""] = /\.([^.]+)$/.exec(memberName(view, id)) ?? [];
   return hasRaft(view.info.kind) ? suffix : "";
@@ -78,7 +79,7 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
   const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
   if (servers.length === 0) return { counts: headCount(group, "member").join(", "), leader: "", spare: "" };
-  const clients = ids.filter((id) => !isServer(view, id));
+  const clients = ids.filter((id) => !isServer(view, id) && !isObserver(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
   // A summary counts only voters. If it has more running than we see, it goes beyond this side or is out of date.
   const name = shownDatacenter(view, servers[0] ?? 0);

@@ -86,6 +86,11 @@ export function isOver({ columns }: PoolView, { kind, members }: FindingRow): bo
   return kind === "pools" && members.length > 0 && members.every((id) => isGone(stateOf(columns.state[id])));
 }
 
+/** Whether a real pool is read on its gossip port, by a guest or by a member. */
+export function isByGossip({ info }: PoolView): boolean {
+  return info.attach === "shadow" || info.attach === "member";
+}
+
 /** Only guests and API readers poll. Other sources push their changes. */
 function isPolled({ info }: PoolView): boolean {
   return info.attach === "shadow" || info.attach === "api";

@@ -68,6 +68,8 @@ describe("in a Consul datacenter", () => {
       Promise.resolve(server.log().includes("skipping reconcile of node")),
     );
     expect(await catalog(server)).not.toContain("obs");
+    await pool.askServers();
+    await eventually("its leader", () => Promise.resolve(pool.snapshot().servers?.[0]?.leader === "srv"));
     await pool.detach();
     await eventually("the pool to see it leave", async () =>
       (await server.members()).some(({ name, status }) => name === "obs" && status === "left"),
@@ -77,7 +79,7 @@ describe("in a Consul datacenter", () => {
   });
 
   it.skipIf(isSkipped).each([
-    ["the WAN pool", 8302, "wan", {}, /only Consul servers join/],
+    ["the WAN pool", 8302, "wan", {}, /admits only servers/],
     ["the WAN pool, called a LAN", 8302, "lan", {}, /is a member of a WAN pool/],
     ["a pool marked production", 8301, "lan", { environment: "production" }, /marked as production/],
   ] as const)("nobody joins %s", async (_, port, poolType, more, reason) => {

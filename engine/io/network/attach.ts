@@ -436,6 +436,7 @@ export async function attachMember(
     ranges: validCidrs(request.confirmedCidrs),
   });
   const started = await pool.start();
+  if (started.ok && request.asksServers === true) await pool.askServers();
   return started.ok ? ok(pool) : started;
 }
 

@@ -7,6 +7,8 @@ import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { MemberContact, TICK_MS } from "../../observe/client/connection/memberContact.ts";
+import { GuestTransport } from "../../observe/client/guest/guestTransport.ts";
+import { ServerPoll, type Suspicion as SuspectedServer } from "../../observe/client/raft/serverPoll.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import { laneGuard } from "../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
@@ -26,10 +28,12 @@ import {
   type PoolProblem,
   type PoolView,
 } from "../../view/view.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
 import type { Vitals } from "../../view/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { Keyring } from "../../protocol/wire/encryption.ts";
 import { epochMs, now, wallMs } from "../clock.ts";
+import { Driver } from "./driver.ts";
 import { FedPool, ownTable } from "./poolFeed.ts";
 import { WireTap } from "./wireTap.ts";
 import { LiveMember } from "./liveMember.ts";
@@ -61,6 +65,7 @@ export class MemberPool extends FedPool implements PoolSource {
   private readonly addresses: Set<string>;
   private readonly tap: WireTap;
   private readonly contact: MemberContact;
+  private serverPoll: Driver<SuspectedServer, never> | undefined;
   private ticking: NodeJS.Timeout | undefined;
   private reading: NodeJS.Timeout | undefined;
   private hasWithdrawn = false;
@@ -123,6 +128,30 @@ export class MemberPool extends FedPool implements PoolSource {
     return fail(notJoined(this.options.seed, failures[0]?.reason ?? msg`no answer`));
   }
 
+  /** Begins to ask the servers who leads, where a guest may, and resolves after the first round. */
+  askServers(): Promise<void> {
+    const { observer } = this;
+    const { label, seed, ranges, identity } = this.options;
+    const transport = new GuestTransport({ label }, [seed], ranges);
+    const listMembers = () => (this.hasWithdrawn ? [] : observer.findings.members());
+    observer.onSuspicion = (suspect) => this.serverPoll?.command({ suspect });
+
+    return new Promise((resolve) => {
+      const poll = new ServerPoll(transport, listMembers, (reports) => {
+        observer.raft.handleServers(wallMs(), reports);
+        this.notify();
+        resolve();
+      });
+      this.serverPoll = new Driver(poll, () => undefined);
+      this.serverPoll.startDialing(identity.address.ip);
+    });
+  }
+
+  setRaft(raft: SharedRaft): void {
+    this.observer.raft.handleShared(wallMs(), raft);
+    this.notify();
+  }
+
   wireMessages(request: WireRequest): WireAnswer {
     return this.tap.answer(request);
   }
@@ -131,6 +160,7 @@ export class MemberPool extends FedPool implements PoolSource {
   async detach(): Promise<void> {
     if (this.isDetached) return;
     this.isDetached = true;
+    this.serverPoll?.end();
     clearInterval(this.ticking);
     clearTimeout(this.reading);
     const gone = this.hasWithdrawn ? this.gone : this.member.leave();

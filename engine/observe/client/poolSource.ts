@@ -34,7 +34,7 @@ export interface PoolSource {
   keyring?(): Promise<KeyringAnswer>;
   /** The messages sent and received since the last request; absent if the source sees no packets. */
   wireMessages?(request: WireRequest): WireAnswer;
-  /** Takes what APIs of the same cluster report of Raft; absent unless it is a guest. */
+  /** Takes what APIs of the same cluster report of Raft. */
   setRaft?(raft: SharedRaft): void;
   /** Stops and frees everything; a member leaves gracefully first. */
   detach(): Promise<void>;

@@ -2,14 +2,14 @@
 import { productOfRole, PRODUCTS, type RaftKind } from "../../base/products.ts";
 import { agentFacts } from "../../protocol/products/agentFacts.ts";
 import { serversOf } from "../../view/federation.ts";
-import { leadershipIn } from "../../view/poolFacts.ts";
+import { isByGossip, leadershipIn } from "../../view/poolFacts.ts";
 import { isApiOf } from "../../view/sameCluster.ts";
 import { isLeaderRead } from "../../view/servers.ts";
 import type { PoolView } from "../../view/view.ts";
 
 /** The product whose servers haven't said who leads, and may need TLS for it. Nomad's tags don't say whether they do. */
 export function productBehindTls(view: PoolView): RaftKind | undefined {
-  if (view.info.attach !== "shadow" || leadershipIn(view).some(isLeaderRead)) return undefined;
+  if (!isByGossip(view) || leadershipIn(view).some(isLeaderRead)) return undefined;
 
   for (const { tags } of serversOf(view)) {
     const product = productOfRole(tags["role"]);

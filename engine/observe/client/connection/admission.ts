@@ -33,18 +33,12 @@ export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): 
       GUEST,
     );
   }
-  if (poolType === "wan") {
-    return refused(
-      msg`${name} is a WAN pool: only Consul servers join a WAN pool, and an observer that joined as one would appear in the catalog.`,
-      GUEST,
-    );
-  }
-  return PRODUCTS[kind].onlyServersGossip ? onlyServersJoin(name) : undefined;
+  return poolType === "wan" || PRODUCTS[kind].onlyServersGossip ? onlyServersJoin(name) : undefined;
 }
 
-/** Nomad servers reject any other member, which would then have a one-sided view of the pool. */
+/** Nomad's servers reject any other member. In Consul's WAN pool, an observer would appear in the catalog. */
 function onlyServersJoin(pool: string): PoolProblem {
-  return refused(msg`${pool} is a pool of Nomad servers, which only servers join.`, GUEST);
+  return refused(msg`${pool} admits only servers, so Lanekeeper observes it as a guest.`, "");
 }
 
 /** Why we must not join the pool that the guest saw; undefined if we may. */

@@ -39,13 +39,13 @@ describe("nobody joins", () => {
       identity,
       /marked as production/,
     ],
-    ["a WAN pool", viewOf(members, { poolType: "wan" }), identity, /only Consul servers join/],
-    ["a pool of Nomad servers", viewOf(members, { kind: "nomad" }), identity, /only servers join/],
+    ["a WAN pool", viewOf(members, { poolType: "wan" }), identity, /admits only servers/],
+    ["a pool of Nomad servers", viewOf(members, { kind: "nomad" }), identity, /admits only servers/],
     [
       "a pool whose members are Nomad servers",
       viewOf([["n1.eu", "10.0.0.1", { role: "nomad", region: "eu" }]]),
       identity,
-      /only servers join/,
+      /admits only servers/,
     ],
     [
       "under a name that the pool knows",
