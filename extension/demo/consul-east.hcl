@@ -3,5 +3,4 @@ datacenter = "east"
 data_dir = "/opt/consul/east"
 server = true
 bind_addr = "127.71.1.1"
-retry_join = ["127.71.1.2", "127.71.1.3"]
 retry_join_wan = ["127.71.2.1"]

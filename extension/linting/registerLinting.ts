@@ -144,6 +144,7 @@ function askAddress(pool: KnownPool): Thenable<string | undefined> {
   return askText({
     title: t`Check Join`,
     prompt: t`Address that an agent of ${pool.name} would join, such as 10.1.0.4:8301`,
+    validateInput: (value) => (value.trim() === "" ? t`Enter an address.` : undefined),
   });
 }
 

@@ -282,7 +282,7 @@ const LABELS: Readonly<Record<Severity, Message>> = {
 export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: number): string {
   const lanes = fleet.lanes.map((lane) => {
     const seen = liveLane(lane, pools, nowMs)?.text ?? t`no observed pool has its members`;
-    return t`lane ${hideSecrets(lane.name)}: ${hideSecrets(seen)}`;
+    return t`Configs of ${hideSecrets(lane.name)}: ${hideSecrets(seen)}`;
   });
 
   const facts = new Map<string, Text>();

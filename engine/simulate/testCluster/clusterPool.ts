@@ -139,7 +139,9 @@ export class ClusterPool extends FedPool implements PoolSource {
   pingFrom(probe: Extract<MemberProbe, { kind: "pingFrom" }>): Promise<ProbeAnswer> | undefined {
     const helper = this.running.find(({ node }) => node.name === probe.helper);
     if (helper === undefined) return undefined;
-    const address = helper.node.swim.member(probe.member)?.address ?? probe.lastAt?.member;
+    // Serf remembers a failed member long after memberlist has dropped it.
+    const { swim, members } = helper.node;
+    const address = swim.member(probe.member)?.address ?? members.find(probe.member) ?? probe.lastAt?.member;
     if (address === undefined)
       return Promise.resolve({ kind: "notAsked", reason: t`${probe.helper} doesn't know ${probe.member}` });
     const key = `${probe.helper}\0${probe.member}`;

@@ -28,3 +28,17 @@ it("a client lets the pool vote when somebody else has its name, a server does n
   });
   expect(votes).toEqual([true, false]);
 });
+
+it("a member still pings one that failed minutes ago", async () => {
+  const made = simulateCluster(specOf(), 0);
+  if (!made.ok) throw new Error(made.error);
+  const { cluster, runtime } = made.value;
+  cluster.inject({ fault: { kind: "kill", targets: ["dc1-server-1"] } });
+  runtime.run(runtime.now + 120_000);
+
+  const answer = cluster.pools
+    .get("lan/dc1")
+    ?.pingFrom({ kind: "pingFrom", helper: "dc1-server-2", member: "dc1-server-1" });
+  runtime.run(runtime.now + 10_000);
+  expect(await answer).toEqual({ kind: "notReached" });
+});
