@@ -29,14 +29,13 @@ export { DashboardPanel } from "./dashboard/dashboardPanel.ts";
 export { observePool } from "./observe/observeFlow.ts";
 
 export function addCommands(services: Services, dashboards: Dashboards, tree: PoolsView): void {
-  const { sessions } = services;
   registerObserve(services, dashboards, tree);
   registerMemberCommands(services, dashboards, tree);
   registerPoolCommands(services, tree);
   registerCheckHealth(services);
   registerPoolMetrics(services);
   registerGossipKeys();
-  registerJoin(sessions);
+  registerJoin(services);
   registerFindMember(services, dashboards);
   registerPing(services);
   registerLintCommands(services);
@@ -45,7 +44,7 @@ export function addCommands(services: Services, dashboards: Dashboards, tree: Po
   registerForceLeave(services);
   registerRuleSetCommands(services);
   registerRunbookCommands(services, dashboards);
-  registerClusterCommands(services.clusters, dashboards);
+  registerClusterCommands(services, dashboards);
   registerDemo(services, dashboards);
   registerRecordingCommands(services);
   registerIncidentReport(services);

@@ -8,6 +8,7 @@ import {
   type BriefProblem,
   type PoolStatus,
 } from "../engine/index.ts";
+import { byCertainty } from "../engine/view/poolStatus.ts";
 import type { Tone } from "../engine/view/report/report.ts";
 import { datacentersIn } from "../engine/view/subject.ts";
 import { t, textOf } from "../webview/l10n.ts";
@@ -30,7 +31,12 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
         .slice(0, 1)
         .map((problem) => ({ pool, problem })),
     )
-    .sort((a, b) => byTone(a.problem, b.problem) || Number(a.pool.isCalm) - Number(b.pool.isCalm));
+    .sort(
+      (a, b) =>
+        byTone(a.problem, b.problem) ||
+        byCertainty(a.problem, b.problem) ||
+        Number(a.pool.isCalm) - Number(b.pool.isCalm),
+    );
 
   const [worst] = troubled;
   if (worst === undefined) {

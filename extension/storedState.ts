@@ -17,6 +17,7 @@ const VERSIONS = "lanekeeper.versions";
 const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
   "lanekeeper.clusters": t`remembered clusters`,
+  "lanekeeper.federations": t`the names of federations`,
   "lanekeeper.attachedPools": t`the pools of the last session`,
   "lanekeeper.attachedRanges": t`the IP ranges of the last session`,
   "lanekeeper.poolMemories": t`remembered members`,

@@ -114,6 +114,8 @@ interface WithSnapshot {
   readonly settings: DashboardSettings;
   /** The past moment of a live pool that was asked for, ms since 1970. Absent if the view is live. */
   readonly pastMs?: number;
+  /** The pool has a new reader, which numbers the members in its own way. */
+  readonly hasNewIds?: boolean;
 }
 
 /** A push as it is posted: long lists are packed into typed arrays, which VS Code does not turn into JSON. */
@@ -216,7 +218,7 @@ export function requestSchemas() {
     /** Who last changed such a line, by Git, in a sentence. */
     whoChanged: v.strictObject({ path: v.string(), line: index, address: shortText }),
     /** The two sides of a doubtful merge are meant to be one pool, or not after all. */
-    sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean() }),
+    sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean(), pool }),
     ...runbookSchemas(shortText, memberIds),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS), pool }),

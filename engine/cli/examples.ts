@@ -14,7 +14,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   dashboard: [
     "lanekeeper dashboard 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
-    "lanekeeper dashboard http://127.0.0.1:8500",
+    "lanekeeper dashboard http://127.0.0.1:8500 10.1.0.4:8301 --federation --cidr 10.0.0.0/14",
     "lanekeeper dashboard --cluster",
   ],
   "check-pool": [

@@ -223,3 +223,10 @@ export function onePoolOption(): Option {
     "the groups of members that look like two clusters are meant to share this pool",
   );
 }
+
+export function federationOption(): Option {
+  return new Option(
+    "--federation",
+    "show all of a Consul federation as one cluster, as far as it is in --cidr",
+  );
+}

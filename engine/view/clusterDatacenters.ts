@@ -35,12 +35,14 @@ function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [
 /** How many characters fit beside the verdict in the sidebar. */
 const NAME_LENGTH_MAX = 20;
 
-/** `fra and ams`; undefined unless a WAN pool has several datacenters. */
+/** `ams and fra`, from whichever it is read; undefined unless a WAN pool has several datacenters. */
 export function federationName({ own, pools }: WholeCluster): string | undefined {
   const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
   if (wan === undefined) return undefined;
-  const others = [...idsByDatacenter(wan).keys()].sort(compareNames);
-  const names = [...new Set([ownDatacenter(own), ...others])].filter((name) => name !== "");
+  const others = [...idsByDatacenter(wan).keys()];
+  const names = [...new Set([ownDatacenter(own), ...others])]
+    .filter((name) => name !== "")
+    .sort(compareNames);
   if (names.length < 2) return undefined;
   const all = textOf(listed(names, Infinity));
   return all.length > NAME_LENGTH_MAX ? textOf(series(names, 1)) : all;

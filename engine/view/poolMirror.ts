@@ -26,6 +26,8 @@ export class PoolMirror {
   /** The most recent samples of the vitals, one every few seconds. */
   vitals: readonly VitalsSample[] = [];
   private isViewAsked = false;
+  private firstViewMs = Infinity;
+  private isContinued = false;
 
   /** `askForView` is called once after each gap in the deltas. */
   constructor(private readonly askForView: () => void = () => undefined) {}
@@ -36,12 +38,15 @@ export class PoolMirror {
    */
   handle(update: PoolUpdate): PoolUpdate | undefined {
     if (update.kind === "events") {
-      const { events, before } = this.events.add({ events: update.events, before: update.before ?? [] });
+      // A new reader reports all members of its first list as joined.
+      const news = update.events.filter(({ atMs }) => !this.isContinued || atMs > this.firstViewMs);
+      const { events, before } = this.events.add({ events: news, before: update.before ?? [] });
       return events.length === 0 ? undefined : { kind: "events", events, before };
     }
 
     if (update.kind === "view") {
       this.view = update.view;
+      this.firstViewMs = Math.min(this.firstViewMs, update.view.atMs);
       this.isViewAsked = false;
       this.events.begin(update.view.atMs, update.view);
       this.sample(update.view, update.view.vitals);
@@ -69,6 +74,13 @@ export class PoolMirror {
     this.isViewAsked = false;
     this.events = new EventRing(log);
     this.vitals = vitals;
+  }
+
+  /** Takes over the events and vitals of an earlier reader of the same pool. */
+  continueFrom({ events, vitals }: PoolMirror): void {
+    this.events = events;
+    this.vitals = vitals;
+    this.isContinued = true;
   }
 
   private sample(view: PoolView, vitals: Vitals | undefined): void {

@@ -1,6 +1,7 @@
 /** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { t, textOf } from "../base/message.ts";
 import type { StoryEntry } from "./incidents/story.ts";
+import { CERTAINTIES } from "./kindRow.ts";
 import type { MeantPool } from "./meant.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs } from "./poolFacts.ts";
@@ -11,7 +12,7 @@ import type { WholeCluster } from "./wholeCluster.ts";
 
 export interface PoolStatus {
   readonly id: string;
-  /** Unique among the pools that are shown. */
+  /** That of its cluster, which no other cluster on the screen has. */
   readonly name: string;
   /** Where the pool is asked. */
   readonly address: string;
@@ -140,11 +141,19 @@ export function byTone(a: { readonly tone: Tone }, b: { readonly tone: Tone }): 
   return TONES.indexOf(a.tone) - TONES.indexOf(b.tone);
 }
 
+/** Puts a certain merge before a likely one. */
+export function byCertainty(a: BriefProblem | undefined, b: BriefProblem | undefined): number {
+  const doubtOf = (problem: BriefProblem | undefined): number =>
+    problem?.kind === "merge" ? CERTAINTIES.indexOf(problem.certainty ?? "certain") : 0;
+  return doubtOf(a) - doubtOf(b);
+}
+
 /** The order of a list of clusters. Test clusters come last, whatever happens there. */
 export function byToneAndName(a: PoolStatus, b: PoolStatus): number {
   return (
     Number(a.isTest) - Number(b.isTest) ||
     byTone(a, b) ||
+    byCertainty(a.problems[0], b.problems[0]) ||
     Number(a.isCalm) - Number(b.isCalm) ||
     compareNames(a.name, b.name)
   );

@@ -12,6 +12,7 @@ import type {
 } from "../../engine/index.ts";
 import { tabTitle } from "../../engine/view/poolStatus.ts";
 import { answerRequest, checksumOf, encodePush } from "../../webview/channel.ts";
+import { FederationFeed } from "../../webview/federationFeed.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
 import {
   ALL_POOLS,
@@ -26,7 +27,6 @@ import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
-import { FederationFeed, relatedPools } from "./federationFeed.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
 import { inOneBuffer } from "./oneBuffer.ts";
@@ -51,6 +51,7 @@ export class DashboardPanel {
   private result: ShownResult | undefined;
   private sentRemediation = "";
   private sentPools = "";
+  private sentSession: PoolSession | undefined;
   private federation = new FederationFeed();
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
   private pastMs: number | undefined;
@@ -219,7 +220,9 @@ export class DashboardPanel {
   /** Sends the changed views of the cluster's other pools. Pass a new feed to resend all of them. */
   private sendRelated(feed: FederationFeed): void {
     this.federation = feed;
-    const related = relatedPools(this.services, this.poolId);
+    const cluster = this.services.statuses.clusterOf(this.poolId);
+    const pools = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
+    const related = pools.filter(({ pool }) => pool.id !== this.poolId);
     const push = feed.next(
       related.flatMap((session) => this.viewOf(session) ?? []),
       Date.now(),
@@ -244,7 +247,9 @@ export class DashboardPanel {
       const { events, vitals } = session.mirror;
       const { dashboard: settings } = readSettings();
       const past = this.pastMs === undefined ? {} : { pastMs: Math.max(view.atMs, this.pastMs) };
-      this.push({ kind: "snapshot", view, log: events.log(), vitals, settings, ...past });
+      const hasNewIds = session !== (this.sentSession ?? session);
+      this.sentSession = session;
+      this.push({ kind: "snapshot", view, log: events.log(), vitals, settings, hasNewIds, ...past });
     } else if (session === undefined) {
       const reason = t`This pool isn't being observed. Observe it again from the Pools view.`;
       this.push({ kind: "detached", reason });

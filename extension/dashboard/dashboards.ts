@@ -4,7 +4,7 @@
  */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
-import { ALL_POOLS } from "../../webview/protocol.ts";
+import { ALL_POOLS, pageOf } from "../../webview/protocol.ts";
 import { PANEL_TYPE } from "../contributions.ts";
 import type { Services } from "../services.ts";
 import { onSettingsChange } from "../settings.ts";
@@ -42,9 +42,18 @@ export class Dashboards implements vscode.Disposable {
     );
   }
 
-  /** Reveals the pool's panel or makes one; `ALL_POOLS` stands for the page of all pools. */
-  async open(poolId: string, target: DashboardTarget = {}, toSide = false): Promise<void> {
+  /**
+   * Shows the one panel of this pool's cluster; `ALL_POOLS` stands for the page of all pools. Rules and runbooks act
+   * on one pool, so for them a panel of that pool takes its place.
+   */
+  async open(asked: string, target: DashboardTarget = {}, toSide = false): Promise<void> {
     const { DashboardPanel } = await this.load();
+    const mainOf = (id: string): string => this.services.statuses.get(id)?.partOf ?? id;
+    const poolId = pageOf(target.page) === "separate" ? asked : mainOf(asked);
+    const replaced = [...this.panels].filter(
+      (panel) => panel.poolId !== poolId && mainOf(panel.poolId) === mainOf(poolId),
+    );
+
     const create = (): vscode.WebviewPanel => {
       const name = poolId === ALL_POOLS ? t`All Pools` : (this.services.statuses.get(poolId)?.name ?? poolId);
       const viewColumn = toSide ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
@@ -56,7 +65,8 @@ export class Dashboards implements vscode.Disposable {
         webviewOptions(this.services),
       );
     };
-    (this.of(poolId)[0] ?? this.add(DashboardPanel, poolId, create())).reveal(target);
+    (this.of(poolId)[0] ?? this.add(DashboardPanel, poolId, create())).reveal({ of: asked, ...target });
+    for (const panel of replaced) panel.close();
   }
 
   close(poolId: string): void {

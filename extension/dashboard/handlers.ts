@@ -79,7 +79,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     copy: async ({ text }) => {
       await vscode.env.clipboard.writeText(text);
     },
-    sayOnePool: ({ finding, isMeant }) => sessions.setMeant(poolId, finding, isMeant),
+    sayOnePool: ({ pool = poolId, finding, isMeant }) => sessions.setMeant(pool, finding, isMeant),
     showLog: () => Promise.resolve(log.show()),
     closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),

@@ -11,13 +11,11 @@ import {
   type AttachRequest,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { COMMANDS } from "../contributions.ts";
 import { environmentApis, hasToken, type NamedApi } from "../pools/environment.ts";
 import { seedText, type KnownPool, type KnownTls } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { typedPickStep } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
-import { joinChoices } from "./joinFlow.ts";
 import { KUBERNETES_ITEM } from "./kubeFlow.ts";
 import {
   resumeDraft,
@@ -52,7 +50,6 @@ export const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) 
     ...seeds.flatMap(seedRows),
     ...sessions.detachedClusters().map((pool) => rememberedRow(pool, sessions)),
     KUBERNETES_ROW,
-    ...joinChoices(sessions),
   ];
   const result = await typedPickStep(frame, {
     placeholder: t`Enter an address, such as 10.1.0.4:8301 or https://10.1.0.4:8501`,
@@ -65,10 +62,6 @@ export const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) 
   });
   if (result.kind !== "next") return result;
 
-  if ("poolId" in result.value) {
-    void vscode.commands.executeCommand(COMMANDS.joinPool, { poolId: result.value.poolId });
-    return { kind: "cancelled" };
-  }
   result.value.take(draft);
   return result;
 };
@@ -78,13 +71,14 @@ export function askAddedSource(addition: Addition): ObserveStep {
   const { way, pool } = addition;
   const isGossip = way === "gossip";
 
-  return async (frame, draft) => {
+  return async (frame, draft, { sessions }) => {
+    const name = sessions.stored.nameOf(pool);
     // Behind a tunnel, the addresses of this machine's environment mean other machines.
     const apis = isGossip || pool.via !== undefined ? [] : await usualRows();
     const offered = isGossip ? memberRows(addition) : apis;
     const placeholder = isGossip
-      ? t`Choose a member of ${pool.name}, or enter its gossip address`
-      : t`Enter the URL of an agent of ${pool.name}, such as https://10.1.0.4:8501`;
+      ? t`Choose a member of ${name}, or enter its gossip address`
+      : t`Enter the URL of an agent of ${name}, such as https://10.1.0.4:8501`;
     const result = await typedPickStep(frame, {
       placeholder,
       value: draft.address,
@@ -192,7 +186,7 @@ function seedRows(seed: FoundSeed): SourceRow[] {
 
 function rememberedRow(pool: KnownPool, sessions: Sessions): SourceRow {
   return {
-    label: `$(history) ${pool.name}`,
+    label: `$(history) ${sessions.stored.nameOf(pool)}`,
     description: [seedText(pool), ...(pool.via === undefined ? [] : [formatVia(pool.via)])].join(" · "),
     detail: t`observed before`,
     take: (draft) => void Object.assign(draft, resumeDraft(pool, sessions)),

@@ -3,41 +3,43 @@
  * consequences, and has the user type the pool's name as consent. Only then does a member replace the guest.
  */
 import { hostname } from "node:os";
+import * as vscode from "vscode";
 import { MEMBER_NAME, refusalOfPool } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS, SETTINGS } from "../contributions.ts";
 import { onCommand } from "../log.ts";
 import { poolInfo, type KnownPool } from "../pools/pool.ts";
-import { poolItem, type PoolArgument } from "../pools/poolPick.ts";
-import type { PoolSession } from "../pools/poolSession.ts";
+import { chooseCluster, type ObserveArgument, type PoolArgument } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { askText, cancellable, chooseOne, askInDialog } from "../quickInput.ts";
+import { askText, cancellable, askInDialog } from "../quickInput.ts";
+import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
+import { showInformation } from "../showMessage.ts";
 
-export function registerJoin(sessions: Sessions): void {
+export function registerJoin(services: Services): void {
+  const { sessions, statuses } = services;
   onCommand(COMMANDS.joinPool, async (row?: PoolArgument) => {
     if (!readSettings().allowsMember) throw new Error(forbidden());
-    const session = await chooseGuest(sessions, row);
-    if (session !== undefined) await joinPool(sessions, session);
+    const guests = sessions.named().flatMap(({ role, pool }) => (role === "guest" ? pool : []));
+    const chosen = await chooseCluster(services, guests, row);
+    if (chosen === undefined) return;
+
+    const refusal = refusalOfPool({ ...poolInfo(chosen), name: sessions.stored.nameOf(chosen) });
+    if (refusal !== undefined) return void showInformation(t`${refusal.message} ${refusal.advice}`);
+
+    const pool = chosen.api === undefined ? chosen : await addGossipAddress(sessions, chosen);
+    const hasWan = statuses.clusterOf(chosen.id)?.parts.some((part) => part.pool.poolType === "wan");
+    if (pool !== undefined) await joinPool(sessions, pool, hasWan === true);
   });
 }
 
-/** The rows that *Observe Pool…* offers for joining. */
-export function joinChoices(sessions: Sessions) {
-  return (readSettings().allowsMember ? guestsOf(sessions) : []).map(({ pool }) => ({
-    label: t`$(sign-in) Join ${pool.name} as Observer…`,
-    detail: t`Adds a member, which receives user events and suspicions as they spread. Asks first.`,
-    poolId: pool.id,
-  }));
+async function addGossipAddress(sessions: Sessions, api: KnownPool): Promise<KnownPool | undefined> {
+  const about: ObserveArgument = { poolId: api.id, adds: "gossip" };
+  const added = await vscode.commands.executeCommand<string | undefined>(COMMANDS.observePool, about);
+  return sessions.get(added ?? "")?.pool;
 }
 
-function guestsOf(sessions: Sessions): PoolSession[] {
-  return sessions.named().filter(({ role, pool }) => role === "guest" && pool.api === undefined);
-}
-
-async function joinPool(sessions: Sessions, { pool, view }: PoolSession): Promise<void> {
-  const refusal = refusalOfPool(view?.info ?? poolInfo(pool));
-  if (refusal !== undefined) throw new Error(t`${refusal.message} ${refusal.advice}`);
+async function joinPool(sessions: Sessions, pool: KnownPool, hasWan: boolean): Promise<void> {
   const name = await askName(pool);
   if (name === undefined) return;
   const answer = await cancellable(
@@ -47,18 +49,8 @@ async function joinPool(sessions: Sessions, { pool, view }: PoolSession): Promis
   if (answer === undefined) return;
   if (!answer.ok) throw new Error(t`${answer.problem.message} ${answer.problem.advice}`);
   const { planned } = answer;
-  if (await hasConsent(pool, planned.plan)) await sessions.join(pool, planned);
+  if (await hasConsent(pool, planned.plan, hasWan)) await sessions.join(pool, planned);
   else await planned.drop();
-}
-
-/** A pool that is observed as a guest: the row's, the only one, or the one that the user picks. */
-async function chooseGuest(
-  sessions: Sessions,
-  row: PoolArgument | undefined,
-): Promise<PoolSession | undefined> {
-  const offered = guestsOf(sessions).filter(({ pool }) => row === undefined || pool.id === row.poolId);
-  if (offered.length === 0) throw new Error(onlyGuests());
-  return chooseOne(offered, t`Which pool? Nothing is joined yet.`, ({ pool }) => poolItem(pool));
 }
 
 function askName(pool: KnownPool): Thenable<string | undefined> {
@@ -77,8 +69,10 @@ function askName(pool: KnownPool): Thenable<string | undefined> {
 async function hasConsent(
   pool: KnownPool,
   plan: { readonly name: string; readonly consequences: string },
+  hasWan: boolean,
 ): Promise<boolean> {
-  const detail = plan.consequences.replaceAll("\n", "\n\n");
+  const wan = hasWan ? [t`The WAN pool admits only servers, so Lanekeeper observes it as a guest.`] : [];
+  const detail = [...plan.consequences.split("\n"), ...wan].join("\n\n");
   if (!(await askInDialog(t`Join ${pool.name} as ${plan.name}?`, detail, t`Continue…`))) return false;
   const typed = await askText({
     title: t`Join ${pool.name} as ${plan.name}`,
@@ -90,8 +84,4 @@ async function hasConsent(
 
 function forbidden(): string {
   return t`Joining pools is turned off on this machine (lanekeeper.${SETTINGS.allowMember}). Observe as a guest instead: it shows the members and adds none.`;
-}
-
-function onlyGuests(): string {
-  return t`To join a pool, first observe it as a guest through its gossip port. You can't join through an agent's API, and you can't join the same pool twice.`;
 }

@@ -111,7 +111,8 @@ async function setKey(services: Services, row: TreeRow | undefined): Promise<voi
   );
   if (pool === undefined) return;
 
-  const stored = pool.api === undefined ? await typeKey(pool, secrets) : await typeToken(pool, secrets);
+  const named = { ...pool, name: sessions.stored.nameOf(pool) };
+  const stored = pool.api === undefined ? await typeKey(named, secrets) : await typeToken(named, secrets);
   if (stored === undefined) return;
   if (sessions.get(pool.id)?.role === "guest") {
     await sessions.detach(pool.id);

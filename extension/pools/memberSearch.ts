@@ -73,7 +73,7 @@ export function findMembers(
 function notesOf(view: PoolView, id: MemberId, isNamed: boolean): string[] {
   const notes: string[] = [];
   if (isForeign(view, id)) notes.push(foreignText(view));
-  else if (isNamed) notes.push(t`⚠ finding`);
+  else if (isNamed) notes.push(t`⚠ needs attention`);
   notes.push(raftText(view, id));
   return notes.filter((note) => note !== "");
 }

@@ -39,10 +39,11 @@ interface EditItem extends vscode.QuickPickItem {
 }
 
 async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
+  const name = sessions.stored.nameOf(pool);
   const environment = pool.environment ?? t`not set`;
   const ways = sessions.waysOf(pool.id);
   const fields: readonly EditItem[] = [
-    { label: t`Name`, description: pool.name, field: "name" },
+    { label: t`Name`, description: name, field: "name" },
     {
       label: t`Environment`,
       description: environment,
@@ -59,7 +60,7 @@ async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
     { label: t`Forget its key and token`, command: COMMANDS.forgetSecrets },
   ];
 
-  const placeHolder = t`What do you want to change in ${pool.name}? For another address, observe another pool.`;
+  const placeHolder = t`What do you want to change in ${name}? For another address, observe another pool.`;
   const chosen = await pickOne(fields, { placeHolder });
   if (chosen?.command !== undefined)
     await vscode.commands.executeCommand(chosen.command, { poolId: (chosen.way ?? pool).id });
@@ -67,7 +68,7 @@ async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
 
   const origin = sessions.originOf(pool.id);
   if (origin !== undefined) return openOrigin(pool, origin);
-  const edited = await editField(pool, chosen.field);
+  const edited = await editField({ ...pool, name }, chosen.field);
   if (edited !== undefined) for (const way of ways) await sessions.update({ ...way, ...edited });
 }
 
@@ -101,11 +102,12 @@ async function editField(pool: KnownPool, field: Field): Promise<Partial<KnownPo
 
 /** Forgets all ways into the cluster, with their keys and tokens. */
 async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownPool): Promise<void> {
+  const name = sessions.stored.nameOf(pool);
   if (sessions.get(pool.id) !== undefined)
-    throw new Error(t`${pool.name} is being observed. Detach from it first.`);
+    throw new Error(t`${name} is being observed. Detach from it first.`);
   const origin = sessions.originOf(pool.id);
   if (origin !== undefined) return openOrigin(pool, origin);
-  const label = t`Remove ${pool.name}`;
+  const label = t`Remove ${name}`;
   const detail = t`Deletes its address, key, and token from this machine. The pool itself doesn't change.`;
   const items = [{ label, detail }, { label: t`Keep Pool` }];
   const chosen = await pickOne(items, { placeHolder: pool.id });

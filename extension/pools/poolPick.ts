@@ -52,15 +52,18 @@ export async function chooseCluster(
   const isOfTest = (id: string): boolean => sessions.get(id)?.role === "followed";
   const rows = [...statuses.clusters.map(({ main }) => main.pool), ...sessions.detachedClusters()];
   const offered = pools.filter(({ id }) => isOfTest(id) || rows.some((row) => row.id === id));
+  if (offered.length === 0 && sessions.list().some(({ pool }) => isOfTest(pool.id)))
+    throw noPool(t`This command is for real pools. A test cluster doesn't need it.`);
   if (offered.length === 0) throw noPool();
 
   return chooseOne(offered, t`Which pool?`, (pool) => {
-    const { name } = (isOfTest(pool.id) ? undefined : statuses.get(pool.id)) ?? pool;
+    const status = isOfTest(pool.id) ? undefined : statuses.get(pool.id);
+    const name = status?.name ?? sessions.stored.nameOf(pool);
     return poolItem({ ...pool, name });
   });
 }
 
-export function poolItem(pool: KnownPool): vscode.QuickPickItem {
+function poolItem(pool: KnownPool): vscode.QuickPickItem {
   return { label: pool.name, description: seedText(pool) };
 }
 

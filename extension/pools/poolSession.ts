@@ -101,7 +101,7 @@ export class PoolSession implements Session {
     readonly pool: KnownPool,
     readonly role: SessionRole,
     readonly worker: WorkerPort,
-    readonly observation: { sinceMs?: number } = {},
+    readonly observation: { sinceMs?: number; mirrors?: Map<string, MeteredPool> } = {},
   ) {}
 
   get problem(): PoolProblem | undefined {
@@ -276,8 +276,8 @@ export class PendingJoin {
   }
 
   /** Joins, after the user agreed. From now on the session gets the worker's messages. */
-  join(pool: KnownPool): PoolSession {
-    this.session = new PoolSession(pool, "member", this.worker);
+  join(pool: KnownPool, observation?: PoolSession["observation"]): PoolSession {
+    this.session = new PoolSession(pool, "member", this.worker, observation);
     this.worker.send({ kind: "join" });
     return this.session;
   }

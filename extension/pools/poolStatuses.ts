@@ -6,12 +6,9 @@ import * as vscode from "vscode";
 import {
   byToneAndName,
   ClusterWatch,
-  dependenceOf,
   isApiOf,
   isNamed,
-  meantIn,
   poolStatus,
-  rangesLeftOut,
   testClusterOf,
   type ObservedCluster as ClusterOf,
   type PoolStatus,
@@ -22,7 +19,6 @@ import { federationName } from "../../engine/view/clusterDatacenters.ts";
 import type { IncidentEvent } from "../../engine/view/incidents/track.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
-import { t } from "../../webview/l10n.ts";
 import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
@@ -113,7 +109,10 @@ export class PoolStatuses implements vscode.Disposable {
         report: makeReport({ cluster: cluster.whole, isFailing, pings: this.pings.get(pool.id) }),
       };
     });
-    for (const cluster of this.clusters) this.storeWays(cluster);
+    for (const cluster of this.clusters) {
+      this.storeWays(cluster);
+      this.storeName(cluster);
+    }
     const events = this.continueStories();
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
@@ -148,34 +147,26 @@ export class PoolStatuses implements vscode.Disposable {
         void this.sessions.stored.add(main.pool.id, pool.id);
   }
 
-  private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
-    const { main, parts, whole, report } = cluster;
-    const { pool, isFailing } = session;
-    const isMain = session === main;
+  private storeName({ main, whole }: ObservedCluster): void {
+    if (main.role !== "followed" && whole?.pools.some(({ view }) => view.info.poolType === "wan"))
+      void this.sessions.stored.setFederation(main.pool.id, federationName(whole));
+  }
 
-    const address = seedText(pool);
-    const name = isMain ? nameOf(cluster) : pool.name;
-    const isNamesake = this.clusters.some((other) => other.main !== session && nameOf(other) === name);
-    const dependence = dependenceOf(session, main);
+  private nameOf({ main, parts }: ObservedCluster): string {
+    return (parts.length > 0 ? testClusterOf(main) : undefined) ?? this.sessions.stored.nameOf(main.pool);
+  }
+
+  private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
+    const { main, whole, report } = cluster;
+    const name = this.nameOf(cluster);
+    const isNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === name);
 
     const title = {
-      id: pool.id,
-      name: isNamesake ? `${name} (${address})` : name,
-      address,
-      isFailing,
-      meant: meantIn(session, main),
-      compared: whole?.pools.find(({ view }) => view.info.id === pool.id)?.compared ?? [],
+      ...this.watch.titleOf(session, cluster),
+      name: isNamesake ? `${name} (${seedText(main.pool)})` : name,
+      address: seedText(session.pool),
       pings: this.pings.get(main.pool.id),
       story: this.stories.entriesOf(session.pool.id),
-      environment: pool.environment ?? ("unknown" as const),
-      partOf: isMain ? undefined : main.pool.id,
-      leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
-      unread: [
-        ...[...this.watch.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
-        ...(isMain ? parts : []).flatMap(({ problem }) =>
-          problem ? t`${problem.message} ${problem.advice}` : [],
-        ),
-      ],
     };
     return poolStatus(title, whole, report);
   }
@@ -195,11 +186,4 @@ function hostOf(sessions: Sessions, raftReaders: () => readonly PoolSession[]): 
       session.worker.send({ kind: "snapshot" });
     },
   };
-}
-
-/** The cluster's display name. A name that the user chose is kept. */
-function nameOf({ main, parts, whole }: ObservedCluster): string {
-  const { name } = main.pool;
-  if (parts.length === 0 || whole === undefined) return name;
-  return testClusterOf(main) ?? (/ [LW]AN$/.test(name) ? federationName(whole) : undefined) ?? name;
 }

@@ -205,19 +205,18 @@ export class Sessions implements vscode.Disposable {
   }
 
   /** Starts observing a pool as a guest. Replaces a stuck or ended session, and reuses a working one. */
-  attach(pool: KnownPool, continued?: PoolSession): Promise<PoolSession> {
-    return this.logins.keptDuring(() => this.attachNow(pool, continued));
+  attach(pool: KnownPool): Promise<PoolSession> {
+    return this.logins.keptDuring(() => this.attachNow(pool));
   }
 
-  private async attachNow(pool: KnownPool, continued?: PoolSession): Promise<PoolSession> {
+  private async attachNow(pool: KnownPool): Promise<PoolSession> {
     requireNetwork();
     const secrets = await this.secretsOf(pool);
     if (this.attached.get(pool.id)?.isStuck === true) await this.detach(pool.id);
     // Checked after the `await`, so that two calls at the same time get the same session.
     const existing = this.attached.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
-    const watch = this.waysOf(pool.id).some(({ api }) => api === undefined) ? "besideGossip" : "alone";
-    const session = this.startSession(pool, { ...this.requestFor(pool, secrets), watch }, continued);
+    const session = this.startGuest(pool, secrets);
     this.adopt(session);
     if (this.originOf(pool.id) === undefined) await this.remember(pool);
     this.log.info(`Attached to ${pool.name} through ${seedText(pool)} (${secretsText(secrets)})`);
@@ -229,6 +228,11 @@ export class Sessions implements vscode.Disposable {
     requireNetwork();
     const request = this.requestFor(pool, await this.secretsOf({ ...pool, id: secretsId }));
     return this.startSession(pool, isNamed(pool) ? request : { ...request, watch: "listOnly" });
+  }
+
+  private startGuest(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
+    const watch = this.waysOf(pool.id).some(({ api }) => api === undefined) ? "besideGossip" : "alone";
+    return this.startSession(pool, { ...this.requestFor(pool, secrets), watch }, continued);
   }
 
   private startSession(pool: KnownPool, request: AttachRequest, continued?: PoolSession): PoolSession {
@@ -252,7 +256,31 @@ export class Sessions implements vscode.Disposable {
     session.meant = this.meant()[session.pool.id] ?? [];
     session.onUpdate((update) => this.handle(session, update));
     this.attached.set(session.pool.id, session);
+    this.continueEvents(session);
     this.listEmitter.fire();
+  }
+
+  /** When a pool gets a new session, so do those that are read along with it. All keep their timelines. */
+  private continueEvents({ pool, mirror }: PoolSession): void {
+    const observation = this.attached.get(namedId(pool.id))?.observation;
+    if (observation === undefined) return;
+
+    const mirrors = (observation.mirrors ??= new Map<string, PoolSession["mirror"]>());
+    const earlier = mirrors.get(pool.id);
+    if (earlier !== undefined) mirror.continueFrom(earlier);
+    mirrors.set(pool.id, mirror);
+  }
+
+  /** The pool's present session stays on the screen until this one has an answer. */
+  private async replaceWith(session: PoolSession): Promise<void> {
+    session.meant = this.meant()[session.pool.id] ?? [];
+    await session.settled();
+    const before = this.attached.get(session.pool.id);
+    if (before === undefined) return session.end();
+
+    this.adopt(session);
+    if (session.view !== undefined) this.handle(session, { kind: "view", view: session.view });
+    await before.end();
   }
 
   /** Records that the two sides of a doubtful merge are one pool, or takes that back. */
@@ -281,9 +309,8 @@ export class Sessions implements vscode.Disposable {
    * again.
    */
   async join(pool: KnownPool, planned: PendingJoin): Promise<void> {
-    await this.detach(pool.id);
-    this.adopt(planned.join(pool));
     this.log.info(`Joining ${pool.name} as ${planned.plan.name} at ${planned.plan.address}`);
+    await this.replaceWith(planned.join(pool, this.attached.get(pool.id)?.observation));
   }
 
   async remember(pool: KnownPool): Promise<void> {
@@ -297,6 +324,7 @@ export class Sessions implements vscode.Disposable {
 
   async forget(id: string): Promise<void> {
     await this.stored.set([id]);
+    await this.stored.setFederation(id, undefined);
     await this.memories.forget(id);
     await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
     await this.memento.update(
@@ -315,10 +343,7 @@ export class Sessions implements vscode.Disposable {
     await this.remember(pool);
     const before = this.attached.get(pool.id);
     if (before === undefined || before.role === "member") return;
-    await this.logins.keptDuring(async () => {
-      await this.detach(pool.id);
-      await this.attach(pool, before);
-    });
+    await this.replaceWith(this.startGuest(pool, await this.secretsOf(pool), before));
   }
 
   /** Allows more IP ranges on all observed ways into the cluster; resolves when they have answered, or failed to. */
@@ -369,6 +394,9 @@ export class Sessions implements vscode.Disposable {
   }
 
   private handle(session: PoolSession, update: SessionUpdate): void {
+    const isReplaced = (this.attached.get(session.pool.id) ?? session) !== session;
+    if (isReplaced) return;
+
     if (update.kind === "events" && session.role === "member")
       for (const event of update.events) this.log.info(eventText(session.pool, event));
     if (update.kind === "view" || (update.kind === "delta" && (update.delta.reporters ?? update.delta.edges)))

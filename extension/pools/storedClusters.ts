@@ -3,9 +3,12 @@
  * entry and secrets, so earlier releases still open it. No VS Code here.
  */
 import type { Memento } from "vscode";
+import type { KnownPool } from "./pool.ts";
 
 /** Workspace state entry, such as `[["lan/10.1.0.4:8301", "api/lan/https://10.1.0.4:8501"]]`. */
 const CLUSTERS = "lanekeeper.clusters";
+/** Workspace state entry: by the id of a way, the name of the federation that it last led to. */
+const FEDERATIONS = "lanekeeper.federations";
 
 export class StoredClusters {
   constructor(private readonly memento: Memento) {}
@@ -28,6 +31,23 @@ export class StoredClusters {
       CLUSTERS,
       [...others, ways].filter(({ length }) => length > 1),
     );
+  }
+
+  /** What this pool's cluster is called everywhere, observed or not. A name that the user chose is kept. */
+  nameOf({ id, name }: Pick<KnownPool, "id" | "name">): string {
+    const federation = this.waysOf(id).flatMap((way) => this.federations()[way] ?? [])[0];
+    return federation !== undefined && / [LW]AN$/.test(name) ? federation : name;
+  }
+
+  async setFederation(poolId: string, name: string | undefined): Promise<void> {
+    const known = this.federations();
+    const changed = this.waysOf(poolId).filter((way) => known[way] !== name);
+    const names = Object.fromEntries(changed.map((way) => [way, name]));
+    if (changed.length > 0) await this.memento.update(FEDERATIONS, { ...known, ...names });
+  }
+
+  private federations(): Readonly<Record<string, string | undefined>> {
+    return this.memento.get(FEDERATIONS, {});
   }
 
   private all(): readonly (readonly string[])[] {

@@ -5,12 +5,14 @@ import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst, onCommand } from "../log.ts";
 import { cancellable, chooseOne, showStatusMessage, pickOne } from "../quickInput.ts";
+import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { askCluster, askFault, askScenario } from "./clusterQuestions.ts";
 import type { TestCluster } from "./testCluster.ts";
 import type { TestClusters } from "./testClusters.ts";
 
-export function registerClusterCommands(clusters: TestClusters, dashboards: Dashboards): void {
+export function registerClusterCommands(services: Services, dashboards: Dashboards): void {
+  const { clusters } = services;
   const show = async (cluster: TestCluster): Promise<void> => {
     await cluster.watchAgain();
     if (cluster.firstPoolId !== undefined) await dashboards.open(cluster.firstPoolId);
@@ -39,7 +41,7 @@ export function registerClusterCommands(clusters: TestClusters, dashboards: Dash
   );
   onCommand(
     CLUSTER_COMMANDS.delete,
-    onOne(({ name }) => clusters.delete(name)),
+    onOne(({ name }) => deleteCluster(services, name)),
   );
   onCommand(CLUSTER_COMMANDS.pause, onOne(togglePause, "simulated"));
   onCommand(
@@ -51,6 +53,14 @@ export function registerClusterCommands(clusters: TestClusters, dashboards: Dash
   onCommand(CLUSTER_COMMANDS.fault, onOne(injectFault, "running"));
   onCommand(CLUSTER_COMMANDS.clearFaults, onOne(clearFaults, "running"));
   onCommand(CLUSTER_COMMANDS.attachAgent, onOne(copyAttach, "sockets"));
+}
+
+/** Its runbooks go with it, because they could never finish. */
+export async function deleteCluster({ clusters, runbooks }: Services, name: string): Promise<void> {
+  await clusters.delete(name);
+  await runbooks.resumed;
+  for (const { poolId, journal } of runbooks.list())
+    if (poolId.startsWith(`${name}/`)) await runbooks.remove(journal.case.id);
 }
 
 /** What a command requires of a cluster: that it runs, or runs in a certain mode. */

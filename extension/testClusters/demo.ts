@@ -5,6 +5,7 @@ import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
 import type { Services } from "../services.ts";
+import { deleteCluster } from "./clusterCommands.ts";
 import { SERF_CLUSTER } from "./clusterQuestions.ts";
 import { DemoGuide, EAST } from "./demoGuide.ts";
 import { WRONG_ADDRESS } from "./demoSteps.ts";
@@ -30,7 +31,7 @@ const PICTURE_PX = 670;
 const { executeCommand } = vscode.commands;
 
 export function registerDemo(services: Services, dashboards: Dashboards): void {
-  const { clusters, runbooks, extension, demoFolder } = services;
+  const { extension, demoFolder } = services;
   const shipped = vscode.Uri.joinPath(extension.extensionUri, "extension", "demo");
   let guide: DemoGuide | undefined;
 
@@ -43,11 +44,7 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
     }
 
     guide?.dispose();
-    await clusters.delete(DEMO_NAME);
-    await runbooks.resumed;
-    for (const { poolId, journal } of runbooks.list())
-      if (poolId.startsWith(`${DEMO_NAME}/`)) await runbooks.remove(journal.case.id);
-
+    await deleteCluster(services, DEMO_NAME);
     await startCluster(services);
 
     const config = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(demoFolder, CONFIG));

@@ -13,9 +13,6 @@ export interface ClusterFacts {
   readonly isRunning: boolean;
 }
 
-/** How many characters fit into a row. */
-const LABEL_LENGTH_MAX = 32;
-
 /** `observed`: the row that a real cluster with these pools would have. */
 export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): TreeRow {
   const { name, status, failure, isRunning } = facts;
@@ -48,8 +45,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
   const faults = status.faults.map(({ id, text, untilMs, sinceMs }) => {
     const seconds = Math.round(((untilMs ?? 0) - sinceMs) / 1_000);
     const lasting = untilMs === undefined ? "" : t`for ${seconds} s`;
-    const label = text.length > LABEL_LENGTH_MAX ? t`Injected fault` : text;
-    return { ...childRow(`fault/${id}`, label, lasting, "fault"), fault: id, tooltip: text, ariaLabel: text };
+    return { ...childRow(`fault/${id}`, text, lasting, "fault"), fault: id, tooltip: text, ariaLabel: text };
   });
 
   const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;

@@ -1,4 +1,4 @@
-/** The rows of the *Pools* tree: a cluster, its datacenters, and how it is read. No VS Code here. */
+/** The rows of the *Pools* tree: a cluster, its datacenters, and its WAN pool. No VS Code here. */
 import {
   distinctProblems,
   foreignDatacenters,
@@ -7,7 +7,6 @@ import {
   isTest,
   memberName,
   offersRules,
-  RANGES_NAMED_MAX,
   statusText,
   worstText,
   type PoolInfo,
@@ -27,14 +26,15 @@ import {
   problemsOfWan,
   unreadIn,
 } from "../../engine/view/report/places.ts";
-import { hasProblem, shareOf, toneOf, type Problem, type Report } from "../../engine/view/report/report.ts";
+import { hasProblem, type Problem, type Report } from "../../engine/view/report/report.ts";
+import { isObserver } from "../../engine/view/role.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
-import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
+import { COMMANDS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { inTrouble, isAboutMerge, memberRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
-import { openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
+import { iconOf, openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
 const MERGES_MAX = 5;
@@ -77,24 +77,23 @@ export function poolRow(facts: MainFacts, report: Report): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: TONE_ICONS[report.isCalm ? "well" : toneOf(report.problems)],
+    icon: report.isCalm ? "well" : iconOf(report.problems),
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
     click: openDashboard(pool.id),
-    tooltip: [status && statusText(status), WAYS[wayOf(facts)].means, seedText(pool)].join("\n").trim(),
+    tooltip: [status && statusText(status), ...connectionLines(facts)].join("\n").trim(),
     below: () => poolChildren(facts, report),
   };
 }
 
 /** The worst comes first, because a narrow view cuts off the end. */
 function summaryOf(facts: MainFacts): string {
-  const { pool, view, problem, status, parts } = facts;
+  const { pool, view, problem, status } = facts;
   if (view === undefined || status === undefined)
     return problem === undefined ? t`asking ${seedText(pool)} …` : t`no answer`;
   if (status.tone === "outage" || hasProblem(status, "silent")) return worstText(status);
-  const ways = new Set([facts, ...parts].map((each) => WAYS[wayOf(each)].word));
-  return joined(statusText(status), t`${status.alive} alive`, [...ways].join(" + "));
+  return joined(statusText(status), t`${status.alive} alive`, wayOf(facts) === "member" ? t`joined` : "");
 }
 
 function wayOf({ pool, view }: PoolFacts): PoolInfo["attach"] {
@@ -110,21 +109,20 @@ function joined(...parts: readonly string[]): string {
   return parts.filter((part) => part !== "").join(" · ");
 }
 
-/** The short word beside a pool, and what it means. */
-const WAYS: Readonly<Record<PoolInfo["attach"], { readonly word: string; readonly means: string }>> = {
-  shadow: { word: t`guest`, means: t`observed without joining, so no member is added` },
-  api: { word: t`api`, means: t`read from one agent, as it sees the pool` },
-  member: { word: t`member`, means: t`joined, and listed by the others` },
-  cluster: { word: "", means: t`members of a test cluster on this machine's loopback` },
-  simulation: { word: "", means: t`members of a test cluster in simulated time` },
-  recording: { word: t`recording`, means: t`what was seen at an earlier time` },
-  evidence: { word: t`evidence`, means: t`read from pasted output` },
+const WAYS: Readonly<Record<PoolInfo["attach"], string>> = {
+  shadow: t`observed without joining, so no member is added`,
+  api: t`read from one agent, as it sees the pool`,
+  member: t`joined, and listed by the others`,
+  cluster: t`members of a test cluster on this machine's loopback`,
+  simulation: t`members of a test cluster in simulated time`,
+  recording: t`what was seen at an earlier time`,
+  evidence: t`read from pasted output`,
 };
 
 function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
   const { whole, parts } = facts;
   const pools = [facts, ...parts];
-  if (whole === undefined) return [...connectionRows(facts), ...readingRows(facts)];
+  if (whole === undefined) return [];
 
   const merges = [...report.problems, ...report.notes]
     .filter(isAboutMerge)
@@ -137,9 +135,8 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
     ({ view }) => view?.info.poolType === "wan" || !all.some((each) => each.view === view),
   );
   const reading = [
-    ...partsWithOwnRow.map((part) => partRow(whole, report, part)),
-    ...connectionRows(facts),
-    ...pools.flatMap(readingRows),
+    ...partsWithOwnRow.flatMap((part) => partRow(whole, report, part) ?? []),
+    ...pools.flatMap(({ pool, recording }) => (recording === undefined ? [] : runningRow(pool, recording))),
   ];
 
   // A test cluster always gets datacenter rows, because its own row has no room for the commands of its pool.
@@ -177,7 +174,7 @@ function datacenterRow(
   const row = plainRow(
     view.info.id,
     key,
-    TONE_ICONS[toneOf(problems)],
+    iconOf(problems),
     datacenterText(name),
     joined(text, isForeign ? t`other datacenter` : ""),
   );
@@ -213,7 +210,8 @@ function serversAndClients(
 ): TreeRow[] {
   const isServerRow = (row: number): boolean => isServer(whole.placeOf(row).view, whole.placeOf(row).id);
   const servers = rows.filter(isServerRow);
-  const clients = rows.filter((row) => !isServerRow(row));
+  const observers = rows.filter((row) => isObserver(whole.view, row));
+  const clients = rows.filter((row) => !isServerRow(row) && !observers.includes(row));
   if (servers.length === 0 || clients.length === 0) return memberRows(whole, report, rows, parent.id);
 
   const folded = (key: string, label: string, members: readonly number[]): TreeRow => {
@@ -227,7 +225,8 @@ function serversAndClients(
   const rest = clients.filter((row) => !troubled.has(row));
   const [count = "", ...states] = headCount({ view: whole.view, ids: rest }, "client");
   const restRow = { ...folded("clients", count, rest), description: states.join(", ") };
-  if (troubled.size === 0) return [...serverRows, restRow];
+  const observerRows = memberRows(whole, report, observers, parent.id);
+  if (troubled.size === 0) return [...serverRows, restRow, ...observerRows];
 
   // web-7 has failed: it is in sight, and what is healthy is folded.
   const areServersWell = parent.icon !== "outage" && serverRows.every(({ icon }) => icon === "alive");
@@ -235,16 +234,18 @@ function serversAndClients(
     ...(areServersWell ? [folded("servers", t`${servers.length}{1 server|# servers}`, servers)] : serverRows),
     ...memberRows(whole, report, [...troubled], parent.id),
     ...(rest.length === 0 ? [] : [{ ...restRow, label: t`${rest.length} more` }]),
+    ...observerRows,
   ];
 }
 
-/** The WAN pool, or an API that adds to a LAN pool. */
-function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow {
+/** The WAN pool, or a way into the cluster that has stopped answering, so that it can be detached. */
+function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow | undefined {
   const { pool, view } = part;
   const isSilent =
     view === undefined || hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
   const isWan = view?.info.poolType === "wan";
-  const problems = view === undefined ? [] : problemsOfPart(whole, report, view);
+  if (!isWan && !isSilent) return undefined;
+  const problems = isWan ? problemsOfWan(report, view, whole) : [];
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
   // Without a leader, an agent that runs may refuse its list.
@@ -255,19 +256,13 @@ function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow 
     ...plainRow(
       pool.id,
       "part",
-      isSilent ? "silent" : TONE_ICONS[toneOf(problems)],
+      isSilent ? "silent" : iconOf(problems),
       isWan && whole.own.info.poolType === "lan" ? t`WAN` : name,
       isSilent ? silence : partText(problems),
     ),
     contextValue: menuOf(part),
     click: openDashboard(pool.id),
   };
-}
-
-/** An API has only the problems of reading it. The others are in the row of its datacenter. */
-function problemsOfPart(whole: WholeCluster, report: Report, view: PoolView): readonly Problem[] {
-  if (view.info.poolType === "wan") return problemsOfWan(report, view, whole);
-  return shareOf(report, view).problems.filter(({ subject }) => subject.kind === "source");
 }
 
 function partText([worst]: readonly Problem[]): string {
@@ -280,42 +275,15 @@ function problemsOf({ view, problem }: PoolFacts): Omit<PoolProblem, "kind">[] {
   return [...(problem === undefined ? [] : [problem]), ...distinctProblems(view)];
 }
 
-/** One row for all that limits the reading. Sentences don't fit a row, so they are in its tooltip and in the report. */
-function connectionRows(facts: MainFacts): TreeRow[] {
+/** How the cluster is read, and what limits that. The dashboard has the buttons that mend it. */
+function connectionLines(facts: MainFacts): string[] {
   const pools = [facts, ...facts.parts];
-  const problems = pools.flatMap(problemsOf).map(({ message, advice }) => t`${message} ${advice}`);
-  const notes = new Set([...problems, ...pools.flatMap(({ status }) => status?.unread ?? [])]);
-  if (notes.size === 0) return [];
-
-  const { id } = facts.pool;
-  const state = facts.view === undefined ? t`failed` : t`limited`;
-  const row = plainRow(id, "problem", problems.length > 0 ? "problem" : "note", t`Connection`, state);
-  const tooltip = [...notes].join("\n\n").replaceAll("`", "");
-  return [{ ...row, tooltip, click: openDashboard(id, { page: "overview" }) }];
-}
-
-/** The rows about how a pool is read. */
-function readingRows(facts: PoolFacts): TreeRow[] {
-  const { pool, recording, status } = facts;
-  const poolId = pool.id;
-  const rows: TreeRow[] = recording === undefined ? [] : [runningRow(pool, recording)];
-
-  if (problemsOf(facts).some(({ mayNeedVia }) => mayNeedVia)) {
-    const row = plainRow(poolId, "via", "note", t`Connect Through SSH…`, "");
-    rows.push({ ...row, click: [COMMANDS.observePool, { poolId, asksVia: true }] });
-  }
-
-  const ranges = status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? [];
-  if (ranges.length > 0) {
-    const row = plainRow(poolId, "leftOut", "note", t`Include ${ranges.join(", ")}`, "");
-    rows.push({
-      ...row,
-      tooltip: t`Some members are listed, but not contacted.`,
-      click: [INCLUDE_MEMBERS, { poolId, ranges }],
-    });
-  }
-
-  return rows;
+  const lines = new Set([
+    ...pools.filter(({ pool }) => isNamed(pool)).map((way) => `${seedText(way.pool)}: ${WAYS[wayOf(way)]}`),
+    ...pools.flatMap(problemsOf).map(({ message, advice }) => t`${message} ${advice}`),
+    ...pools.flatMap(({ status }) => status?.unread ?? []),
+  ]);
+  return [...lines].map((line) => line.replaceAll("`", ""));
 }
 
 /** A tree shows no Markdown, so commands lose their backticks. */

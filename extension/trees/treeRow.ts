@@ -1,6 +1,6 @@
 /** The rows of tree views as plain data. No VS Code here. */
 import type { MemberId, MemberState } from "../../engine/index.ts";
-import type { Tone } from "../../engine/view/report/report.ts";
+import { hasRecovered, toneOf, type Problem, type Tone } from "../../engine/view/report/report.ts";
 import { COMMANDS } from "../contributions.ts";
 
 export interface BaseRow<Icon extends string = string> {
@@ -44,6 +44,7 @@ export type RowIcon =
   | "problem"
   | "silent"
   | "unsure"
+  | "recovered"
   | "merge"
   | "note"
   | "cluster"
@@ -62,6 +63,10 @@ export const TONE_ICONS: Readonly<Record<Tone, RowIcon>> = {
   doubt: "unsure",
   well: "well",
 };
+
+export function iconOf(problems: readonly Problem[]): RowIcon {
+  return hasRecovered(problems) ? "recovered" : TONE_ICONS[toneOf(problems)];
+}
 
 /** The part of `key` before the first slash becomes the row's `contextValue`. */
 export function plainRow(

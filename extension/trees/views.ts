@@ -39,7 +39,9 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     ...byName(poolRows()).sort(outagesFirst),
     ...clusterRows(),
     ...remedyRows(),
-    ...byName(sessions.detachedClusters().map(detachedRow)),
+    ...byName(
+      sessions.detachedClusters().map((pool) => detachedRow({ ...pool, name: sessions.stored.nameOf(pool) })),
+    ),
     ...recordings.open.list().map(recordingRow),
   ];
 
@@ -142,6 +144,7 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   group: ["server-environment"],
   problem: ["warning", COLOURS.suspect],
   silent: ["warning"],
+  recovered: ["history"],
   unsure: ["question"],
   merge: ["git-merge", COLOURS.foreign],
   note: ["info"],

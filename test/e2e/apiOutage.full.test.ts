@@ -56,8 +56,8 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     await page.getByRole("button", { name: /^Connection/ }).click();
     await note.waitFor();
     await workbench.screenshot("api-outage-healthy");
-    await workbench.row("Include").click();
-    await workbench.row("Include").waitFor({ state: "detached" });
+    await page.getByRole("button", { name: /^Contact Members in/ }).click();
+    await page.getByRole("button", { name: /^Contact Members in/ }).waitFor({ state: "detached" });
     await workbench.row("3 of 3 servers").first().waitFor();
     await note.waitFor({ state: "detached" });
   });

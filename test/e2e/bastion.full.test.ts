@@ -54,7 +54,7 @@ it.skipIf(isSkipped)("logs in once, in a terminal if ssh must ask, and logs out 
 
   await start("b1", "bastion");
   await confirmSerf(workbench, 2);
-  await workbench.row("Connectionlimited").click();
+  await workbench.row("2 alive").first().click();
   const dashboard = await workbench.webview(".check-strip");
   await dashboard.getByRole("button", { name: /^Connection/ }).click();
   await dashboard.getByText("UDP is off, because ssh://bastion").first().waitFor();

@@ -123,10 +123,14 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, security.url(TYPED));
     await enterSecret("Without an ACL token", security.readingToken);
-    await workbench
-      .row(/guest \+ api|^API of/)
-      .first()
-      .waitFor();
+    const tooltip = workbench.page.locator(".monaco-hover", { hasText: `${security.url(TYPED)}: read from` });
+    await workbench.until(tooltip, async () => {
+      await workbench.page.mouse.move(0, 0);
+      await workbench
+        .row(/srv-1 failed|Quorum lost|No leader/)
+        .first()
+        .hover();
+    });
   });
 });
 

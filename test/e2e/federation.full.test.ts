@@ -1,17 +1,18 @@
 /** One address and one key of a real Consul federation, through a dead datacenter and a reload of the window. */
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Frame } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { chromium, type Frame } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { axeFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
-import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
+import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
   "vscode",
@@ -110,6 +111,25 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     expect(code).toBe(0);
   });
 
+  it("is shown by `dashboard --federation`, from a URL and a gossip address", async () => {
+    const ways = [`http://${EAST}.2:8500`, `${EAST}.1:8301`, "--key-file", path.join(folder, "key")];
+    const all = ["--federation", "--cidr", `${LOOPBACK}.0.0/16`];
+    const command = spawn(process.execPath, ["dist/lanekeeper.mjs", "dashboard", ...ways, ...all]);
+    onTestFinished(() => void command.kill());
+    const [url] = (await once(command.stdout, "data")) as [Buffer];
+
+    const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
+    onTestFinished(() => browser.close());
+    const tab = await browser.newPage();
+    tab.setDefaultTimeout(PATIENCE_MS);
+    await tab.goto(String(url).trim());
+    await tab.locator("h1", { hasText: "east, north and west" }).waitFor();
+    await tab.locator(".foot", { hasText: "6 alive" }).waitFor();
+    await tab.getByRole("button", { name: "west-s1: leader" }).waitFor();
+    await tab.getByText("1 server to spare").waitFor();
+    await tab.screenshot({ path: ".vscode-test/screenshots/federation-browser.png" });
+  });
+
   it("is one row and one picture after one address and one key, with its leader", async () => {
     await workbench.showViews();
     await workbench.run(OBSERVE);
@@ -130,7 +150,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     // Long enough to read each of the five servers once.
     await pause(26_000);
     expect(["east-s2", "west-s1", "north-s1"].filter(isAsked)).toEqual(["east-s2"]);
-    await page.getByRole("button", { name: new RegExp(`^Include .*${WEST}.0/24`) }).click();
+    await page.getByRole("button", { name: new RegExp(`^Contact Members in .*${WEST}.0/24`) }).click();
     await eventually("a request to west", () => Promise.resolve(isAsked("west-s1")));
   });
 
@@ -140,7 +160,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await page.getByText("1 server to spare").waitFor();
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
-      .toEqual([expect.stringContaining("guest + api")]);
+      .toEqual([expect.stringContaining("east, north and west")]);
     await workbench.screenshot("federation-api");
   });
 
@@ -200,11 +220,15 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
 
   it("is observed again after a reload, with its key, its ranges and its API", async () => {
     await workbench.reload();
-    await workbench.row(/^API of east-s2/).waitFor();
+    await topRows().filter({ hasText: "west unreachable" }).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
     await foot("4 alive · 0 suspect · 1 failed · 1 left");
-    expect([await topRows().count(), await workbench.row("Include").count()]).toEqual([1, 0]);
+    await page.getByText("1 server to spare").waitFor();
+    expect([
+      await topRows().count(),
+      await page.getByRole("button", { name: /^Contact Members in/ }).count(),
+    ]).toEqual([1, 0]);
     await workbench.screenshot("federation-reloaded");
   });
 
@@ -220,5 +244,48 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     const preview = await workbench.webview(".rules pre");
     await workbench.screenshot("federation-rules");
     expect(await preview.locator(".rules").innerText()).toContain("8302");
+  });
+
+  it("has one dashboard with one name, also after those rules and for its WAN row", async () => {
+    const tabs = () => workbench.page.locator(".tab", { hasText: "east" }).allInnerTexts();
+    const one = [expect.stringContaining("east, north and west")];
+    await expect.poll(tabs, { timeout: PATIENCE_MS }).toEqual(one);
+
+    await (await workbench.webview(".rules pre")).getByRole("tab", { name: "Overview" }).click();
+    await workbench.webview(".drawing");
+    await workbench.row(/^WAN/).click();
+    page = await workbench.webview(".drawing");
+    await expect.poll(tabs, { timeout: PATIENCE_MS }).toEqual(one);
+  });
+
+  it("is joined from its menu, and then still shows the leader and a suspicion", async () => {
+    const client = await startConsul({
+      name: "east-c9",
+      ip: `${EAST}.99`,
+      datacenter: "east",
+      join: `${EAST}.1`,
+      key,
+    });
+    agents.set("east-c9", client);
+    await foot("5 alive");
+
+    await topRows().click({ button: "right" });
+    await clickMenu("Join as Observer");
+    await workbench.page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
+    await workbench.answer();
+    const dialog = workbench.page.locator(".monaco-dialog-box", {
+      hasText: "The WAN pool admits only servers",
+    });
+    await dialog.getByRole("button", { name: "Continue…" }).click();
+    await workbench.page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("east LAN");
+    await workbench.answer();
+    await page.getByText("joined as an observer").waitFor();
+    await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
+
+    client.signal("SIGSTOP");
+    await foot("1 suspect");
+    await workbench.screenshot("federation-joined");
+    client.signal("SIGCONT");
   });
 });

@@ -87,7 +87,6 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
     await mergeNotices().waitFor();
     await workbench.screenshot("mixed-notice");
     await workbench.row("dc23 members · other datacenter").waitFor();
-    await workbench.row(`Include ${LOOPBACK}.22.0/24`).waitFor();
     await workbench.page.locator('.statusbar-item[id*="status"]', { hasText: "merged: dc1+dc2" }).waitFor();
     await expect
       .poll(() => workbench.page.locator(".notification-list-item").count(), { timeout: 20_000 })
@@ -142,7 +141,10 @@ describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `http://${LOOPBACK}.21.9:8500`);
     await workbench.row("dc9 LAN").first().waitFor();
-    await workbench.row("1 alive · api").first().waitFor();
+    await workbench
+      .row(/^dc9 LAN.*1 alive/)
+      .first()
+      .waitFor();
     await workbench.screenshot("api-tree");
   });
 

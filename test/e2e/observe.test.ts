@@ -66,10 +66,7 @@ async function observe(name: string): Promise<void> {
   await workbench.row(`${name}3 alive`).first().waitFor();
 }
 
-async function startJoining(): Promise<void> {
-  await workbench.run(OBSERVE);
-  await workbench.choice("as Observer…").click();
-}
+const startJoining = (): Promise<void> => workbench.run("Lanekeeper: Join as Observer…");
 
 async function refusal(text: string): Promise<void> {
   const { page } = workbench;
@@ -83,7 +80,7 @@ async function refusal(text: string): Promise<void> {
 const status = async (name: string): Promise<string | undefined> =>
   (await agents[0]?.members())?.find((member) => member.name === name)?.status;
 
-describe.skipIf(isSkipped)("Join Pool as Observer…", () => {
+describe.skipIf(isSkipped)("Join as Observer…", () => {
   it("is refused on a pool that is marked as production, with the reason", async () => {
     await observe("web live");
     await startJoining();
@@ -96,16 +93,17 @@ describe.skipIf(isSkipped)("Join Pool as Observer…", () => {
     await observe("web stage");
     workbench.setForMachine({ "lanekeeper.observe.allowMember": false });
     const toast = workbench.page.locator(".notification-toast", { hasText: "turned off on this machine" });
-    await workbench.until(toast, () => workbench.run("Lanekeeper: Join Pool as Observer…"));
+    await workbench.until(toast, startJoining);
     await refusal("Joining pools is turned off");
     workbench.setForMachine({});
   });
 
   it("says what a crash leaves behind, and joins only when the pool's name is typed", async () => {
     const { page } = workbench;
-    await workbench.until(workbench.choice("as Observer…"), () => workbench.run(OBSERVE));
-    await workbench.choice("as Observer…").click();
-    await page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
+    await workbench.until(
+      page.locator(".quick-input-message", { hasText: "will list this machine" }),
+      startJoining,
+    );
     await workbench.quickInput.locator("input.input").first().fill("observer-1");
     await workbench.answer();
     const dialog = page.locator(".monaco-dialog-box");
@@ -120,7 +118,7 @@ describe.skipIf(isSkipped)("Join Pool as Observer…", () => {
     expect(await status("observer-1")).toBeUndefined();
     await workbench.quickInput.locator("input.input").first().fill("web stage");
     await workbench.answer();
-    await workbench.row("4 alive · member").first().waitFor();
+    await workbench.row("4 alive · joined").first().waitFor();
     await workbench.screenshot("join-tree");
     await eventually("the agents to list it", async () => (await status("observer-1")) === "alive");
   });

@@ -148,7 +148,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await workbench.answer();
 
     page = await workbench.webview(".check-strip:has-text('Check Pool Health')");
-    await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
+    await page.getByRole("button", { name: `Contact Members in ${LOOPBACK}.2.0/24` }).click();
     await page.locator(".foot", { hasText: "8 alive" }).waitFor();
     await page.getByRole("button", { name: "Leader: passed" }).waitFor();
     await look("1-gossip", "3 of 3 servers");
@@ -264,8 +264,9 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
       .poll(() => clusterRows().allInnerTexts(), { timeout: PATIENCE_MS })
       .toEqual([expect.stringContaining("not observed")]);
     await clusterRows().click();
-    await workbench.row("8 alive · guest + api").waitFor();
+    await workbench.row("8 alive").waitFor();
     page = await workbench.webview(".drawing");
+    await page.getByRole("button", { name: "Leader: passed" }).waitFor();
   });
 
   it("shows from the other datacenter that all of the typed one is down, also after a reload", async () => {

@@ -4,7 +4,6 @@ import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { pageHandlers } from "../../engine/cli/commands/dashboard/pageHandlers.ts";
 import { PoolWords } from "../../engine/cli/input/accessArguments.ts";
-import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
 import { NO_EVENTS } from "../../engine/view/event.ts";
 import { type PoolStatus } from "../../engine/view/poolStatus.ts";
@@ -60,10 +59,10 @@ async function open(
 </head><body class="vscode-${colorScheme}"><div id="app" data-pool="${poolId}"></div><script src="dashboard.js"></script></body></html>`,
     });
   });
-  const pool = { snapshot: () => pushes.find((push) => push.kind === "snapshot")?.view } as PoolSource;
+  const words = new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] });
   const handlers = pageHandlers({
-    pool,
-    words: new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] }),
+    poolOf: () => ({ view: pushes.find((push) => push.kind === "snapshot")?.view ?? merged, words }),
+    readers: () => [],
     sendSnapshot: () => undefined,
   });
   await page.exposeFunction("answer", async (request: unknown) =>

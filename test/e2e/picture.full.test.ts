@@ -100,7 +100,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     const page = await observe(`${east}:8301`);
     await headline(page, "east is healthy");
     // Nothing is sent to another subnet until the user allows it.
-    await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
+    await page.getByRole("button", { name: `Contact Members in ${LOOPBACK}.2.0/24` }).click();
     await page.locator(".link-label.kind-well").waitFor();
     await look(page, "federation");
 
@@ -163,7 +163,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
         await serf.lab.exec("rt", "ip", ["link", "set", "lo", "up"]);
         // VS Code runs on the router, which still reaches both subnets.
         const page = await observe(serf.address("a1"), { namespace: serf.lab.namespace("rt") });
-        await workbench.row("Include").first().click();
+        await page.getByRole("button", { name: /^Contact Members in/ }).click();
         await serf.lab.exec("rt", "sysctl", ["-qw", "net.ipv4.ip_forward=0"]);
         await headline(page, "east is split in two");
         await page.locator(".group", { hasText: /2 members.*b1: alive.*b2: alive/s }).waitFor();

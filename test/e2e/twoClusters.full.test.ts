@@ -73,7 +73,6 @@ describe.skipIf(isSkipped)("a cluster that is read by gossip", () => {
   it("gets its leader from its own API, in the same row", async () => {
     await observeAndAddApi(SUBNETS.prod);
     await page.getByRole("button", { name: "Leader: passed" }).waitFor();
-    await workbench.row("guest + api").waitFor();
     expect(await clusterRows().filter({ hasNotText: "not observed" }).count()).toBe(1);
   });
 

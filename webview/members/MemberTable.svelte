@@ -153,7 +153,7 @@
                     class="foreign"
                     title={t`A finding names this member. See Overview.`}
                   >
-                    {t`⚠ finding`}
+                    {t`⚠ needs attention`}
                   </span>{/if}
               </div>
             {:else if key === "accusers"}

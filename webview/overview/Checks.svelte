@@ -67,10 +67,15 @@
   {/each}
   {#if notes.size > 0}
     <li>
-      {@render mark("connection", t`Connection`, obstacles.length > 0 ? "degraded" : "question", t`limited`)}
+      {@render mark(
+        "connection",
+        t`Connection`,
+        obstacles.length > 0 ? "degraded" : "question",
+        t`some members or pools aren't read`,
+      )}
       {#if ranges.length > 0}
         <Button
-          label={t`Include ${ranges.join(", ")}`}
+          label={t`Contact Members in ${ranges.join(", ")}`}
           look="link"
           needsPool
           title={t`Lets Lanekeeper ask the members there.`}

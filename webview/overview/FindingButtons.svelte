@@ -39,7 +39,12 @@
     includeMembers: [t`Include These Members…`, command("includeMembers")],
     onePool: [
       t`They Are Meant to Be One Pool`,
-      () => dashboard.send("sayOnePool", { finding: finding.id, isMeant: true }),
+      () =>
+        dashboard.send("sayOnePool", {
+          pool: source.view.info.id,
+          finding: source.finding.id,
+          isMeant: true,
+        }),
     ],
     copySummary: [t`Copy Incident Summary`, copySummary],
     saveReport: [t`Save Incident Report…`, command("saveReport")],

@@ -10,11 +10,22 @@
 
   let { view }: { view: PoolView } = $props();
 
-  const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
-  const { question, groups } = $derived(view.census ?? { question: undefined, groups: [] });
-  const viewsWithQuestion = $derived(
-    new Set(dashboard.whole?.pools.map((pool) => pool.view).filter(isAskedAbout)),
+  const views = $derived(dashboard.whole?.pools.map((pool) => pool.view) ?? [view]);
+  const asked = $derived(views.find(isAskedAbout));
+  const answers = $derived(
+    views.flatMap(
+      ({ info }) => dashboard.statusOf(info.id)?.meant?.map((each) => ({ ...each, pool: info.id })) ?? [],
+    ),
   );
+  /** APIs and the WAN pool repeat the answers of the main pool. */
+  const meant = $derived(
+    answers.filter((each) => each === answers.find(({ finding }) => finding === each.finding)),
+  );
+
+  function separate(pool: string): void {
+    if (pool === view.info.id) dashboard.send("startRunbook", {});
+    else dashboard.send("openPool", { pool, page: "separate" });
+  }
 
   function isAskedAbout(pool: PoolView): boolean {
     const { report } = dashboard;
@@ -25,7 +36,9 @@
   }
 </script>
 
-{#if question !== undefined && viewsWithQuestion.has(view)}
+{#if asked?.census?.question !== undefined}
+  {@const { question, groups } = asked.census}
+  {@const pool = asked.info.id}
   <section class="question" aria-label={t`Groups of members`} use:passFocus>
     <p><strong>{textOf(question.sentence)}</strong></p>
     {#each groups as { selector, label, description } (selector)}
@@ -35,22 +48,13 @@
     <p class="tools remedy">
       <Button
         label={t`They Are Meant to Be One Pool`}
-        onclick={() => dashboard.send("sayOnePool", { finding: question.id, isMeant: true })}
+        onclick={() => dashboard.send("sayOnePool", { pool, finding: question.id, isMeant: true })}
       />
-      <Button label={t`Separate Them…`} onclick={() => dashboard.send("startRunbook", {})} />
+      <Button label={t`Separate Them…`} onclick={() => separate(pool)} />
     </p>
   </section>
-{:else}
-  {#each [...viewsWithQuestion].filter((other) => other !== view) as { info } (info.id)}
-    <p>
-      <Button
-        label={t`Answer for ${info.name}…`}
-        onclick={() => dashboard.send("openPool", { pool: info.id })}
-      />
-    </p>
-  {/each}
 {/if}
-{#each meant as { finding, sides } (finding)}
+{#each meant as { pool, finding, sides } (finding)}
   <p use:passFocus>
     <span class="quiet">
       {sides.length === 0
@@ -60,7 +64,7 @@
     <Button
       label={t`Undo`}
       look="tool"
-      onclick={() => dashboard.send("sayOnePool", { finding, isMeant: false })}
+      onclick={() => dashboard.send("sayOnePool", { pool, finding, isMeant: false })}
     />
   </p>
 {/each}

@@ -38,7 +38,7 @@ export function actionsOf(view: PoolView, finding: FindingRow, situation: Situat
 type Offered = readonly (FindingAction | false)[];
 
 function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook, isOwn }: Situation): Offered {
-  if (isOwn === false) return ["otherPool"];
+  if (isOwn === false) return ["otherPool", isObserved && mayBeOnePool(finding) && "onePool"];
   if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
   const isAsked = view.reporters.some(

@@ -164,6 +164,10 @@ class Dashboard {
 
   /** `rules`: for the Separate page, which otherwise begins with the runbook's current step. */
   goTo(page: Page, rules?: RulesSubject): void {
+    // After the rules of the WAN pool, the way back leads to the cluster's own picture.
+    const main = this.statusOf(this.pool.view?.info.id ?? "")?.partOf;
+    if (main !== undefined && page === "overview") return this.send("openPool", { pool: main, page });
+
     this.page = page;
     this.remedy.rules = rules;
     keepState({ page });
@@ -204,7 +208,7 @@ class Dashboard {
     pool.handle(push);
 
     // Members get new ids when their pool is observed again.
-    if (push.kind === "detached") {
+    if (push.kind === "detached" || (push.kind === "snapshot" && push.hasNewIds)) {
       this.selection.restore([]);
       remedy.rules = undefined;
     }

@@ -15,9 +15,9 @@ export type Attach = (request: AttachRequest) => Promise<Result<PoolSource, Pool
 export const RETRY_MS = 30_000;
 
 export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachRequest): PoolAddress {
-  const { kind, poolType, confirmedCidrs, api, via } = request;
+  const { kind, poolType, environment, confirmedCidrs, api, via } = request;
   const way = { ...(api && { api: { kind: api.kind } }), ...(via && { via }) };
-  return { id: poolId, name: poolName, kind, poolType, confirmedCidrs, ...seed, ...way };
+  return { id: poolId, name: poolName, kind, poolType, environment, confirmedCidrs, ...seed, ...way };
 }
 
 export class LocalSession implements Session {
@@ -32,8 +32,9 @@ export class LocalSession implements Session {
   /** Called after each change of the view. */
   onChange = (): void => undefined;
 
-  private reader: PoolSource | undefined;
-  private readonly mirror = new PoolMirror(() => this.source?.snapshot());
+  /** For questions. Only this session may take its snapshots and deltas. */
+  reader: PoolSource | undefined;
+  readonly mirror = new PoolMirror(() => this.source?.snapshot());
   private readonly firstTry: Promise<void>;
   private retryTimer: NodeJS.Timeout | undefined;
 

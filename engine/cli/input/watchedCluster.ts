@@ -15,6 +15,8 @@ export interface WatchOptions {
   readonly wantsFederation?: (request: AttachRequest) => boolean;
   /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
   readonly keepsTrying?: boolean;
+  /** The user gave all ways for one cluster, so they stay together while one of them is silent. */
+  readonly isOneCluster?: boolean;
   readonly attach?: Attach;
 }
 
@@ -22,6 +24,8 @@ export interface WatchOptions {
 const RENEW_MS = 250;
 
 export class WatchedCluster implements SessionHost<LocalSession> {
+  readonly areStoredAsOne = (...ids: string[]): boolean =>
+    this.options.isOneCluster === true && ids.every((id) => this.named.some(({ pool }) => pool.id === id));
   readonly watch = new ClusterWatch(this, Date.now);
   /** One for each address of the `ClusterAccess`, in its order. */
   readonly named: readonly LocalSession[];
@@ -90,9 +94,9 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     const named = this.named.find((session) => session.pool.id === namedId);
     if (named === undefined) return Promise.reject(new Error(`no pool ${namedId}`));
 
-    const { host, port, poolType } = pool;
+    const { host, port, kind, poolType } = pool;
     const poolName = poolType === "wan" ? "WAN" : pool.name;
-    const own = { poolId: poolName, poolName, poolType, seed: { host, port } };
+    const own = { poolId: poolName, poolName, kind, poolType, seed: { host, port } };
     return Promise.resolve(
       this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: "listOnly" }),
     );

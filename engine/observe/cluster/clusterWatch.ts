@@ -1,10 +1,12 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
+import { isByGossip } from "../../view/poolFacts.ts";
+import type { PoolTitle } from "../../view/poolStatus.ts";
 import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
-import { ClusterFinder, type ObservedCluster } from "./clusterFinder.ts";
+import { ClusterFinder, meantIn, rangesLeftOut, type ObservedCluster } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
 import { isNamed, isReachedAlike, namedId, type Session, type SessionHost } from "./session.ts";
 
@@ -39,6 +41,28 @@ export class ClusterWatch<Own extends Session> {
     return this.federatedPools.unreadOf(named);
   }
 
+  /** What a dashboard has to know of a pool besides its view. */
+  titleOf(session: Own, { main, parts, whole }: ObservedCluster<Own>): Omit<PoolTitle, "name" | "address"> {
+    const idOf = ({ view, pool }: Own): string => view?.info.id ?? pool.id;
+    const isMain = session === main;
+    const dependence = dependenceOf(session, main);
+    const problems = isMain ? parts.flatMap(({ problem }) => problem ?? []) : [];
+
+    return {
+      id: idOf(session),
+      partOf: isMain ? undefined : idOf(main),
+      environment: session.pool.environment ?? "unknown",
+      isFailing: session.problem !== undefined || session.hasEnded,
+      meant: meantIn(session, main),
+      compared: whole?.pools.find(({ view }) => view.info.id === idOf(session))?.compared ?? [],
+      leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
+      unread: [
+        ...[...this.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
+        ...problems.map(({ message, advice }) => t`${message} ${advice}`),
+      ],
+    };
+  }
+
   /** What the APIs of a pool's cluster say about Raft, which its member list doesn't show. */
   raftFor({ pool, view }: Own): SharedRaft {
     if (view === undefined) return NOTHING_SHARED;
@@ -46,7 +70,7 @@ export class ClusterWatch<Own extends Session> {
     const apis = sessions
       .filter((api) => !api.hasEnded && isNamed(api.pool) && isReachedAlike(api.pool, pool))
       .flatMap((api) => api.view ?? []);
-    const own = view.info.attach === "shadow" ? raftFor(view, apis) : NOTHING_SHARED;
+    const own = isByGossip(view) ? raftFor(view, apis) : NOTHING_SHARED;
     if (own.answers.length > 0) return own;
     if (isNamed(pool)) {
       const unshown = apis.filter((api) => this.host.raftReaders().some((reader) => reader.view === api));
@@ -75,7 +99,7 @@ export function dependenceOf(
   if (view === undefined || pool.api?.kind !== "consulHttp" || !isNamed(pool)) return undefined;
 
   // A guest asks servers without TLS by itself.
-  if (main?.view?.info.attach === "shadow" && main.view.raftAnswers?.some(isFromRpcPort)) return undefined;
+  if (main?.view?.raftAnswers?.some(isFromRpcPort)) return undefined;
 
   const others = serversOf(view).filter(({ state, ip }) => state === "alive" && ip !== pool.host);
   const ips = others.map(({ ip }) => ip);

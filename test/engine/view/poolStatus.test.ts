@@ -90,10 +90,10 @@ it("puts the worst pool first, test clusters last, and counts in names as people
     statusOf(quiet, SAMPLE_MS, "dc2"),
     statusOf(dead, SAMPLE_MS + 360_000, "silent"),
     statusOf(view, SAMPLE_MS, "likely"),
-    statusOf(found({ certainty: "certain" }), SAMPLE_MS, "certain"),
+    statusOf(found({ certainty: "certain" }), SAMPLE_MS, "proved"),
   ];
   expect(pools.sort(byToneAndName).map(({ name }) => name)).toEqual([
-    "certain",
+    "proved",
     "likely",
     "silent",
     "dc2",

@@ -156,3 +156,27 @@ it("sends a token to the API it belongs to, and gossip keys nowhere near it", ()
   });
   expect(createAttachRequest(pool, secrets, pace).api).toBeUndefined();
 });
+
+it("continues the timeline of an earlier session, without the joins of its own first list", () => {
+  const view = samplePool(5);
+  const event = (kind: PoolEvent["kind"], afterMs: number): PoolEvent => ({
+    kind,
+    atMs: view.atMs + afterMs,
+    member: "a",
+    by: "",
+    incarnation: 1,
+    detail: "",
+  });
+  const { session: earlier } = attached();
+  earlier.handle({ kind: "snapshot", view });
+  earlier.handle({ kind: "events", events: [event("memberSuspected", 1)] });
+
+  const { session } = attached();
+  session.handle({ kind: "snapshot", view: { ...view, atMs: view.atMs + 3 } });
+  session.mirror.continueFrom(earlier.mirror);
+  session.handle({ kind: "events", events: [event("memberJoined", 2), event("memberFailed", 4)] });
+  expect(session.mirror.events.log().events.map(({ kind }) => kind)).toEqual([
+    "memberSuspected",
+    "memberFailed",
+  ]);
+});

@@ -83,7 +83,7 @@ it("shows a merge with its sides, but offers no firewall rules while Raft may be
   const view = samplePool(500);
   const menus = (of: PoolView): string[] => below(topOf(of)).map(({ contextValue }) => contextValue);
   expect(drawn(topOf(view))[0]).toMatch(
-    /^\[merge\] .*: likely merged with dc2 · .* failed · .* suspect · \d+ alive · guest$/,
+    /^\[merge\] .*: likely merged with dc2 · .* failed · .* suspect · \d+ alive$/,
   );
   expect(menus(view)).toEqual(["merge", "dc", "dc.foreign"]);
   expect(below(topOf(view))[2]?.description).toBe("4 members · other datacenter");
@@ -106,14 +106,13 @@ it("shows nothing as alive or well once the pool has stopped answering", () => {
   ]);
 });
 
-it("offers to contact members outside the allowed ranges, for as long as there are some", () => {
+it("leaves members outside the allowed ranges to the dashboard", () => {
   const session = idleSession({ ...pool, confirmedCidrs: ["10.1.0.0/16"] });
   const view = samplePool(5);
   session.handle({ kind: "snapshot", view });
-  expect(below(rowFor(factsOf([view], { leftOut: rangesLeftOut(session, []) }))).at(-1)).toMatchObject({
-    label: "Include 10.2.0.0/24",
-    click: ["lanekeeper.pool.includeMembers", { poolId: view.info.id, ranges: ["10.2.0.0/24"] }],
-  });
+  const leftOut = rangesLeftOut(session, []);
+  expect(leftOut).toEqual(["10.2.0.0/24"]);
+  expect(drawn(rowFor(factsOf([view], { leftOut })))).toEqual(drawn(topOf(view)));
 });
 
 it("observes a pool on a click", () => {
@@ -151,9 +150,7 @@ it("says what to do when there is no answer", () => {
   const problem = { message: "10.1.0.1:8301 refused the connection.", advice: "Check the port." };
   const top = rowFor({ pool, problem, view: undefined, status: undefined, whole: undefined, parts: [] });
   expect(top.description).toBe("no answer");
-  expect(below(top)).toMatchObject([
-    { label: "Connection", description: "failed", tooltip: `${problem.message} ${problem.advice}` },
-  ]);
+  expect(top.tooltip).toContain(`${problem.message} ${problem.advice}`);
 });
 
 it("states whose view a member's tooltip is", () => {
@@ -199,4 +196,30 @@ it("shows an outage where the report places it, whatever the pools say", () => {
   const top = poolRow(factsOf([withFinding(FRA, "quorumLost", /s1/), WAN]), report);
   expect(icons(top)).toEqual(["ams outage", "WAN outage", "fra well"]);
   expect(below(top)[1]?.description).toBe("No leader in ams");
+});
+
+it("shows a joined observer in its datacenter, and its suspicions although an API knows none", () => {
+  const listed = poolOf("lan", { "": "observer", fra: "fra-s1 fra-c1:suspect" });
+  const tags = ["role", "observer", "by", "lanekeeper"];
+  const strings = [...listed.strings, ...tags];
+  listed.columns.tags[0] = listed.tagSets.length;
+  const member: PoolView = {
+    ...listed,
+    strings,
+    tagSets: [...listed.tagSets, tags.map((text) => strings.indexOf(text))],
+    info: { ...listed.info, attach: "member" },
+  };
+  const state = member.columns.state.map(() => stateCode("alive"));
+  const api: PoolView = {
+    ...member,
+    info: { ...member.info, id: "api", attach: "api" },
+    columns: { ...member.columns, state },
+  };
+
+  expect(drawn(topOf(member, api)).slice(1)).toEqual([
+    "  [problem] fra: 1 of 1 server · 1 client, 1 suspect",
+    "    [alive] fra-s1:",
+    "    [group] 1 client: 1 suspect",
+    "    [alive] observer:",
+  ]);
 });

@@ -1,37 +1,41 @@
 /** `lanekeeper dashboard HOST:PORT`: shows the dashboard of VS Code in a plain browser. Adds nobody to the pool. */
-import { PRODUCTS } from "../../../base/products.ts";
+import { formatAddress } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { attachPool, preflightReport } from "../../../io/network/attach.ts";
 import { sendToCluster } from "../cluster/control.ts";
 import { PoolPages } from "./poolPages.ts";
-import type { PoolInfo, PoolView } from "../../../view/view.ts";
-import { attachRequest, type PoolAccess } from "../../../io/network/clusterAccess.ts";
+import { parseClusterAccess, type PoolAccess } from "../../../io/network/clusterAccess.ts";
+import { apiOf } from "../../../io/network/apiAccess.ts";
+import { isNamed } from "../../../observe/cluster/session.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
+import type { LocalSession } from "../../input/localSession.ts";
+import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
-import { POOL_FORMS, poolOptions } from "../../options.ts";
+import { federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 
 export interface DashboardOptions extends PoolAccess {
   readonly port: string;
+  readonly federation?: boolean;
   /** Name of a test cluster that runs here; the dashboard shows its first pool. */
   readonly cluster?: string | true;
 }
 
 export function addCommand(program: Command): void {
   poolOptions(program.command("dashboard"))
-    .argument("[pool]", POOL_FORMS)
+    .argument("[pool...]", `${POOL_FORMS}; or both a URL and a gossip address of one cluster`)
     .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
+    .addOption(federationOption())
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
-    .action(async (address: string | undefined, options: DashboardOptions) => {
-      process.exitCode = await untilStopped((stopped) => runDashboard(address, options, stopped));
+    .action(async (addresses: string[], options: DashboardOptions) => {
+      process.exitCode = await untilStopped((stopped) => runDashboard(addresses, options, stopped));
     });
 }
 
 /** Exit code: 0 after it was stopped, 1 if the pool did not answer, 2 for wrong use. */
 export async function runDashboard(
-  given: string | undefined,
+  given: readonly string[],
   options: DashboardOptions,
   stopped: Promise<void>,
 ): Promise<number> {
@@ -43,19 +47,40 @@ export async function runDashboard(
   const found =
     cluster === undefined ? ok(given) : await firstMemberAddress(cluster === true ? "test" : cluster);
   if (!found.ok) return exitWith(1, found.error);
-  const address = found.value;
+  const addresses = found.value;
 
   // In a test cluster of ours, all members may be asked.
   const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
-  const access = address === undefined ? await withDefaultPool([], options) : options;
-  const request = await attachRequest(address, { ...access, cidr });
-  if (!request.ok) return exitWith(2, request.error);
+  const flags = { ...(await withDefaultPool(addresses, options)), cidr };
+  const access = await parseClusterAccess(addresses, flags);
+  if (!access.ok) return exitWith(2, access.error);
 
-  const attached = await attachPool({ ...request.value, watch: "alone" });
-  if (!attached.ok) return exitWith(1, problemText(attached.error));
+  const { ways } = access.value;
+  const guests = ways.filter(({ api }) => api === undefined).length;
+  if (guests > 1 || ways.length - guests > 1)
+    return exitWith(2, "a dashboard shows one cluster: give one gossip address, one URL, or one of each");
 
-  const pool = attached.value;
-  const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(address, access));
+  const watched = await WatchedCluster.open(access.value, {
+    isOneCluster: true,
+    keepsTrying: true,
+    wantsFederation: () => options.federation === true,
+  });
+  try {
+    const [shown, another] = watched.watch.clusters();
+    for (const { problem } of watched.named) if (problem !== undefined) warn(problemText(problem));
+    for (const note of watched.notes) warn(note);
+    if (shown?.whole === undefined) return 1;
+    if (another !== undefined)
+      return exitWith(2, "these addresses are of different clusters; start a dashboard for each");
+
+    const pages = new PoolPages(watched, shown.main, (session) => wordsFor(session, addresses, flags));
+    return await serve(pages, port, stopped);
+  } finally {
+    await watched.end();
+  }
+}
+
+async function serve(pages: PoolPages, port: number, stopped: Promise<void>): Promise<number> {
   try {
     const url = await pages.serve(port);
     if (!url.ok) return exitWith(2, url.error);
@@ -68,22 +93,26 @@ export async function runDashboard(
     return 0;
   } finally {
     await pages.end();
-    await pool.detach();
   }
 }
 
-async function firstMemberAddress(name: string): Promise<Result<string | undefined, string>> {
+async function firstMemberAddress(name: string): Promise<Result<string[], string>> {
   const answer = await sendToCluster(name, { kind: "status" });
   if (!answer.ok) return answer;
   const status = answer.value.isDone ? answer.value.status : undefined;
   const address = status?.runs === "sockets" ? status.agents[0]?.address : undefined;
-  return address === undefined ? fail(`${name} has no member on loopback that could be asked`) : ok(address);
+  return address === undefined
+    ? fail(`${name} has no member on loopback that could be asked`)
+    : ok([address]);
 }
 
-/** Names the pool after the datacenter of the agent that answered: `dc1 LAN`. */
-function shownInfo(view: PoolView): Pick<PoolInfo, "name" | "kind"> {
-  const { datacenters, kind, poolType } = preflightReport(view);
-  const own = datacenters[0]?.name ?? "";
-  const name = own === "" ? `${PRODUCTS[kind].name} at ${view.info.name}` : `${own} LAN`;
-  return { name: poolType === "wan" ? "WAN" : name, kind };
+/** A pool that the user didn't name has an address of its own, but the same keys and files. */
+function wordsFor({ pool }: LocalSession, addresses: readonly string[], flags: PoolAccess): PoolWords {
+  const access = { ...flags, poolType: pool.poolType };
+  if (pool.api !== undefined)
+    return new PoolWords(
+      addresses.find((each) => apiOf(each) !== undefined),
+      access,
+    );
+  return new PoolWords(isNamed(pool) ? pool.id : formatAddress({ ip: pool.host, port: pool.port }), access);
 }

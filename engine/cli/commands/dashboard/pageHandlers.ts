@@ -1,5 +1,8 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
+import { isWanPool } from "../../../base/products.ts";
+import { ownDatacenter } from "../../../view/datacenters.ts";
+import { urlPlaceholder } from "../../../view/subject.ts";
 import { LENGTH_MAX } from "../../../view/filter.ts";
 import { NO_KEYRING } from "../../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
@@ -12,38 +15,44 @@ import { likelySideArguments, type PoolWords } from "../../input/accessArguments
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
 
-export interface PageHandlersOptions {
-  readonly pool: PoolSource;
+export interface ShownPool {
+  readonly view: PoolView;
   readonly words: PoolWords;
+}
+
+export interface PageHandlersOptions {
+  /** A pool of the cluster; by default the main one. */
+  readonly poolOf: (id?: string) => ShownPool;
+  /** Those of the addresses that the user gave. The first that can answer a question does. */
+  readonly readers: () => readonly PoolSource[];
   readonly sendSnapshot: () => void;
 }
 
-export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions): Handlers {
-  const from = (): string => words.reading(pool.snapshot());
-  const runbook = (): Promise<never> =>
-    referToTerminal(`unmix plan ${likelySideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+export function pageHandlers({ poolOf, readers, sendSnapshot }: PageHandlersOptions): Handlers {
+  const readerOf = (question: keyof PoolSource) => readers().find((reader) => question in reader);
+  const runbook = (): Promise<never> => referToRunbook(poolOf());
 
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>
-      pool.agentMetrics?.() ??
+      readerOf("agentMetrics")?.agentMetrics?.() ??
       Promise.resolve({ kind: "unknown", reason: "No agent's API is read for this pool." }),
-    keyring: () => pool.keyring?.() ?? Promise.resolve(NO_KEYRING),
+    keyring: () => readerOf("keyring")?.keyring?.() ?? Promise.resolve(NO_KEYRING),
     wireMessages: (request) =>
       Promise.resolve(
-        pool.wireMessages?.(request) ?? {
+        readerOf("wireMessages")?.wireMessages?.(request) ?? {
           kind: "unknown",
           reason: "No packets of this pool pass through here.",
         },
       ),
-    ...rulesHandlers(pool, from),
-    forceLeaveCommands: ({ members }) => {
-      const filter = namesFilter(pool.snapshot(), members);
+    ...rulesHandlers(poolOf),
+    forceLeaveCommands: ({ pool, members }) => {
+      const filter = namesFilter(poolOf(pool).view, members);
       return filter === undefined
         ? refuse(
             "No command can name exactly these members. Choose fewer, or run force-leave with --a and --b.",
           )
-        : referToTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from()}`);
+        : referToTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from(poolOf(pool))}`);
     },
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
@@ -51,7 +60,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     startRunbook: ({ members }) =>
       members === undefined
         ? runbook()
-        : referToTerminal(`unmix plan ${sideOptions(pool.snapshot(), { members })} ${from()}`),
+        : referToTerminal(`unmix plan ${sideOptions(poolOf().view, { members })} ${from(poolOf())}`),
     grantAccess: runbook,
     addOutput: runbook,
     openRunbook: runbook,
@@ -62,37 +71,55 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     typeCommand: runbook,
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
-    openRecovery: () => referToTerminal(`peers-json ${words.hints().source ?? ""}`),
+    openRecovery: ({ pool, datacenter }) => {
+      const { view, words } = poolOf(pool);
+      const isThere =
+        !isWanPool(view.info.kind, view.info.poolType) && ["", datacenter].includes(ownDatacenter(view));
+      return referToTerminal(
+        `peers-json ${isThere ? (words.hints().source ?? "") : urlPlaceholder(datacenter)}`,
+      );
+    },
     includeRanges: () => poolCommand("includeMembers", ""),
-    openPool: () => refuse("This page shows only the pool that the command was started for."),
+    openPool: ({ pool, page }) =>
+      page === "separate"
+        ? referToRunbook(poolOf(pool))
+        : refuse("This page shows only the cluster that the command was started for."),
     verifyIsolation: () => {
-      const view = pool.snapshot();
+      const { view, words } = poolOf();
       return referToTerminal(
         `unmix verify ${likelySideArguments(view) ?? "--a DC --b DC"} ${words.gossip(view)}`,
       );
     },
-    poolCommand: ({ command }) => poolCommand(command, words.checking(pool.snapshot())),
+    poolCommand: ({ command, pool }) => poolCommand(command, poolOf(pool).words.checking(poolOf(pool).view)),
     ...STATIC_HANDLERS,
   };
 }
 
-function rulesHandlers(pool: PoolSource, from: () => string) {
+function from({ view, words }: ShownPool): string {
+  return words.reading(view);
+}
+
+function referToRunbook(pool: ShownPool): Promise<never> {
+  return referToTerminal(`unmix plan ${likelySideArguments(pool.view) ?? "--a DC --b DC"} ${from(pool)}`);
+}
+
+function rulesHandlers(poolOf: PageHandlersOptions["poolOf"]) {
   let [format] = FIREWALL_FORMATS;
   return {
-    chooseRuleSides: ({ datacenters }) => {
+    chooseRuleSides: ({ pool, datacenters }) => {
       const [a, b] = datacenters?.map((name) => quoteIfNeeded(name)) ?? [];
-      const sides = a && b ? `--a ${a} --b ${b}` : sideOptions(pool.snapshot(), {});
-      return referToTerminal(`firewall ${sides} ${from()}`);
+      const sides = a && b ? `--a ${a} --b ${b}` : sideOptions(poolOf(pool).view, {});
+      return referToTerminal(`firewall ${sides} ${from(poolOf(pool))}`);
     },
     previewRules: (asked) => {
-      const view = pool.snapshot();
+      const { view } = poolOf();
       format = firewallFormatOf(asked.format ?? "") ?? format;
       const choices = { scope: "gossip" as const, ...asked, format };
       return Promise.resolve(previewRules(view, requestedSides(view, asked), choices, CAREFUL).preview);
     },
     writeRules: (asked) =>
       referToTerminal(
-        `firewall ${sideOptions(pool.snapshot(), asked)} ${from()} --format ${format.id}${asked.to === "workspace" ? " -o rules" : ""}`,
+        `firewall ${sideOptions(poolOf().view, asked)} ${from(poolOf())} --format ${format.id}${asked.to === "workspace" ? " -o rules" : ""}`,
       ),
   } satisfies Partial<Handlers>;
 }
@@ -100,6 +127,8 @@ function rulesHandlers(pool: PoolSource, from: () => string) {
 function poolCommand(command: PoolCommand, checkArguments: string): Promise<never> {
   if (command === "checkHealth") return referToTerminal(`check-pool ${checkArguments}`);
   if (command === "connectVia") return refuse("Run this command again with --via ssh://BASTION.");
+  if (command === "addGossip" || command === "addApi")
+    return refuse("Run this command again with both the URL of an agent and a gossip address.");
   if (command === "includeMembers")
     return refuse("To contact more members, run this command again with --cidr.");
   return refuse(

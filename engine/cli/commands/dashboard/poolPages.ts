@@ -1,77 +1,132 @@
-/** Feeds a watched pool to browser pages: a snapshot on request, then deltas a few times a second. */
+/** Feeds a watched cluster to browser pages: a snapshot on request, then what changes. */
+import { assert } from "../../../base/assert.ts";
+import { PRODUCTS } from "../../../base/products.ts";
 import { ok, type Result } from "../../../base/result.ts";
-import type { PoolWords } from "../../input/accessArguments.ts";
-import type { PoolSource } from "../../../observe/client/poolSource.ts";
+import { preflightReport } from "../../../io/network/attach.ts";
+import { makeReport } from "../../../judge/makeReport.ts";
+import { federationName } from "../../../view/clusterDatacenters.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
-import type { PoolInfo } from "../../../view/view.ts";
+import { poolStatus, type PoolStatus } from "../../../view/poolStatus.ts";
+import type { PoolInfo, PoolView } from "../../../view/view.ts";
 import { answerRequest, encodePush } from "../../../../webview/channel.ts";
-import type { Handlers, Push } from "../../../../webview/protocol.ts";
-import { pageHandlers } from "./pageHandlers.ts";
+import { FederationFeed } from "../../../../webview/federationFeed.ts";
+import type { Push } from "../../../../webview/protocol.ts";
+import type { PoolWords } from "../../input/accessArguments.ts";
+import type { LocalSession } from "../../input/localSession.ts";
+import type { WatchedCluster } from "../../input/watchedCluster.ts";
+import { pageHandlers, type ShownPool } from "./pageHandlers.ts";
 import { servePages, type PageServer } from "./pageServer.ts";
 
-const UPDATE_MS = 250;
+/** How often the other pools and the statuses are sent, ms. */
+const CLUSTER_MS = 1_000;
 const SETTINGS = { density: "comfortable", defaultPage: "overview" } as const;
 
 export class PoolPages {
-  private readonly mirror = new PoolMirror(() => this.sendSnapshot());
-  private readonly handlers: Handlers;
+  private readonly mirror = new PoolMirror();
+  private readonly info: PoolInfo;
+  private federation = new FederationFeed();
   private server: PageServer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
-  /** `shown` is the pool's name and detected kind; `words` are the arguments by which commands reach it. */
+  /** `main` has answered. `wordsFor` gives the arguments by which commands reach a pool. */
   constructor(
-    private readonly pool: PoolSource,
-    private readonly shown: Pick<PoolInfo, "name" | "kind">,
-    words: PoolWords,
+    private readonly cluster: WatchedCluster,
+    private readonly main: LocalSession,
+    private readonly wordsFor: (session: LocalSession) => PoolWords,
   ) {
-    this.handlers = pageHandlers({ pool, words, sendSnapshot: () => this.sendSnapshot() });
+    this.info = shownInfo(this.poolOf().view);
   }
 
   /** Returns the address; the error says why the page cannot be served. */
   async serve(port: number): Promise<Result<string, string>> {
-    const served = await servePages(port, this.shown.name, async (message) =>
-      typedJson(await answerRequest(this.handlers, message)),
+    const { cluster, main } = this;
+    const handlers = pageHandlers({
+      poolOf: (id) => this.poolOf(id),
+      readers: () => [main, ...cluster.named].flatMap(({ reader }) => reader ?? []),
+      sendSnapshot: () => this.sendSnapshot(),
+    });
+    const served = await servePages(port, (this.statuses()[0] ?? this.info).name, async (message) =>
+      typedJson(await answerRequest(handlers, message)),
     );
     if (!served.ok) return served;
+
     this.server = served.value;
-    this.pool.takeEvents();
-    this.mirror.handle({ kind: "view", view: this.pool.snapshot() });
-    this.pool.onChange(() => (this.timer ??= setTimeout(() => this.sendChanges(), UPDATE_MS)));
+    main.subscribe({ handle: (update) => this.forward(update) });
+    this.timer = setInterval(() => this.sendCluster(), CLUSTER_MS);
     return ok(served.value.url);
   }
 
-  /** The caller still has to detach the pool. */
+  /** The caller still has to end the watch. */
   async end(): Promise<void> {
-    clearTimeout(this.timer);
-    await this.server?.end();
+    const { server } = this;
+    this.server = undefined;
+    clearInterval(this.timer);
+    await server?.end();
+  }
+
+  private sessionOf(id: string): LocalSession | undefined {
+    return this.cluster.list().find(({ view }) => view?.info.id === id);
+  }
+
+  private poolOf(id?: string): ShownPool {
+    const session = id === undefined ? this.main : this.sessionOf(id);
+    assert(session?.view !== undefined, "this pool is no longer read");
+    return { view: session.view, words: this.wordsFor(session) };
   }
 
   private push(message: Push): void {
     this.server?.post(typedJson({ kind: "push", push: encodePush(message) }));
   }
 
-  private sendChanges(): void {
-    this.timer = undefined;
-    const delta = this.pool.takeDelta();
-    if (delta !== undefined) this.forward({ kind: "delta", delta });
-    this.forward({ kind: "events", events: this.pool.takeEvents() });
-  }
-
   private forward(received: PoolUpdate): void {
     const update = this.mirror.handle(received);
-    if (update !== undefined && update.kind !== "view") this.push(update);
+    if (update?.kind === "view") this.sendSnapshot();
+    else if (update !== undefined) this.push(update);
   }
 
   private sendSnapshot(): void {
-    // The pages that are already open must get the pending changes first.
-    clearTimeout(this.timer);
-    this.sendChanges();
-    const now = this.pool.snapshot();
-    const view = { ...now, info: { ...now.info, ...this.shown } };
-    this.mirror.handle({ kind: "view", view });
     const { events, vitals } = this.mirror;
+    const view = { ...this.poolOf().view, info: this.info };
     this.push({ kind: "snapshot", view, log: events.log(), vitals, settings: SETTINGS });
+
+    this.federation = new FederationFeed();
+    this.sendCluster();
   }
+
+  private sendCluster(): void {
+    const pools = this.statuses();
+    const parts = pools.filter(({ partOf }) => partOf === this.info.id);
+    const views = parts.flatMap(({ id }) => this.sessionOf(id)?.view ?? []);
+
+    const changes = this.federation.next(views, Date.now(), (id) => this.sessionOf(id)?.mirror);
+    if (changes !== undefined) this.push(changes);
+    this.push({ kind: "pools", pools });
+  }
+
+  private statuses(): PoolStatus[] {
+    const { watch } = this.cluster;
+    return watch.clusters().flatMap((cluster) => {
+      const sessions = [cluster.main, ...cluster.parts];
+      // A gossip address that answers late doesn't take over the pages that are open.
+      const main = sessions.includes(this.main) ? this.main : cluster.main;
+      const parts = sessions.filter((session) => session !== main);
+
+      const { whole } = cluster;
+      const name = main === this.main ? ((whole && federationName(whole)) ?? this.info.name) : main.pool.name;
+      const report = makeReport({ cluster: whole });
+      return sessions.map((session) =>
+        poolStatus({ ...watch.titleOf(session, { main, parts, whole }), name, address: "" }, whole, report),
+      );
+    });
+  }
+}
+
+/** Names the pool after the datacenter of the agent that answered: `dc1 LAN`. */
+function shownInfo(view: PoolView): PoolInfo {
+  const { datacenters, kind, poolType } = preflightReport(view);
+  const own = datacenters[0]?.name ?? "";
+  const name = own === "" ? `${PRODUCTS[kind].name} at ${view.info.name}` : `${own} LAN`;
+  return { ...view.info, name: poolType === "wan" ? "WAN" : name, kind };
 }
 
 /** Writes typed arrays as `{"$typed":"Uint32Array","base64":"…"}`, for `webview/browser/typedJson.ts`. */

@@ -1,6 +1,13 @@
 /** The options of `lanekeeper observe`. */
 import { Option, type Command } from "commander";
-import { formatOption, onePoolOption, POOL_FORMS, poolOptions, repeatable } from "../../options.ts";
+import {
+  federationOption,
+  formatOption,
+  onePoolOption,
+  POOL_FORMS,
+  poolOptions,
+  repeatable,
+} from "../../options.ts";
 import { untilStopped } from "../../terminal.ts";
 import { ALARM_FORMATS } from "./alarmFormats.ts";
 import type { GivenOptions } from "./observe.ts";
@@ -19,7 +26,7 @@ export function addCommand(program: Command): void {
       "with --attach member: name to join under; without it, nothing joins and the effects are explained",
     )
     .option("--bind <ip:port>", "with --attach member: address to listen on (default: chosen automatically)")
-    .option("--federation", "show all of a Consul federation as one cluster, as far as it is in --cidr")
+    .addOption(federationOption())
     .addOption(onePoolOption())
     .option("--once", "print the members and exit (exit code 3: pools have merged)")
     .addOption(

@@ -4,7 +4,7 @@ import { PoolWords } from "../../../../../engine/cli/input/accessArguments.ts";
 import { pageHandlers } from "../../../../../engine/cli/commands/dashboard/pageHandlers.ts";
 import { servePages, type PageServer } from "../../../../../engine/cli/commands/dashboard/pageServer.ts";
 import { typedJson } from "../../../../../engine/cli/commands/dashboard/poolPages.ts";
-import type { PoolSource } from "../../../../../engine/observe/client/poolSource.ts";
+import { poolOf } from "../../../../webview/overview/scenes.ts";
 import { parseFilter } from "../../../../../engine/view/filter.ts";
 import { readTypedJson } from "../../../../../webview/browser/typedJson.ts";
 import { encodePush } from "../../../../../webview/channel.ts";
@@ -72,10 +72,26 @@ describe("the pages that a browser gets", () => {
 });
 
 const words = new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] });
+const wan = {
+  view: poolOf("wan", { fra: "fra-s1", ams: "ams-s1:failed" }),
+  words: new PoolWords("10.1.0.1:8302", { poolType: "wan", cidr: [] }),
+};
+const handlers = pageHandlers({
+  poolOf: (id) => (id === "WAN" ? wan : { view, words }),
+  readers: () => [],
+  sendSnapshot: () => undefined,
+});
+
+it("names members and addresses of the pool that a request is about", async () => {
+  await expect(handlers.forceLeaveCommands({ pool: "WAN", members: [1] })).rejects.toThrow(
+    /ams-s1.* --from \S+:8302 --plane wan/,
+  );
+  await expect(handlers.openRecovery({ pool: "LAN", datacenter: "ams" })).rejects.toThrow(
+    "peers-json URL_OF_A_SERVER_IN_ams",
+  );
+});
 
 it("forces out the chosen members only", async () => {
-  const pool = { snapshot: () => view } as PoolSource;
-  const handlers = pageHandlers({ pool, words, sendSnapshot: () => undefined });
   const everybody = Array.from({ length: view.count }, (_, id) => id);
   for (const id of everybody.slice(0, 20)) {
     const command = await handlers.forceLeaveCommands({ members: [id] }).catch(String);
@@ -85,8 +101,6 @@ it("forces out the chosen members only", async () => {
 });
 
 it("answers wishes that write something with the command that does it", async () => {
-  const pool = { snapshot: () => view } as PoolSource;
-  const handlers = pageHandlers({ pool, words, sendSnapshot: () => undefined });
   await expect(handlers.chooseRuleSides({})).rejects.toThrow(
     "lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.1:8301",
   );

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { PoolMirror } from "../../../engine/view/poolMirror.ts";
-import { FederationFeed } from "../../../extension/dashboard/federationFeed.ts";
-import { poolOf } from "../../webview/overview/scenes.ts";
+import { PoolMirror } from "../../engine/view/poolMirror.ts";
+import { FederationFeed } from "../../webview/federationFeed.ts";
+import { poolOf } from "./overview/scenes.ts";
 
 it("sends a pool when it is new, at most once a second when it changes, and says when it is gone", () => {
   const feed = new FederationFeed();

@@ -1,9 +1,8 @@
-/** The other pools that a dashboard shows too: those of its cluster. */
-import type { PoolView } from "../../engine/index.ts";
-import { encodeView } from "../../webview/channel.ts";
-import type { Push } from "../../webview/protocol.ts";
-import type { PoolSession } from "../pools/poolSession.ts";
-import type { Services } from "../services.ts";
+/** Sends a dashboard the other pools of its cluster, from the editor or from `lanekeeper dashboard`. */
+import type { PoolMirror } from "../engine/view/poolMirror.ts";
+import type { PoolView } from "../engine/view/view.ts";
+import { encodeView } from "./channel.ts";
+import type { Push } from "./protocol.ts";
 
 /** The minimum time between two updates of a pool, ms. Longer for large pools, because the whole view is sent. */
 function pauseMs({ count }: PoolView): number {
@@ -18,7 +17,7 @@ export class FederationFeed {
   next(
     views: readonly PoolView[],
     nowMs: number,
-    mirrorOf?: (poolId: string) => Pick<PoolSession["mirror"], "events" | "vitals"> | undefined,
+    mirrorOf?: (poolId: string) => Pick<PoolMirror, "events" | "vitals"> | undefined,
   ): Push | undefined {
     const changed = views.filter((view) => {
       const last = this.sent.get(view.info.id);
@@ -47,9 +46,4 @@ export class FederationFeed {
     this.sentEnds.set(list, end);
     return isNew;
   }
-}
-
-export function relatedPools({ statuses }: Services, id: string): PoolSession[] {
-  const cluster = statuses.clusterOf(id);
-  return cluster === undefined ? [] : [cluster.main, ...cluster.parts].filter(({ pool }) => pool.id !== id);
 }
