@@ -167,6 +167,11 @@ export class Lab {
     if (code !== 0) throw new Error(stderr);
   }
 
+  /** Undoes `drop` and `block`, if the host has any. */
+  async unblock(host: string): Promise<void> {
+    await this.exec(host, "nft", ["delete", "table", "inet", "trouble"]);
+  }
+
   /** Sends a signal to a program that `start` has started. */
   signal(name: string, signal: NodeJS.Signals): void {
     this.children.get(name)?.kill(signal);
@@ -187,6 +192,10 @@ export class Lab {
 
   log(name: string): string {
     return this.logs.get(name) ?? "";
+  }
+
+  pid(name: string): number | undefined {
+    return this.runs(name) ? this.children.get(name)?.pid : undefined;
   }
 
   runs(name: string): boolean {

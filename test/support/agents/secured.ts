@@ -9,7 +9,7 @@ import { eventually, isConsulFrom } from "./agents.ts";
 import { makeCertificates } from "./certificates.ts";
 import { curl, type HttpAnswer } from "./curl.ts";
 
-const READING_RULES =
+export const READING_RULES =
   'agent_prefix "" { policy = "read" } node_prefix "" { policy = "read" } operator = "read"';
 
 export const PROTECTIONS = ["acls", "key", "tls"] as const;

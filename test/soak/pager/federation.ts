@@ -1,0 +1,228 @@
+/** A secured Consul federation, and what its operator can do. fra has three servers and two clients, ams one server. */
+import { rmSync } from "node:fs";
+import path from "node:path";
+import type { Lab } from "../../netns/lab.ts";
+import { eventually, findAgent } from "../../support/agents/agents.ts";
+import { Security, startSecured, type Place } from "../../support/agents/secured.ts";
+
+/** The server whose URL and gossip address the watcher is given. */
+export const NAMED = "a1";
+export const CLIENT = "a12";
+/** The server of ams. */
+export const REMOTE = "b1";
+/** The host in fra of the operator, the writer, the watcher, Prometheus and Alertmanager. */
+export const DESK = "a99";
+
+const ALIVE = 1;
+
+interface Voter {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Voter: boolean;
+}
+
+export class Federation {
+  readonly security: Security;
+  /** Those of fra. */
+  servers = [NAMED, "a2", "a3"];
+  readonly clients = ["a11", CLIENT];
+  gossipKey: string;
+  private readonly expired = new Set<string>();
+  private lastHost = 20;
+
+  constructor(readonly lab: Lab) {
+    const folder = path.join(lab.folder, "tls");
+    this.security = new Security({ product: "consul", folder, datacenters: ["fra", "ams"] });
+    this.gossipKey = this.security.gossipKey;
+  }
+
+  get agents(): string[] {
+    return [...this.servers, ...this.clients, REMOTE];
+  }
+
+  async build(): Promise<void> {
+    await this.lab.build([...this.agents, DESK]);
+    await startSecured(this.security, {
+      servers: this.servers,
+      clients: [REMOTE, ...this.clients],
+      start: (host) => Promise.resolve(this.start(host)),
+      api: this.api(),
+    });
+    await this.untilWhole();
+  }
+
+  async newHost(): Promise<string> {
+    this.lastHost += 1;
+    const host = `a${this.lastHost}`;
+    await this.lab.addHosts([host]);
+    return host;
+  }
+
+  /** Raft and Autopilot keep their defaults, with which an election takes five to ten seconds. */
+  start(host: string, settings: object = {}): void {
+    const { lab, security } = this;
+    const seeds = this.servers.map((server) => lab.ip(server));
+    const config = security.protect({
+      node_name: host,
+      data_dir: "data",
+      bind_addr: lab.ip(host),
+      client_addr: lab.ip(host),
+      ports: { dns: -1 },
+      disable_update_check: true,
+      ...(host === REMOTE
+        ? { datacenter: "ams", server: true, bootstrap_expect: 1, retry_join_wan: seeds }
+        : { datacenter: "fra", retry_join: seeds, retry_interval: "3s" }),
+      ...(this.servers.includes(host) && { server: true, bootstrap_expect: 3 }),
+      ...settings,
+    });
+    const expired = { cert_file: security.file("expired.pem"), key_file: security.file("expired.key") };
+    const changes = {
+      encrypt: this.gossipKey,
+      ...(this.expired.has(host) && { tls: { defaults: expired } }),
+    };
+
+    lab.start(host, host, findAgent("consul") ?? "", [
+      "agent",
+      `-config-file=${lab.write(host, "agent.json", JSON.stringify(config))}`,
+      `-config-file=${lab.write(host, "changes.json", JSON.stringify(changes))}`,
+    ]);
+  }
+
+  async restart(host: string): Promise<void> {
+    await this.lab.stop(host, "SIGTERM");
+    this.start(host);
+  }
+
+  /** Starts an empty server, waits for its vote, and lets the old one leave. */
+  async replace(old: string, fresh: string): Promise<void> {
+    this.servers.push(fresh);
+    this.start(fresh);
+    await this.untilWhole();
+
+    this.servers = this.servers.filter((host) => host !== old);
+    await this.command(["leave"], old);
+    await this.lab.ended(old);
+    rmSync(path.join(this.lab.folder, old, "data"), { recursive: true });
+    await this.untilWhole();
+  }
+
+  async transferTo(host: string): Promise<void> {
+    await eventually(`${host} to lead`, async () => {
+      if ((await this.leader()) === host) return true;
+      const id = (await this.healthyVoters()).find(({ Name }) => Name === host)?.ID;
+      if (id !== undefined) await this.command(["operator", "raft", "transfer-leader", `-id=${id}`]);
+      return false;
+    });
+    await this.untilWhole();
+  }
+
+  async expireCertificates(hosts: readonly string[]): Promise<void> {
+    for (const host of hosts) this.expired.add(host);
+    await Promise.all(hosts.map((host) => this.restart(host)));
+  }
+
+  async blockRpc(hosts: readonly string[]): Promise<void> {
+    for (const host of hosts) await this.lab.drop(host, "tcp dport 8300", "tcp dport 8300");
+  }
+
+  /** With 0, every write to a file fails, as on a full disk once Raft has used up the space that it reserved. */
+  async limitFiles(host: string, bytes: 0 | "unlimited"): Promise<void> {
+    await this.lab.exec(host, "prlimit", [`--pid=${this.lab.pid(host)}`, `--fsize=${bytes}:`]);
+  }
+
+  /** Ends every block, freeze, limit and expiry, and starts the agents that are down. */
+  async repair(): Promise<void> {
+    for (const host of this.agents) {
+      await this.lab.unblock(host);
+      this.lab.signal(host, "SIGCONT");
+      if (this.expired.delete(host)) await this.lab.stop(host);
+
+      if (this.lab.runs(host)) await this.limitFiles(host, "unlimited");
+      else this.start(host);
+    }
+  }
+
+  /** Runs `consul` with the management token until it succeeds. */
+  async command(words: readonly string[], host?: string): Promise<void> {
+    const variables = this.security.variables(this.api(host).ip, this.security.managementToken);
+    let complaint = "";
+    await eventually(
+      () => `consul ${words[0]}: ${complaint}`,
+      async () => {
+        const { code, stderr } = await this.lab.exec(DESK, findAgent("consul") ?? "", words, variables);
+        complaint = stderr;
+        return code === 0;
+      },
+    );
+  }
+
+  api(host = this.servers[0] ?? NAMED): Place {
+    return { ip: this.lab.ip(host), namespace: this.lab.namespace(DESK) };
+  }
+
+  /** Whether a write through this server is acknowledged within three seconds. */
+  async write(datacenter: string, host?: string): Promise<boolean> {
+    const body = { atMs: Date.now() };
+    return (
+      (await this.security.ask(this.api(host), `/v1/kv/pulse?dc=${datacenter}`, { body })).status === 200
+    );
+  }
+
+  leader(host?: string): Promise<string> {
+    return eventually("a leader", async () => {
+      const address = await this.read<string>("/v1/status/leader", host);
+      return [...this.servers, host ?? NAMED].find((each) => address === `${this.lab.ip(each)}:8300`);
+    });
+  }
+
+  async followers(): Promise<string[]> {
+    const leader = await this.leader();
+    return this.servers.filter((host) => host !== leader);
+  }
+
+  /** One that the watcher wasn't given. */
+  async follower(): Promise<string> {
+    return (await this.followers()).find((host) => host !== NAMED) ?? "";
+  }
+
+  async untilListed(host: string, state: "alive" | "gone"): Promise<void> {
+    await eventually(
+      `${host} to be ${state}`,
+      async () => (await this.alive("lan")).includes(host) === (state === "alive"),
+    );
+  }
+
+  /** Consul's own word that all is well. */
+  async isWhole(): Promise<boolean> {
+    const { servers, clients } = this;
+    const isComplete =
+      (await this.healthyVoters()).length === servers.length &&
+      (await this.alive("lan")).length === servers.length + clients.length &&
+      (await this.alive("wan")).length === servers.length + 1;
+    if (!isComplete) return false;
+
+    const writes = servers.flatMap((host) => [this.write("fra", host), this.write("ams", host)]);
+    return !(await Promise.all(writes)).includes(false);
+  }
+
+  async untilWhole(): Promise<void> {
+    await eventually("Consul to be whole", () => this.isWhole(), 180_000);
+  }
+
+  /** None unless Autopilot calls all servers healthy. */
+  private async healthyVoters(): Promise<Voter[]> {
+    const health = await this.read<{ Servers: Voter[] }>("/v1/operator/autopilot/health");
+    return health?.Servers.filter((server) => server.Voter) ?? [];
+  }
+
+  private async alive(pool: "lan" | "wan"): Promise<string[]> {
+    const route = `/v1/agent/members${pool === "wan" ? "?wan=1" : ""}`;
+    const members = (await this.read<{ Name: string; Status: number }[]>(route)) ?? [];
+    return members.filter(({ Status }) => Status === ALIVE).map(({ Name }) => Name);
+  }
+
+  private async read<Answer>(route: string, host?: string): Promise<Answer | undefined> {
+    const { status, body } = await this.security.ask(this.api(host), route);
+    return status === 200 ? (JSON.parse(body) as Answer) : undefined;
+  }
+}
