@@ -18,161 +18,189 @@ import {
   findAgent,
   skip,
   startAlertmanager,
+  startConsul,
   startSerf,
   type RunningAgent,
 } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { Security, startSecured } from "../support/agents/secured.ts";
 import { ask, isMissing } from "./programs.ts";
 
 const FILES = path.resolve("engine/observe/metrics");
 const [AGENT, OWN] = [`${LOOPBACK}.1.1`, `${LOOPBACK}.9.1`];
+const CONSUL = `${LOOPBACK}.3.1`;
+const isThere = findAgent("serf") !== undefined && findAgent("consul") !== undefined;
 
-describe.skipIf(skip("platforms", findAgent("serf") !== undefined, "serf is not installed"))(
-  "the watcher",
-  () => {
-    const user = new User();
-    const folder = mkdtempSync(path.join(tmpdir(), "lk-watcher-"));
-    const running: Pick<RunningAgent, "stop">[] = [];
-    beforeAll(async () => void running.push(await startSerf({ name: "web-1", ip: AGENT })));
-    afterAll(async () => {
-      await Promise.all([user.leave(), ...running.map((each) => each.stop())]);
-      rmSync(folder, { recursive: true });
+describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("the watcher", () => {
+  const user = new User();
+  const folder = mkdtempSync(path.join(tmpdir(), "lk-watcher-"));
+  const running: Pick<RunningAgent, "stop">[] = [];
+  beforeAll(async () => {
+    running.push(await startSerf({ name: "web-1", ip: AGENT }));
+
+    const security = new Security({ product: "consul", folder });
+    const token = await startSecured(security, {
+      servers: [{ name: "srv-1", ip: CONSUL, datacenter: "dc1", server: true, security }],
+      start: async (agent) => running.push(await startConsul(agent)),
+      api: { ip: CONSUL },
     });
+    writeFileSync(path.join(folder, "key.txt"), security.gossipKey);
+    writeFileSync(path.join(folder, "token.txt"), token);
+  });
+  afterAll(async () => {
+    await Promise.all([user.leave(), ...running.map((each) => each.stop())]);
+    rmSync(folder, { recursive: true });
+  });
 
-    /** Runs the line until it has read its pool; gives what it printed and the metrics that it served. */
-    async function observed(line: string): Promise<{ readonly output: string; readonly metrics: string }> {
-      const child = user.start(`${line} 2>&1`);
-      const output = await printed(child, /^[^]*\balive\b/);
-      const metrics = await (await fetch(/metrics at (\S+)/.exec(output)?.[1] ?? "")).text();
-      await interrupted(child);
-      return { output, metrics };
-    }
-    const UP = /^lanekeeper_up\{.*\} 1$/m;
+  /** Runs the line until it has read its pool; gives what it printed and the metrics that it served. */
+  async function observed(line: string): Promise<{ readonly output: string; readonly metrics: string }> {
+    const child = user.start(`${line} 2>&1`);
+    const output = await printed(child, /^[^]*\balive\b/);
+    const metrics = await (await fetch(/metrics at (\S+)/.exec(output)?.[1] ?? "")).text();
+    await interrupted(child);
+    return { output, metrics };
+  }
+  const UP = /^lanekeeper_up\{.*\} 1$/m;
 
-    it.skipIf(isMissing("promtool"))("serves metrics in which promtool finds no fault", async () => {
-      const { metrics } = await observed(
-        `lanekeeper observe ${AGENT}:7946 --metrics ${OWN}:9461 --metrics-members`,
-      );
-      expect(metrics).toMatch(UP);
-      expect(ask("promtool", ["check", "metrics"], metrics)).toEqual({ code: 0, stdout: "", stderr: "" });
-    });
+  /** Runs an example against the secured Consul, until both of its sources are read, and so is the leader. */
+  async function expectLeaderRead(example: string): Promise<void> {
+    const line = example
+      .replaceAll(/10\.1\.0\.4|consul-server/g, CONSUL)
+      .replace("10.1.0.0/16", `${CONSUL}/32`)
+      .replaceAll(/\/etc\/lanekeeper|\/secret/g, folder);
+    const child = user.start(line);
+    const metrics = async (): Promise<string[]> =>
+      (await (await fetch(`http://${OWN}:9461/metrics`)).text()).split("\n");
+    const wanted = [`https://${CONSUL}:8501`, `${CONSUL}:8301`].flatMap((pool) => [
+      `lanekeeper_check{pool="${pool}",check="leader",status="ok"} 1`,
+      `lanekeeper_verdict{pool="${pool}",verdict="well"} 1`,
+    ]);
+    await expect.poll(metrics, { timeout: 60_000, interval: 500 }).toEqual(expect.arrayContaining(wanted));
+    await interrupted(child);
+  }
 
-    describe.skipIf(isMissing("systemd-analyze"))("as a unit of systemd", () => {
-      const unit = readFileSync(path.join(FILES, "lanekeeper.service"), "utf8");
-      const bindings = path.resolve(".vscode-test/agents/seccomp/usr/lib/python3/dist-packages");
-      const write = (text: string): string => {
-        writeFileSync(path.join(folder, "lanekeeper.service"), text);
-        return path.join(folder, "lanekeeper.service");
-      };
-
-      it("has only settings that systemd knows", () => {
-        const file = write(
-          unit.replace("/usr/local/bin/lanekeeper", process.execPath).replace("#Load", "Load"),
-        );
-        expect(ask("systemd-analyze", ["verify", file])).toEqual({ code: 0, stdout: "", stderr: "" });
-      });
-
-      it.skipIf(skip("platforms", existsSync(bindings), "python3-seccomp was not unpacked"))(
-        "observes under its system call filter, which does refuse other calls",
-        async () => {
-          const filtered = `PYTHONPATH="${bindings}" /usr/bin/python3 "${path.resolve("test/platforms/underUnit.py")}" ${write(unit)}`;
-          const command = (/^ExecStart=\S+\/(.+)$/m.exec(unit)?.[1] ?? "")
-            .replace(/10\.\S+ 10\.\S+/, `${AGENT}:7946`)
-            .replace("9461", `${OWN}:9461`);
-          expect((await observed(`${filtered} ${command}`)).metrics).toMatch(UP);
-          expect((await user.run(`${filtered} chroot / true`)).err).toContain("not permitted");
-        },
-      );
-    });
-
-    describe("as a Deployment", () => {
-      const manifest = readFileSync(path.join(FILES, "kubernetes.yaml"), "utf8");
-      const containers = v.tuple([v.object({ args: v.array(v.string()) })]);
-      const Deployment = v.object({
-        spec: v.object({ template: v.object({ spec: v.object({ containers }) }) }),
-      });
-      const lineOf = (text: string, podIp: string): string => {
-        const [{ args }] = v.parse(Deployment, parse(text)).spec.template.spec.containers;
-        return `lanekeeper ${args.map((word) => `'${word.replace("$(POD_IP)", podIp)}'`).join(" ")}`;
-      };
-      const plain = manifest.replace("consul-server:8301", `${AGENT}:7946`);
-
-      it("needs neither key nor webhook", async () => {
-        expect((await observed(lineOf(plain, OWN))).metrics).toMatch(UP);
-      });
-
-      it.skipIf(ask("unshare", ["--net", "true"]).code !== 0)(
-        "listens on a pod's IPv6 address, and warns that it is open",
-        async () => {
-          const pod = `ip link set lo up && ip addr add fd00::9/128 dev lo nodad && exec ${lineOf(plain, "fd00::9")}`;
-          const child = user.start(`unshare --net sh -c "${pod}" 2>&1`);
-          expect(await printed(child, /metrics at .*\n.*\n/)).toMatch(
-            /\[fd00::9\]:9461.*\n[^•]*anyone who can reach[^•]*$/,
-          );
-          await interrupted(child);
-        },
-      );
-
-      // No package has Loki. Alertmanager's pool has a label too, but isn't asked as a ring.
-      it("takes the arguments for a ring, and observes a pool with a label", async () => {
-        running.push(await startAlertmanager(`${LOOPBACK}.2.1`, ["--cluster.label=prod"]));
-        const ring = manifest
-          .replace(/ +- consul-server.*\n/, "")
-          .replace("# - loki-memberlist:7946", `- ${LOOPBACK}.2.1:9094`)
-          .replace("# - --label=CLUSTER_LABEL", "- --label=prod");
-        expect((await observed(lineOf(ring, OWN))).metrics).toMatch(UP);
-        const asRing = await user.run(lineOf(ring.replace("# - --ring", "- --ring"), OWN));
-        expect(asRing).toMatchObject({
-          code: 1,
-          err: expect.stringContaining("without an answer") as string,
-        });
-      });
-    });
-
-    it.skipIf(isMissing("buildah") || process.getuid?.() !== 0)(
-      "as an image",
-      () => {
-        // No registry is asked: the base has this machine's Node, and the programs that the Dockerfile needs.
-        const base = path.join(folder, "base");
-        const programs = {
-          "/usr/local/bin/node": process.execPath,
-          "/bin/sh": "/bin/sh",
-          "/bin/ln": "/bin/ln",
-          "/usr/bin/env": "/usr/bin/env",
-        };
-        const libraries = ask("ldd", Object.values(programs)).stdout.match(/\/\S+(?= \(0x)/g) ?? [];
-        for (const [to, from] of [
-          ...Object.entries(programs),
-          ...libraries.map((file) => [file, file] as const),
-        ]) {
-          mkdirSync(path.dirname(path.join(base, to)), { recursive: true });
-          copyFileSync(from, path.join(base, to));
-        }
-        const buildah = (...words: string[]): string => {
-          const store = [`--root=${folder}/store`, `--runroot=${folder}/run`, "--storage-driver=vfs"];
-          const { code, stdout, stderr } = ask("buildah", [...store, ...words]);
-          expect(code, stderr).toBe(0);
-          return stdout.trim();
-        };
-        const empty = buildah("from", "scratch");
-        buildah("copy", empty, base, "/");
-        buildah("config", "--env=PATH=/usr/local/bin:/usr/bin:/bin", empty);
-        buildah("commit", "--rm", empty, "localhost/base");
-        const local = ["--isolation=chroot", "--pull-never"];
-        buildah(
-          "build",
-          ...local,
-          "--build-arg=BASE=localhost/base",
-          `--file=${FILES}/Dockerfile`,
-          "--tag=localhost/lanekeeper",
-          "dist",
-        );
-        const container = buildah("from", ...local, "localhost/lanekeeper");
-        const entrypoint = buildah("inspect", "--format={{index .OCIv1.Config.Entrypoint 0}}", container);
-        const words = [entrypoint, "observe", `${AGENT}:7946`, "--once"];
-        expect(buildah("run", "--isolation=chroot", container, "--", ...words)).toMatch(/web-1 .*alive/);
-      },
-      300_000,
+  it.skipIf(isMissing("promtool"))("serves metrics in which promtool finds no fault", async () => {
+    const { metrics } = await observed(
+      `lanekeeper observe ${AGENT}:7946 --metrics ${OWN}:9461 --metrics-members`,
     );
-  },
-);
+    expect(metrics).toMatch(UP);
+    expect(ask("promtool", ["check", "metrics"], metrics)).toEqual({ code: 0, stdout: "", stderr: "" });
+  });
+
+  describe.skipIf(isMissing("systemd-analyze"))("as a unit of systemd", () => {
+    const unit = readFileSync(path.join(FILES, "lanekeeper.service"), "utf8");
+    const bindings = path.resolve(".vscode-test/agents/seccomp/usr/lib/python3/dist-packages");
+    const write = (text: string): string => {
+      writeFileSync(path.join(folder, "lanekeeper.service"), text);
+      return path.join(folder, "lanekeeper.service");
+    };
+
+    it("has only settings that systemd knows", () => {
+      const file = write(unit.replace("/usr/local/bin/lanekeeper", process.execPath));
+      expect(ask("systemd-analyze", ["verify", file])).toEqual({ code: 0, stdout: "", stderr: "" });
+    });
+
+    it.skipIf(skip("platforms", existsSync(bindings), "python3-seccomp was not unpacked"))(
+      "observes under its system call filter, which does refuse other calls",
+      async () => {
+        const filtered = `PYTHONPATH="${bindings}" /usr/bin/python3 "${path.resolve("test/platforms/underUnit.py")}" ${write(unit)}`;
+        const command = /^ExecStart=\S+\/(.+)$/m.exec(unit.replaceAll("\\\n", ""))?.[1] ?? "";
+        await expectLeaderRead(`${filtered} ${command.replace("9461", `${OWN}:9461`)}`);
+        expect((await user.run(`${filtered} chroot / true`)).err).toContain("not permitted");
+      },
+    );
+  });
+
+  describe("as a Deployment", () => {
+    const manifest = readFileSync(path.join(FILES, "kubernetes.yaml"), "utf8");
+    const containers = v.tuple([v.object({ args: v.array(v.string()) })]);
+    const Deployment = v.object({
+      spec: v.object({ template: v.object({ spec: v.object({ containers }) }) }),
+    });
+    const lineOf = (text: string, podIp: string): string => {
+      const [{ args }] = v.parse(Deployment, parse(text)).spec.template.spec.containers;
+      return `lanekeeper ${args.map((word) => `'${word.replace("$(POD_IP)", podIp)}'`).join(" ")}`;
+    };
+    const FOR_CONSUL = /- https:[^]*server\.dc1\.consul/;
+    const plain = manifest.replace(FOR_CONSUL, `- ${AGENT}:7946`);
+
+    it("reads a secured Consul", () => expectLeaderRead(lineOf(manifest, OWN)));
+
+    it("needs neither key nor webhook", async () => {
+      expect((await observed(lineOf(plain, OWN))).metrics).toMatch(UP);
+    });
+
+    it.skipIf(ask("unshare", ["--net", "true"]).code !== 0)(
+      "listens on a pod's IPv6 address, and warns that it is open",
+      async () => {
+        const pod = `ip link set lo up && ip addr add fd00::9/128 dev lo nodad && exec ${lineOf(plain, "fd00::9")}`;
+        const child = user.start(`unshare --net sh -c "${pod}" 2>&1`);
+        expect(await printed(child, /metrics at .*\n.*\n/)).toMatch(
+          /\[fd00::9\]:9461.*\n[^•]*anyone who can reach[^•]*$/,
+        );
+        await interrupted(child);
+      },
+    );
+
+    // No package has Loki. Alertmanager's pool has a label too, but isn't asked as a ring.
+    it("takes the arguments for a ring, and observes a pool with a label", async () => {
+      running.push(await startAlertmanager(`${LOOPBACK}.2.1`, ["--cluster.label=prod"]));
+      const ring = manifest
+        .replace(FOR_CONSUL, "")
+        .replace("# - loki-memberlist:7946", `- ${LOOPBACK}.2.1:9094`)
+        .replace("# - --label=CLUSTER_LABEL", "- --label=prod");
+      expect((await observed(lineOf(ring, OWN))).metrics).toMatch(UP);
+      const asRing = await user.run(lineOf(ring.replace("# - --ring", "- --ring"), OWN));
+      expect(asRing).toMatchObject({
+        code: 1,
+        err: expect.stringContaining("without an answer") as string,
+      });
+    });
+  });
+
+  it.skipIf(isMissing("buildah") || process.getuid?.() !== 0)(
+    "as an image",
+    () => {
+      // No registry is asked: the base has this machine's Node, and the programs that the Dockerfile needs.
+      const base = path.join(folder, "base");
+      const programs = {
+        "/usr/local/bin/node": process.execPath,
+        "/bin/sh": "/bin/sh",
+        "/bin/ln": "/bin/ln",
+        "/usr/bin/env": "/usr/bin/env",
+      };
+      const libraries = ask("ldd", Object.values(programs)).stdout.match(/\/\S+(?= \(0x)/g) ?? [];
+      for (const [to, from] of [
+        ...Object.entries(programs),
+        ...libraries.map((file) => [file, file] as const),
+      ]) {
+        mkdirSync(path.dirname(path.join(base, to)), { recursive: true });
+        copyFileSync(from, path.join(base, to));
+      }
+      const buildah = (...words: string[]): string => {
+        const store = [`--root=${folder}/store`, `--runroot=${folder}/run`, "--storage-driver=vfs"];
+        const { code, stdout, stderr } = ask("buildah", [...store, ...words]);
+        expect(code, stderr).toBe(0);
+        return stdout.trim();
+      };
+      const empty = buildah("from", "scratch");
+      buildah("copy", empty, base, "/");
+      buildah("config", "--env=PATH=/usr/local/bin:/usr/bin:/bin", empty);
+      buildah("commit", "--rm", empty, "localhost/base");
+      const local = ["--isolation=chroot", "--pull-never"];
+      buildah(
+        "build",
+        ...local,
+        "--build-arg=BASE=localhost/base",
+        `--file=${FILES}/Dockerfile`,
+        "--tag=localhost/lanekeeper",
+        "dist",
+      );
+      const container = buildah("from", ...local, "localhost/lanekeeper");
+      const entrypoint = buildah("inspect", "--format={{index .OCIv1.Config.Entrypoint 0}}", container);
+      const words = [entrypoint, "observe", `${AGENT}:7946`, "--once"];
+      expect(buildah("run", "--isolation=chroot", container, "--", ...words)).toMatch(/web-1 .*alive/);
+    },
+    300_000,
+  );
+});

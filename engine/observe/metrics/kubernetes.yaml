@@ -1,11 +1,12 @@
-# Observes gossip pools from inside a cluster, with a read-only root, no capability and bounded memory.
+# Observes a secured Consul cluster from inside Kubernetes, with a read-only root, no capability and bounded memory.
 #
 # 1. Build the image with the Dockerfile next to this file, push it, and name it in `image`.
-# 2. Name your pools in `args`.
-# 3. kubectl -n NAMESPACE apply -f kubernetes.yaml
+# 2. Name your cluster in `args`, and leave out the files that it doesn't need.
+# 3. Put the other files into a folder. For alarms, add a file `webhook` with the address.
+#    kubectl -n NAMESPACE create secret generic lanekeeper --from-file=FOLDER
+# 4. kubectl -n NAMESPACE apply -f kubernetes.yaml
 #
-# The Secret is optional. For a pool with a gossip key, or for an alarm, create it with the entries that you need:
-#   kubectl -n NAMESPACE create secret generic lanekeeper --from-file=key.txt --from-file=webhook
+# To rotate the gossip key or the token, update the Secret first, and give the kubelet two minutes. Lanekeeper needs no restart.
 #
 # Tested: an API server of Kubernetes 1.34 accepts this under the Pod Security level "restricted", and its arguments
 # were run against real agents, though not against a ring. It was not run by a kubelet.
@@ -37,16 +38,24 @@ spec:
           image: registry.example.com/lanekeeper:0.1.0
           args:
             - observe
+            # The URL shows the leader and its followers. The gossip address shows the network, and the pods in --cidr.
+            - https://consul-server:8501
             - consul-server:8301
+            - --cidr=10.1.0.0/16
+            - --key-file=/secret/key.txt
+            - --token-file=/secret/token.txt
+            - --ca-file=/secret/ca.pem
+            - --client-cert-file=/secret/client.pem
+            - --client-key-file=/secret/client.key
+            - --tls-server-name=server.dc1.consul
             # For Loki, Tempo or Mimir, use the Service of their join_members instead, and their cluster_label if any:
             # - loki-memberlist:7946
             # - --ring
             # - --label=CLUSTER_LABEL
-            # With key.txt in the Secret:
-            # - --key-file=/secret/key.txt
             # With webhook in the Secret; the format is json, alertmanager, slack or teams:
             # - --webhook
             # - --webhook-format=slack
+            # - --alarm-on=trouble
             - --metrics=[$(POD_IP)]:9461
           env:
             - name: POD_IP
@@ -64,6 +73,7 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          # With a subPath, the files would not follow the Secret.
           volumeMounts: [{ name: secret, mountPath: /secret, readOnly: true }]
       volumes:
         - name: secret
