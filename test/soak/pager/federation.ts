@@ -95,7 +95,7 @@ export class Federation {
 
   /** Starts an empty server, waits for its vote, and lets the old one leave. */
   async replace(old: string, fresh: string): Promise<void> {
-    this.servers.push(fresh);
+    this.servers = [...this.servers, fresh].sort();
     this.start(fresh);
     await this.untilWhole();
 
@@ -121,8 +121,10 @@ export class Federation {
     await Promise.all(hosts.map((host) => this.restart(host)));
   }
 
+  /** Between these hosts and all of fra, the desk included. */
   async blockRpc(hosts: readonly string[]): Promise<void> {
-    for (const host of hosts) await this.lab.drop(host, "tcp dport 8300", "tcp dport 8300");
+    const rpc = "10.77.1.0/24 tcp dport 8300";
+    for (const host of hosts) await this.lab.drop(host, `ip saddr ${rpc}`, `ip daddr ${rpc}`);
   }
 
   /** With 0, every write to a file fails, as on a full disk once Raft has used up the space that it reserved. */
@@ -192,21 +194,29 @@ export class Federation {
     );
   }
 
-  /** Consul's own word that all is well. */
-  async isWhole(): Promise<boolean> {
+  /** What is wrong by Consul's own word; undefined if it is whole. */
+  async flaw(): Promise<string | undefined> {
     const { servers, clients } = this;
-    const isComplete =
-      (await this.healthyVoters()).length === servers.length &&
-      (await this.alive("lan")).length === servers.length + clients.length &&
-      (await this.alive("wan")).length === servers.length + 1;
-    if (!isComplete) return false;
+    if ((await this.healthyVoters()).length !== servers.length) return "not all servers are healthy voters";
 
-    const writes = servers.flatMap((host) => [this.write("fra", host), this.write("ams", host)]);
-    return !(await Promise.all(writes)).includes(false);
+    const alive = [...(await this.alive("lan")), ...(await this.alive("wan"))];
+    const wanted = [...servers, ...clients, ...servers.map((host) => `${host}.fra`), `${REMOTE}.ams`];
+    if (alive.sort().join() !== wanted.sort().join()) return `alive are ${alive.join()}`;
+
+    for (const host of servers)
+      for (const datacenter of this.security.datacenters)
+        if (!(await this.write(datacenter, host))) return `${host} can't write to ${datacenter}`;
+    return undefined;
   }
 
+  /** A server that has given up on another datacenter takes up to three minutes to try it again. */
   async untilWhole(): Promise<void> {
-    await eventually("Consul to be whole", () => this.isWhole(), 180_000);
+    let flaw: string | undefined;
+    const isWhole = async (): Promise<boolean> => {
+      flaw = await this.flaw();
+      return flaw === undefined;
+    };
+    await eventually(() => `Consul to be whole, but ${flaw}`, isWhole, 200_000);
   }
 
   /** None unless Autopilot calls all servers healthy. */

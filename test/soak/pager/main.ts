@@ -75,6 +75,7 @@ async function play(name: string): Promise<void> {
   } catch (error) {
     failures.push(`the scene broke off: ${String(error).replace(/\s+/g, " ")}`);
     await consul.repair();
+    if (!lab.runs("watcher")) watcher.start();
   }
 
   referee.closeScene(name, startMs, failures);

@@ -39,6 +39,7 @@ export function missesOfTrouble(expected: Expected, { startMs, repairMs, alerts 
   const texts = pages.flatMap((page) => [...page.texts]);
   return thoseThatHold({
     "paged late": !mayBeQuiet && first.startMs - startMs > PAGE_WITHIN_MS,
+    "paged after the repair": first.startMs > repairMs,
     "several incidents": countIncidents(pages) > 1,
     "the same page twice": new Set(pages.map(({ fingerprint }) => fingerprint)).size < pages.length,
     "wrong place": !isPlaced(first, place),

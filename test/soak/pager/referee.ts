@@ -27,8 +27,10 @@ interface Trouble extends Expected {
   /** Runs after the first page. */
   readonly meanwhile?: () => Promise<unknown>;
   readonly lastsMs?: number;
+  /** Runs before the clock of the repair starts. */
+  readonly beforeRepair?: () => Promise<unknown>;
   /** By default `Federation.repair`. */
-  readonly repair?: () => Promise<unknown>;
+  readonly repair?: () => unknown;
 }
 
 export class Referee {
@@ -71,13 +73,14 @@ export class Referee {
     await trouble.meanwhile?.();
     await pause(Math.max(0, startMs + lastsMs - Date.now()));
     const readings = this.readings(startMs);
-    const wasReal = readings.writes.some(({ hasFailed }) => hasFailed) || !(await consul.isWhole());
+    const wasReal = readings.writes.some(({ hasFailed }) => hasFailed) || (await consul.flaw()) !== undefined;
 
+    await trouble.beforeRepair?.();
     const repairMs = Date.now();
     await repair();
     await consul.untilWhole();
     const wholeMs = Date.now();
-    await until(repairMs + END_WITHIN_MS + GRACE_MS, () => lastEndMs(pages()) < Infinity);
+    await until(Math.max(repairMs + END_WITHIN_MS, wholeMs) + GRACE_MS, () => lastEndMs(pages()) < Infinity);
 
     const course = { startMs, repairMs, alerts: this.alertsSince(beforeMs) };
     const misses = [

@@ -27,6 +27,10 @@ function only(host: string): Expected {
   return { place: new RegExp(String.raw`(?<!\b[ab]\d+\b.*)\b${host}\b`, "s"), never: OUTAGE };
 }
 
+function anyOf(hosts: readonly string[]): RegExp {
+  return new RegExp(String.raw`\b(${hosts.join("|")})\b`);
+}
+
 /** These come first, so that one process lives through all the rest. */
 const WATCHER_RESTARTS: Scenes = {
   watcherRestart: ({ referee, watcher }) => referee.operation("watcher restart", () => watcher.restart()),
@@ -48,11 +52,12 @@ const WATCHER_RESTARTS: Scenes = {
     await referee.trouble("repair while the watcher is down", {
       cause: () => lab.stop(follower),
       lastsMs: 0,
-      async repair() {
+      async beforeRepair() {
         await watcher.stop();
         await consul.repair();
-        await consul.untilWhole().finally(() => watcher.start());
+        await consul.untilWhole();
       },
+      repair: () => watcher.start(),
       ...only(follower),
     });
   },
@@ -192,7 +197,7 @@ const ONE_AGENT: Scenes = {
       },
       mayBeQuiet: true,
       ...only(CLIENT),
-      never: new RegExp(String.raw`\b(${[...consul.servers, REMOTE].join("|")})\b.*keyring files`, "s"),
+      never: new RegExp(`${anyOf([...consul.servers, REMOTE]).source}.*keyring files`, "s"),
     });
   },
 };
@@ -209,13 +214,14 @@ const DATACENTERS: Scenes = {
     });
   },
 
-  fullDisks: ({ referee, consul }) =>
-    referee.trouble("both followers' disks full", {
-      async cause() {
-        for (const host of await consul.followers()) await consul.limitFiles(host, 0);
-      },
-      ...IN_FRA,
-    }),
+  async fullDisks({ referee, consul }) {
+    const followers = await consul.followers();
+    await referee.trouble("both followers' disks full", {
+      cause: () => Promise.all(followers.map((host) => consul.limitFiles(host, 0))),
+      place: anyOf(followers),
+      never: /One more failure/,
+    });
+  },
 
   remoteRpc: ({ referee, consul }) =>
     referee.trouble("RPC between datacenters blocked", { cause: () => consul.blockRpc([REMOTE]), ...IN_AMS }),
@@ -255,9 +261,11 @@ const LAST: Scenes = {
         await consul.untilListed(stray, "gone");
         await consul.command(["force-leave", "-prune", stray]);
       },
-      place: new RegExp(String.raw`\b${stray}\b`),
+      ...IN_FRA,
       labels: { alertname: "GossipPoolsMixed" },
     });
+    // The WAN pool remembers the stranger for longer, which must not page either.
+    await pause(20_000);
   },
 
   async urlGone({ referee, consul, lab }) {
