@@ -1,6 +1,6 @@
 # Alerts on the metrics of `lanekeeper observe … --metrics`, for Prometheus and compatible tools. Adjust the thresholds.
 # Whether `observe` itself still runs is for your own alert on `up`.
-# Tested: promtool reads these rules, and fires those for pools that have merged or may, servers and members that are down, and pools that don't answer.
+# Tested: promtool fires these rules on made-up series, and Prometheus 2.42 ran them on a secured Consul federation.
 groups:
   - name: lanekeeper
     rules:
@@ -112,3 +112,46 @@ groups:
           description: >-
             `lanekeeper observe` says what is hidden. For Consul's ACLs, give it a token that may read all of agent, node and
             operator. In Kubernetes, give it the right that it names.
+      # The rows of the report for which a critical alert above fires. Trouble with the servers of another datacenter
+      # stands in the row `wan`.
+      - record: lanekeeper:check:alerted
+        expr: |
+          lanekeeper_check{status="error"} == 1 and (
+            lanekeeper_check{check="merges"} and on (pool)
+              ALERTS{alertstate="firing", alertname=~"GossipPoolsMixed|GossipPoolsMayMerge"}
+            or lanekeeper_check{check="members"} and on (pool) (
+              ALERTS{alertstate="firing", alertname="GossipMembersFailed"}
+              or ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"notJoined|viewsDiffer"})
+            or lanekeeper_check{check="servers"} and on (pool)
+              ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipServerDown"}
+              and on (pool) lanekeeper_findings{kind=~"quorumLost|serversDown|notFollowing"}
+            or lanekeeper_check{check="leader"} and on (pool)
+              ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipWritesFail"}
+              and on (pool) lanekeeper_findings{kind=~"quorumLost|noLeader|leaderUnreachable|commitsStalled|repeatedElections"}
+            or lanekeeper_check{check="wan"} and on (pool) (
+              ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind="wanUnreachable"}
+              or ALERTS{alertstate="firing", alertname="GossipPoolSplit"} and on (pool) lanekeeper_pool_info{plane="wan"}
+              or ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipWritesFail|GossipServerDown"}
+                unless on (pool) lanekeeper_check{check=~"servers|leader", status="error"} == 1)
+            or lanekeeper_check{check="rings"} and on (pool)
+              ALERTS{alertstate="firing", alertname="GossipRingUnusable"}
+            or lanekeeper_check{check="network"} and on (pool)
+              ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"split|cutOff|networkDown"}
+          )
+      - alert: GossipCheckFails
+        # Every other error. The last part leaves out a pool that has found nothing itself, and only repeats the problem of
+        # an alerted row, as a WAN pool does for a server.
+        expr: |
+          max by (pool, check) (lanekeeper_check{status="error"} == 1)
+          unless on (pool, check) lanekeeper:check:alerted
+          unless on (pool, check) (
+            lanekeeper_problem{status="error", dc!=""}
+            and on (instance, check, subject, dc) (lanekeeper_problem and on (pool, check, status) lanekeeper:check:alerted)
+            unless on (pool) lanekeeper_findings{certainty=~"certain|likely"}
+          )
+        # Longer than any critical alert above waits.
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "The {{ $labels.check }} check of {{ $labels.pool }} fails."
+          description: Run `lanekeeper check-pool`. It says what is wrong, and what to do first.

@@ -12,7 +12,7 @@ import { readOpenMetrics } from "./readOpenMetrics.ts";
 
 interface AlertFile {
   readonly groups: readonly {
-    readonly rules: readonly { readonly alert: string; readonly expr: string }[];
+    readonly rules: readonly { readonly alert?: string; readonly record?: string; readonly expr: string }[];
   }[];
 }
 
@@ -25,6 +25,9 @@ const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json"
     readonly targets: readonly { readonly expr: string }[];
   }[];
 };
+const ruleQueries = groups.flatMap(({ rules }) =>
+  rules.map(({ alert, record, expr }) => ({ alert: alert ?? record, expr })),
+);
 const panelQueries = panels.flatMap(({ title, targets }) =>
   targets.map(({ expr }) => ({ alert: title, expr })),
 );
@@ -42,20 +45,17 @@ const HEALTH_KINDS = FINDING_KINDS.map((kind) => ({ kind }))
 it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].severity === "trouble" && !ONLY_IN_CHECKS.includes(kind)))(
   "an alert fires on %s",
   (kind) =>
-    expect(groups.flatMap(({ rules }) => rules.map(({ expr }) => expr)).join()).toMatch(
+    expect(groups.flatMap(({ rules }) => rules.map(({ alert, expr }) => alert && expr)).join()).toMatch(
       new RegExp(`\\b${kind}\\b`),
     ),
 );
 
-it.each([...groups.flatMap(({ rules }) => rules), ...panelQueries])(
-  "$alert asks for what is served",
-  ({ expr }) => {
-    const asked = [...expr.matchAll(/\b(lanekeeper_\w+)(?:\{([^}]*)\})?/g)];
-    expect(asked.length).toBeGreaterThan(0);
-    for (const [, name = "", matchers = ""] of asked) {
-      const found = served.find((sample) => sample.name === name);
-      expect(found, name).toBeDefined();
-      for (const [, label = ""] of matchers.matchAll(/(\w+)=/g)) expect(found?.labels).toHaveProperty(label);
-    }
-  },
-);
+it.each([...ruleQueries, ...panelQueries])("$alert asks for what is served", ({ expr }) => {
+  const asked = [...expr.matchAll(/\b(lanekeeper_\w+)(?:\{([^}]*)\})?/g)];
+  expect(asked.length).toBeGreaterThan(0);
+  for (const [, name = "", matchers = ""] of asked) {
+    const found = served.find((sample) => sample.name === name);
+    expect(found, name).toBeDefined();
+    for (const [, label = ""] of matchers.matchAll(/(\w+)=/g)) expect(found?.labels).toHaveProperty(label);
+  }
+});
