@@ -26,6 +26,8 @@ export class Federation {
   /** Those of fra. */
   servers = [NAMED, "a2", "a3"];
   readonly clients = ["a11", CLIENT];
+  /** Servers that were replaced. A page may still name the one that the watcher was given. */
+  readonly retired: string[] = [];
   gossipKey: string;
   private readonly expired = new Set<string>();
   private lastHost = 20;
@@ -100,6 +102,7 @@ export class Federation {
     await this.untilWhole();
 
     this.servers = this.servers.filter((host) => host !== old);
+    if (old !== NAMED) this.retired.push(old);
     await this.command(["leave"], old);
     await this.lab.ended(old);
     rmSync(path.join(this.lab.folder, old, "data"), { recursive: true });

@@ -30,7 +30,11 @@ export function missesOfOperation(alerts: readonly Alert[]): string[] {
   return thoseThatHold({ "somebody was paged": alerts.some(isPage) });
 }
 
-export function missesOfTrouble(expected: Expected, { startMs, repairMs, alerts }: Course): string[] {
+export function missesOfTrouble(
+  expected: Expected,
+  { startMs, repairMs, alerts }: Course,
+  retired: readonly string[],
+): string[] {
   const { place, never, labels = {}, mayBeQuiet = false, rule } = expected;
   const pages = alerts.filter(isFromWebhook);
   const [first] = pages;
@@ -45,6 +49,7 @@ export function missesOfTrouble(expected: Expected, { startMs, repairMs, alerts 
     "wrong place": !isPlaced(first, place),
     "wrong labels": Object.entries(labels).some(([name, value]) => first.labels[name] !== value),
     "false or risky words": texts.some((text) => never?.test(text)),
+    "names a retired server": texts.some((text) => text.split(/\W/).some((word) => retired.includes(word))),
     "ended before the repair": lastEndMs(pages) < repairMs,
     "ended late": lastEndMs(alerts.filter(isPage)) - repairMs > END_WITHIN_MS,
     "its rule didn't fire": rule !== undefined && !alerts.some((each) => each.labels["alertname"] === rule),

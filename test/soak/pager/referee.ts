@@ -80,11 +80,11 @@ export class Referee {
     await repair();
     await consul.untilWhole();
     const wholeMs = Date.now();
-    await until(Math.max(repairMs + END_WITHIN_MS, wholeMs) + GRACE_MS, () => lastEndMs(pages()) < Infinity);
+    await until(wholeMs + END_WITHIN_MS + GRACE_MS, () => lastEndMs(pages()) < Infinity);
 
     const course = { startMs, repairMs, alerts: this.alertsSince(beforeMs) };
     const misses = [
-      ...missesOfTrouble(trouble, course),
+      ...missesOfTrouble(trouble, course, consul.retired),
       ...thoseThatHold({ "Consul felt nothing": !wasReal }),
     ];
     this.record({ title, place, wholeMs, misses, ...course, ...readings });

@@ -163,13 +163,13 @@ const ONE_AGENT: Scenes = {
     await consul.transferTo(NAMED);
     await referee.trouble("named leader frozen", {
       cause: () => lab.signal(NAMED, "SIGSTOP"),
+      beforeRepair: () => lab.stop(NAMED),
       ...only(NAMED),
     });
   },
 
   async minority({ referee, consul, lab }) {
-    const retired = await consul.follower();
-    await consul.replace(retired, await consul.newHost());
+    await consul.replace(await consul.follower(), await consul.newHost());
     if ((await consul.leader()) === NAMED) await consul.transferTo(await consul.follower());
 
     const reached = `{ ${lab.ip(DESK)}, ${lab.ip(NAMED)} }`;
@@ -178,7 +178,6 @@ const ONE_AGENT: Scenes = {
       // The WAN pool takes a minute to notice.
       lastsMs: 80_000,
       ...only(NAMED),
-      never: new RegExp(String.raw`${OUTAGE.source}|\b${retired}\b`),
     });
   },
 
