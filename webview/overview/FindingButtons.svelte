@@ -1,7 +1,7 @@
 <script lang="ts">
   /** What can be done about a finding: the config lines behind a merge, one main button, and a menu. */
   import { edgeOfFinding, isIsolationNext } from "../../engine/view/remediation.ts";
-  import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
+  import { countAlive, firstContact, incidentSummary } from "../../engine/view/mergeSummary.ts";
   import { isOver } from "../../engine/view/poolFacts.ts";
   import type { FindingRow } from "../../engine/view/view.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";

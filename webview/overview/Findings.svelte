@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Each finding as a card: what is wrong with which members, the first safe step, and one main button. */
-  import { firstContact } from "../../engine/view/incident.ts";
+  import { firstContact } from "../../engine/view/mergeSummary.ts";
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
   import { isCompared, type LiveProblem } from "../../engine/view/report/places.ts";

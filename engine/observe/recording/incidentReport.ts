@@ -8,9 +8,9 @@ import {
   countAlive,
   firstContact,
   incidentSummary,
-  type Incident,
+  type MergeHistory,
   type Response,
-} from "../../view/incident.ts";
+} from "../../view/mergeSummary.ts";
 import { mergesIn } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
@@ -29,7 +29,7 @@ interface Level {
 
 export class IncidentReport implements UpdateSink {
   /** Undefined while no merge was seen. */
-  incident: Incident | undefined;
+  incident: MergeHistory | undefined;
   private view: PoolView | undefined;
   private levels: Level[] = [];
   private mergedAtMs = -Infinity;

@@ -5,6 +5,7 @@ import { ok, type Result } from "../../../base/result.ts";
 import { preflightReport } from "../../../io/network/attach.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { federationName } from "../../../view/clusterDatacenters.ts";
+import { continueStory, startStory } from "../../../view/incidents/story.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { poolStatus, type PoolStatus } from "../../../view/poolStatus.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
@@ -25,6 +26,7 @@ export class PoolPages {
   private readonly mirror = new PoolMirror();
   private readonly info: PoolInfo;
   private federation = new FederationFeed();
+  private story = startStory("dashboard");
   private server: PageServer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
@@ -114,9 +116,16 @@ export class PoolPages {
       const { whole } = cluster;
       const name = main === this.main ? ((whole && federationName(whole)) ?? this.info.name) : main.pool.name;
       const report = makeReport({ cluster: whole });
-      return sessions.map((session) =>
-        poolStatus({ ...watch.titleOf(session, { main, parts, whole }), name, address: "" }, whole, report),
-      );
+      if (main === this.main) this.story = continueStory(this.story, report, Date.now()).story;
+
+      return sessions.map((session) => {
+        const story = session === this.main ? this.story.entries : [];
+        return poolStatus(
+          { ...watch.titleOf(session, { main, parts, whole }), name, address: "", story },
+          whole,
+          report,
+        );
+      });
     });
   }
 }

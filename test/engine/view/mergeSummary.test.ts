@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { IncidentReport } from "../../../engine/observe/recording/incidentReport.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
-import { firstContact } from "../../../engine/view/incident.ts";
+import { firstContact } from "../../../engine/view/mergeSummary.ts";
 import type { RunbookView } from "../../../engine/view/remediation.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { OPENED_AT_MS, sampleJournal, viewOfRunbook } from "../../extension/unmix/sampleJournal.ts";

@@ -19,7 +19,7 @@ export interface FirstContact {
 }
 
 /** Times are ms since 1970. */
-export interface Incident {
+export interface MergeHistory {
   /** The view and the finding at the peak, when most members of the other side were alive in the pool. */
   readonly view: PoolView;
   readonly finding: FindingRow;
@@ -74,7 +74,7 @@ export function countAlive({ columns }: PoolView, { members }: FindingRow): numb
 }
 
 /** Markdown that ends with `appendix`. Times are in UTC, because readers may be in other time zones. */
-export function incidentSummary(incident: Incident, response: Response, appendix: Document = []): string {
+export function incidentSummary(incident: MergeHistory, response: Response, appendix: Document = []): string {
   const { view, finding, noticedMs, last } = incident;
   const { certainty, sentence, evidence } = last.merge ?? finding;
   const lines = response.isRedacted ? [] : response.lines;
@@ -100,7 +100,7 @@ export function incidentSummary(incident: Incident, response: Response, appendix
   ]);
 }
 
-function contactLines({ contact, fromMs }: Incident): string[] {
+function contactLines({ contact, fromMs }: MergeHistory): string[] {
   if (contact === undefined) return [];
   const { atMs, member, through } = contact;
   const joined = through === undefined ? t`Joined through: unknown` : t`Joined through: probably ${through}`;
@@ -110,7 +110,7 @@ function contactLines({ contact, fromMs }: Incident): string[] {
 }
 
 /** Only a finished runbook proves that the pools are separate, and only while the view shows no merge. */
-function stateText({ last }: Incident, runbook: RunbookView | undefined, isRedacted: boolean): string {
+function stateText({ last }: MergeHistory, runbook: RunbookView | undefined, isRedacted: boolean): string {
   if (runbook?.now !== undefined) {
     const { steps, now, alarm } = runbook;
     const at = steps.findIndex(({ state }) => state === "current");
