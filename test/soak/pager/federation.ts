@@ -13,7 +13,8 @@ export const REMOTE = "b1";
 /** The host in fra of the operator, the writer, the watcher, Prometheus and Alertmanager. */
 export const DESK = "a99";
 
-const ALIVE = 1;
+/** Alive and leaving. A server that returns soon after Autopilot has force-left it can stay "leaving" while it works. */
+const RUNNING = [1, 2];
 
 interface Voter {
   readonly ID: string;
@@ -231,7 +232,7 @@ export class Federation {
   private async alive(pool: "lan" | "wan"): Promise<string[]> {
     const route = `/v1/agent/members${pool === "wan" ? "?wan=1" : ""}`;
     const members = (await this.read<{ Name: string; Status: number }[]>(route)) ?? [];
-    return members.filter(({ Status }) => Status === ALIVE).map(({ Name }) => Name);
+    return members.filter(({ Status }) => RUNNING.includes(Status)).map(({ Name }) => Name);
   }
 
   private async read<Answer>(route: string, host?: string): Promise<Answer | undefined> {
