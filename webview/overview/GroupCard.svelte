@@ -87,10 +87,12 @@
         >
           <Glyph {state} isServer={dot.isServer} leader={dot.leader} anchor={dot.key} />
           <span class="unseen">{text}</span>
-          <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>
-          <span class="dot-note state-{isWarned ? 'suspect' : state}" aria-hidden="true">
-            {state === "alive" ? warning : stateText(dot, nowMs)}
-          </span>
+          {#if names !== "none"}
+            <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>
+            <span class="dot-note state-{isWarned ? 'suspect' : state}" aria-hidden="true">
+              {state === "alive" ? warning : stateText(dot, nowMs)}
+            </span>
+          {/if}
         </button>
       {/each}
     </div>

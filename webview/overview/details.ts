@@ -39,7 +39,7 @@ export function linkDetails({ from, to, kind, label, detail, problems = [] }: Li
   const isFederated = to.view.info.poolType === "wan" && !problems.some(({ check }) => check === "merges");
   return {
     kind,
-    state: detail === "" ? label : `${label}: ${detail}`,
+    state: textOf(problems[0]?.label ?? (detail === "" ? label : `${label} · ${detail}`)),
     since: sinceText(problems, [from, to]),
     facts: isFederated && from.datacenter !== to.datacenter ? portsBetween(from, to) : [],
     accounts: [...saidBy(from, to), ...saidBy(to, from)],
