@@ -53,8 +53,10 @@ export function routePath(route: Route, boxes: ReadonlyMap<string | undefined, B
 
   const x = centerOf(lanes)[0] + route.lanePx;
   const edgeOf = ({ left, right }: Box): number => (left < x ? right : left);
-  const [x1, y1] = [edgeOf(near), centerOf(start)[1]];
-  const [x2, y2] = [edgeOf(far), centerOf(label)[1]];
+  const x1 = edgeOf(near);
+  const [, y1] = centerOf(start);
+  const x2 = edgeOf(far);
+  const [, y2] = centerOf(label);
 
   const radius = Math.min(CORNER_PX, Math.abs(y2 - y1) / 2);
   const towards = (from: number, to: number): number => from + radius * Math.sign(to - from);
