@@ -267,9 +267,9 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       key,
     });
     agents.set("east-c9", client);
-    await foot("5 alive");
+    await page.getByRole("button", { name: /^east-c9: / }).waitFor();
 
-    await topRows().click({ button: "right" });
+    await topRows().filter({ hasText: "north and west" }).click({ button: "right" });
     await clickMenu("Join as Observer");
     await workbench.page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
     await workbench.answer();
