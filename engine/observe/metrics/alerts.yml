@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.pool }} is mixed with another gossip pool."
           description: >-
             If both sides have servers of one datacenter name or Nomad region, copy Raft's folder on every server, now: minutes
-            count. Stop deployments that write join addresses, and force-leave nobody yet. `lanekeeper observe` names the members, the
+            count. Stop deployments that write join addresses, and don't force-leave any member yet. `lanekeeper observe` names the members, the
             evidence and the first safe step; `lanekeeper unmix plan` the whole way.
       - alert: GossipPoolsPerhapsMixed
         expr: lanekeeper_mixed == 1 unless on (pool) ALERTS{alertname="GossipPoolsMixed", alertstate="firing"}
@@ -95,7 +95,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Members of {{ $labels.pool }} fail and come back.
-          description: Often one slow machine or link that accuses others. The dashboard's Suspicion page says who accuses whom.
+          description: Often one slow machine or link that accuses others. The dashboard's Timeline says who accuses whom.
       - alert: GossipPoolUnwatched
         expr: lanekeeper_up == 0
         for: 5m
