@@ -287,5 +287,6 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await foot("1 suspect");
     await workbench.screenshot("federation-joined");
     client.signal("SIGCONT");
+    await page.getByRole("button", { name: /^north-s1: / }).waitFor();
   });
 });

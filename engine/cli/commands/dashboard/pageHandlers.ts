@@ -71,14 +71,7 @@ export function pageHandlers({ poolOf, readers, sendSnapshot }: PageHandlersOpti
     typeCommand: runbook,
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
-    openRecovery: ({ pool, datacenter }) => {
-      const { view, words } = poolOf(pool);
-      const isThere =
-        !isWanPool(view.info.kind, view.info.poolType) && ["", datacenter].includes(ownDatacenter(view));
-      return referToTerminal(
-        `peers-json ${isThere ? (words.hints().source ?? "") : urlPlaceholder(datacenter)}`,
-      );
-    },
+    openRecovery: ({ pool, datacenter }) => referToRecovery(poolOf(pool), datacenter),
     includeRanges: () => poolCommand("includeMembers", ""),
     openPool: ({ pool, page }) =>
       page === "separate"
@@ -101,6 +94,12 @@ function from({ view, words }: ShownPool): string {
 
 function referToRunbook(pool: ShownPool): Promise<never> {
   return referToTerminal(`unmix plan ${likelySideArguments(pool.view) ?? "--a DC --b DC"} ${from(pool)}`);
+}
+
+function referToRecovery({ view, words }: ShownPool, datacenter: string): Promise<never> {
+  const { kind, poolType } = view.info;
+  const isThere = !isWanPool(kind, poolType) && ["", datacenter].includes(ownDatacenter(view));
+  return referToTerminal(`peers-json ${isThere ? (words.hints().source ?? "") : urlPlaceholder(datacenter)}`);
 }
 
 function rulesHandlers(poolOf: PageHandlersOptions["poolOf"]) {
