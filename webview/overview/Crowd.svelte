@@ -4,17 +4,17 @@
   import { memberMenu } from "../members/memberMenu.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { STATE_WORDS } from "../words.ts";
+  import type { Size } from "./layout.ts";
   import { isSelected, selectMember } from "./open.ts";
   import type { Card } from "./picture.ts";
   import { crowdPaths, gridFor, indexAt, ringPath } from "./shapes.ts";
 
-  let { card, heightPx }: { card: Card; heightPx: number } = $props();
+  let { card, size }: { card: Card; size: Size } = $props();
 
-  let widthPx = $state(0);
   let pointedAt = $state(0);
   const { view, crowd, states } = $derived(card);
   const { filter } = $derived(dashboard.filter);
-  const grid = $derived(gridFor(crowd.length, widthPx, heightPx));
+  const grid = $derived(gridFor(crowd.length, size.widthPx, size.heightPx));
   const at = $derived(Math.min(pointedAt, crowd.length - 1));
   const pointed = $derived({ view, id: crowd[at] ?? 0 });
   const text = $derived(`${shownName(view, pointed.id)}: ${STATE_WORDS[stateOf(states[pointed.id])]}`);
@@ -44,16 +44,13 @@
   title={text}
   aria-label={text}
   data-vscode-context={memberMenu(pointed)}
-  bind:clientWidth={widthPx}
   onmousemove={({ offsetX, offsetY }) => pointAt(indexAt(grid, offsetX, offsetY))}
   onclick={() => selectMember(pointed)}
   {onkeydown}
 >
-  {#if widthPx > 0}
-    <svg height={grid.heightPx} style:--pitch={`${grid.pitch}px`} aria-hidden="true">
-      {#each crowdPaths(card, grid, isShown) as [layer, d] (layer)}<path class="layer-{layer}" {d} />{/each}
-      <path class="layer-pointed" d={ringPath(grid, at)} />
-      {#if selectedAt >= 0}<path class="layer-selected" d={ringPath(grid, selectedAt)} />{/if}
-    </svg>
-  {/if}
+  <svg width={size.widthPx} height={grid.heightPx} style:--pitch={`${grid.pitch}px`} aria-hidden="true">
+    {#each crowdPaths(card, grid, isShown) as [layer, d] (layer)}<path class="layer-{layer}" {d} />{/each}
+    <path class="layer-pointed" d={ringPath(grid, at)} />
+    {#if selectedAt >= 0}<path class="layer-selected" d={ringPath(grid, selectedAt)} />{/if}
+  </svg>
 </button>

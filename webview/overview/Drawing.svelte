@@ -3,11 +3,10 @@
    * The picture. A CSS grid places the groups and the labels of their links, so that any font and language fits;
    * the lines are then drawn between those boxes.
    */
-  import { innerHeight } from "svelte/reactivity/window";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import GroupCard from "./GroupCard.svelte";
   import { layoutOf } from "./layout.ts";
-  import { arrowPath, routePath, routesOf, type Box } from "./lines.ts";
+  import { arrowPath, routePath, routesOf, startsAt, type Box } from "./lines.ts";
   import LinkLabel from "./LinkLabel.svelte";
   import type { Link } from "./links.ts";
   import type { Picture } from "./picture.ts";
@@ -21,8 +20,9 @@
 
   let element: HTMLElement;
   let widthPx = $state(0);
+  let windowPx = $state(0);
   let boxes = $state.raw<ReadonlyMap<string | undefined, Box>>(new Map());
-  const freePx = $derived(picture.cards.length > 1 ? (innerHeight.current ?? 0) - REST_OF_PAGE_PX : 0);
+  const freePx = $derived(picture.cards.length > 1 ? windowPx - REST_OF_PAGE_PX : 0);
   const heightPx = $derived(Math.max(HEIGHT_MIN_PX, freePx));
   const layout = $derived(layoutOf(picture.cards, { widthPx, heightPx }));
   const routes = $derived(routesOf(picture));
@@ -51,6 +51,8 @@
   });
 </script>
 
+<svelte:window bind:innerHeight={windowPx} />
+
 <div
   class={[
     "drawing",
@@ -73,9 +75,7 @@
           {#each routes.filter(({ far }) => far === card.key) as { link } (link.key)}
             <LinkLabel {link} {onrules} />
           {/each}
-          {#each new Set(routes
-              .filter(({ near }) => near === card.key)
-              .map(({ start }) => start)) as start (start)}
+          {#each startsAt(card.key, routes) as start (start)}
             <span class="link-start" data-anchor={start}></span>
           {/each}
         </div>

@@ -1,7 +1,6 @@
 <script lang="ts">
   /** One datacenter or side with its members. They are one tab stop, and the arrow keys go through them. */
   import { memberName, stateOf } from "../../engine/view/view.ts";
-  import Later from "../controls/Later.svelte";
   import { t, textOf } from "../l10n.ts";
   import { memberMenu } from "../members/memberMenu.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -9,7 +8,7 @@
   import Crowd from "./Crowd.svelte";
   import { dotText, isTroubled, stateText } from "./dots.ts";
   import Glyph from "./Glyph.svelte";
-  import { seatingOf, TALL_PX, type Room } from "./layout.ts";
+  import { seatingOf, type Room } from "./layout.ts";
   import { KIND_SIGNS, TONE_KINDS } from "./links.ts";
   import { isSelected, selectMember } from "./open.ts";
   import { countsText, type Card } from "./picture.ts";
@@ -19,7 +18,7 @@
   const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
   const { selection } = dashboard;
   const { filter } = $derived(dashboard.filter);
-  const { names, columns, crowdPx } = $derived(seatingOf(card, room));
+  const { names, columns, isTall, isCrowdBeside, crowdSize } = $derived(seatingOf(card, room));
   const counts = $derived(countsText(card));
 
   function onkeydown(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
@@ -40,8 +39,9 @@
     {
       "is-old": card.isStale,
       "is-unplaced": card.by === "unplaced",
-      "is-tall": room.heightPx >= TALL_PX,
+      "is-tall": isTall,
       "is-crowded": card.crowd.length > 0,
+      "is-crowd-beside": isCrowdBeside,
     },
   ]}
   role="group"
@@ -97,22 +97,24 @@
       {/each}
     </div>
   {/if}
-  {#if card.crowd.length > 0}<Later><Crowd {card} heightPx={crowdPx} /></Later>{/if}
-  <p class="observers">
-    {#each card.observers as id (id)}
-      {@const place = { view: card.view, id }}
-      {@const state = stateOf(card.states[id])}
-      <button
-        type="button"
-        class="quiet"
-        title={memberName(card.view, id)}
-        aria-expanded={isSelected(place)}
-        data-vscode-context={memberMenu(place)}
-        onclick={() => selectMember(place)}
-      >
-        <span aria-hidden="true">◎</span>
-        {state === "alive" ? t`observer` : t`observer, ${STATE_WORDS[state]}`}
-      </button>
-    {/each}
-  </p>
+  {#if card.crowd.length > 0}<Crowd {card} size={crowdSize} />{/if}
+  {#if card.observers.length > 0}
+    <p class="observers">
+      {#each card.observers as id (id)}
+        {@const place = { view: card.view, id }}
+        {@const state = stateOf(card.states[id])}
+        <button
+          type="button"
+          class="quiet"
+          title={memberName(card.view, id)}
+          aria-expanded={isSelected(place)}
+          data-vscode-context={memberMenu(place)}
+          onclick={() => selectMember(place)}
+        >
+          <span aria-hidden="true">◎</span>
+          {state === "alive" ? t`observer` : t`observer, ${STATE_WORDS[state]}`}
+        </button>
+      {/each}
+    </p>
+  {/if}
 </div>

@@ -6,10 +6,11 @@
  *     └─────┘          ├─ label ─[ sfo ]
  *     [ ams ]─ label ──┴─ label ─[ sin ]
  */
+import { groupBy } from "../../engine/base/collections.ts";
 import { ALL_NAMED_MAX } from "./dots.ts";
 import type { Card } from "./picture.ts";
 
-interface Size {
+export interface Size {
   readonly widthPx: number;
   readonly heightPx: number;
 }
@@ -43,9 +44,7 @@ const GLYPH_PX = { min: 20, max: 42, share: 0.16 };
 const TIGHT_BELOW_PX = 800;
 
 export function layoutOf(cards: readonly Card[], { widthPx, heightPx }: Size): Layout {
-  const datacenters = [...new Set(cards.map(({ datacenter }) => datacenter))].map((name) =>
-    cards.filter(({ datacenter }) => datacenter === name),
-  );
+  const datacenters = [...groupBy(cards, ({ datacenter }) => datacenter).values()];
   const stacks = datacenters.length > 1 ? datacenters : cards.map((card) => [card]);
   const rows = Math.ceil(stacks.length / 2);
   const leftCount = Math.max(1, stacks.length - rows);
@@ -69,44 +68,64 @@ export function layoutOf(cards: readonly Card[], { widthPx, heightPx }: Size): L
 
 const NAME_PX = { min: 64, max: 220, perLetter: 6.5, padding: 8, height: 28 };
 /** A lower box lists its members, and has one line for its title and counts. */
-export const TALL_PX = 200;
+const TALL_PX = 200;
 /** A member with its name beside it. */
 const LIST_ROW_PX = 24;
 /** What a box needs for its border and its title. */
 const FRAME = { widthPx: 18, heightPx: 42 };
-const CROWD_PX = { min: 14, max: 400, share: 0.55 };
+const CROWD_PX = { min: 14, max: 400, share: 0.55, margins: 8 };
+/** Members without names, to the left of the small dots. */
+const GLYPHS = { paddingPx: 4, shareMax: 0.6 };
 
-interface Seating {
+interface Naming {
   /** Where there is room for the members' names. */
   readonly names: "below" | "beside" | "none";
   readonly columns: number;
-  /** The height for small dots. */
-  readonly crowdPx: number;
 }
 
-/** How the members fill a box: in even rows, and with their names if those fit. */
-export function seatingOf({ ids, dots, crowd }: Card, room: Room): Seating {
+interface Seating extends Naming {
+  readonly isTall: boolean;
+  /** The small dots stand beside the other members, not below them. */
+  readonly isCrowdBeside: boolean;
+  /** Calculated, because measuring it would lay out the page once for each box. */
+  readonly crowdSize: Size;
+}
+
+/** How the members fill a box. */
+export function seatingOf(card: Card, room: Room): Seating {
   const widthPx = room.widthPx - FRAME.widthPx;
   const heightPx = room.heightPx - FRAME.heightPx;
-  const crowdPx = within(CROWD_PX, CROWD_PX.share * heightPx);
+  const isTall = room.heightPx >= TALL_PX;
+  const naming = namingOf(card, { ...room, widthPx, heightPx }, isTall);
+
+  const isCrowdBeside = card.crowd.length > 0 && naming.names === "none" && !isTall;
+  const glyphsPx = Math.min(card.dots.length * (room.glyphPx + GLYPHS.paddingPx), GLYPHS.shareMax * widthPx);
+  const crowdSize = {
+    widthPx: Math.max(0, widthPx - CROWD_PX.margins - (isCrowdBeside ? glyphsPx : 0)),
+    heightPx: within(CROWD_PX, CROWD_PX.share * heightPx),
+  };
+  return { ...naming, isTall, isCrowdBeside, crowdSize };
+}
+
+/** Even rows, with names if those fit. */
+function namingOf({ ids, dots, crowd }: Card, { widthPx, heightPx, glyphPx }: Room, isTall: boolean): Naming {
   const longest = Math.max(...dots.map(({ name }) => name.length));
   const namePx = within(NAME_PX, NAME_PX.perLetter * longest + NAME_PX.padding);
 
   const count = Math.min(ids.length, ALL_NAMED_MAX);
   const rowsOf = (memberPx: number): number => Math.ceil(count / Math.max(1, Math.floor(widthPx / memberPx)));
 
-  const rowsMax = Math.floor(heightPx / (room.glyphPx + NAME_PX.height));
-  if (crowd.length === 0 && room.heightPx >= TALL_PX && rowsOf(namePx) <= rowsMax) {
+  const rowsMax = Math.floor(heightPx / (glyphPx + NAME_PX.height));
+  if (crowd.length === 0 && isTall && rowsOf(namePx) <= rowsMax) {
     const squareRows = Math.floor(Math.sqrt((count * heightPx) / widthPx));
     const rows = within({ min: rowsOf(namePx), max: rowsMax }, squareRows);
-    return { names: "below", columns: Math.ceil(count / rows), crowdPx };
+    return { names: "below", columns: Math.ceil(count / rows) };
   }
 
   const rows = rowsOf(LIST_ROW_PX + namePx);
   return {
     names: rows * LIST_ROW_PX <= heightPx ? "beside" : "none",
     columns: Math.ceil(count / rows),
-    crowdPx,
   };
 }
 

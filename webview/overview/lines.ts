@@ -41,6 +41,10 @@ export function routesOf({ cards, links }: Picture): Route[] {
   ];
 }
 
+export function startsAt(box: string, routes: readonly Route[]): Set<string> {
+  return new Set(routes.filter(({ near }) => near === box).map(({ start }) => start));
+}
+
 function centerOf({ left, top, right, bottom }: Box): readonly [number, number] {
   return [(left + right) / 2, (top + bottom) / 2];
 }

@@ -22,7 +22,7 @@
       {#each shown as entry, at (at)}
         <li class:is-open={isOpen(entry)} class:quiet={entry.kind === "unwatched"}>
           <time class="quiet">{momentText(entry.fromMs, nowMs)}</time>
-          <span title={entry.kind === "incident" ? textOf(entry.sentence) : undefined}>
+          <span title={entry.kind === "incident" ? escapeControlChars(textOf(entry.sentence)) : undefined}>
             {escapeControlChars(textOf(entryText(entry)))}
           </span>
         </li>
