@@ -58,7 +58,7 @@ export function groupsOf({ view, meant }: ClusterPool): Group[] {
   });
 }
 
-function datacentersOf(view: PoolView) {
+function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; observers: MemberId[] } {
   const observers: MemberId[] = [];
   const byName = new Map<string, MemberId[]>();
   for (let id = 0; id < view.count; id += 1) {

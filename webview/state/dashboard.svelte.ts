@@ -97,7 +97,8 @@ class Dashboard {
       this.whole?.pools.map(({ view }) => view) ?? [],
     ),
   );
-  readonly story = $derived(this.statusOf(this.pool.view?.info.id ?? "")?.story ?? []);
+  private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));
+  readonly story = $derived(this.ownStatus?.story ?? []);
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(
     [
@@ -165,7 +166,7 @@ class Dashboard {
   /** `rules`: for the Separate page, which otherwise begins with the runbook's current step. */
   goTo(page: Page, rules?: RulesSubject): void {
     // After the rules of the WAN pool, the way back leads to the cluster's own picture.
-    const main = this.statusOf(this.pool.view?.info.id ?? "")?.partOf;
+    const main = this.ownStatus?.partOf;
     if (main !== undefined && page === "overview") return this.send("openPool", { pool: main, page });
 
     this.page = page;
