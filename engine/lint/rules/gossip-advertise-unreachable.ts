@@ -7,6 +7,7 @@ import { RING_ADDRESS } from "../sources/memberlist.ts";
 import { setValue } from "../fixes/edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
 import { gossips, type Agent } from "../model/agent.ts";
+import type { Fleet } from "../model/fleet.ts";
 import { advertisedAddress, boundAddress, gossipAddress, ipOfSetting } from "../model/gossip.ts";
 import { isLoopbackHost, isUnspecified } from "../model/host.ts";
 import type { Join, JoinList } from "../model/join.ts";
@@ -18,25 +19,53 @@ export const gossipAdvertiseUnreachable: Rule = {
   id: "gossip-advertise-unreachable",
   summary: msg`The agent advertises an address that other members can't reach`,
   severity: "warning",
-  scope: "agent",
-  *check(agent, texts) {
-    if (!gossips(agent)) return;
-    const advertised = advertisedAddress(agent);
-    // A ring often has a single member, which joins itself by its service's name.
-    if (agent.product === "memberlist" && agent.joins.length < 2) return;
-
-    if (!isLoopback(ipOfSetting(gossipAddress(agent)) ?? "")) yield* requestReports(agent, texts);
-    if (agent.product === "memberlist" && advertised === undefined) return;
-
-    if (advertised === undefined) yield* bridgedReports(agent);
-    yield* reportsOf(agent, advertised ?? boundAddress(agent), advertised !== undefined, ["lan"], texts);
-    if (!hasWanPool(agent.product)) return;
-    const wan =
-      agent.settings.scalar("advertise_addr_wan") ?? agent.settings.scalar("advertise_addrs.serf_wan");
-    const wanBound = advertised === undefined ? agent.settings.scalar("serf_wan") : undefined;
-    yield* reportsOf(agent, asText(wan ?? wanBound), wan !== undefined, ["wan", "lan"], texts);
+  scope: "joins",
+  *check(agent, fleet) {
+    yield* ownReports(agent, fleet);
+    yield* seedReports(agent, fleet);
   },
 };
+
+function* ownReports(agent: Agent, texts: Texts): Iterable<RuleReport> {
+  if (!gossips(agent)) return;
+  const advertised = advertisedAddress(agent);
+  // A ring often has a single member, which joins itself by its service's name.
+  const hasPeer =
+    agent.system === "alertmanager" &&
+    agent.joins.some(({ target }) => target.kind === "host" && !target.isName);
+  if (agent.product === "memberlist" && agent.joins.length < 2 && !hasPeer) return;
+
+  if (!isLoopback(ipOfSetting(gossipAddress(agent)) ?? "")) yield* requestReports(agent, texts);
+  if (agent.product === "memberlist" && advertised === undefined) return;
+
+  if (advertised === undefined) yield* bridgedReports(agent);
+  yield* reportsOf(agent, advertised ?? boundAddress(agent), advertised !== undefined, ["lan"], texts);
+  if (!hasWanPool(agent.product)) return;
+  const wan =
+    agent.settings.scalar("advertise_addr_wan") ?? agent.settings.scalar("advertise_addrs.serf_wan");
+  const wanBound = advertised === undefined ? agent.settings.scalar("serf_wan") : undefined;
+  yield* reportsOf(agent, asText(wan ?? wanBound), wan !== undefined, ["wan", "lan"], texts);
+}
+
+/** The first server often joins no other, so only the containers that join it show that it isn't alone. */
+function* seedReports(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
+  if (!gossips(agent) || !agent.nameScope.startsWith("compose:")) return;
+
+  const seeds = fleet.contacts
+    .of(agent)
+    .flatMap(({ join, owners }) => (leavesTheHost(join, agent) ? owners : []));
+  for (const seed of seeds.filter(({ joins }) => joins.length === 0)) {
+    const address = advertisedAddress(seed);
+    const ip = ipOfSetting(address) ?? "";
+    if (address === undefined || !isLoopback(ip)) continue;
+    yield report(
+      seed,
+      address,
+      t`This agent advertises ${ip}, so the containers that join it would contact themselves instead. Advertise an address that they can reach.`,
+      fleet,
+    );
+  }
+}
 
 /** Where Nomad, Consul before 1.0, and rings advertise an address for requests, beside the one for gossip. */
 const REQUEST_ADDRESSES = ["advertise.rpc", "advertise_addrs.rpc", RING_ADDRESS];

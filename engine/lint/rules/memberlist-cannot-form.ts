@@ -153,13 +153,16 @@ function* withoutUdp(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   const [port] = published;
   if (port === undefined || published.some(({ text }) => text.endsWith("/udp"))) return;
 
+  // Scripts have no scope, and each may be for another host.
+  const isOnSameHost = ({ nameScope, home }: Agent): boolean =>
+    nameScope === agent.nameScope && (nameScope !== "" || home.path === agent.home.path);
   const outside = agent.joins.find(
     (join) =>
       join.list === "lan" &&
       join.target.kind === "host" &&
       !isShortName(join.target.host) &&
       !isLoopbackHost(join.target.host) &&
-      !fleet.ownersOf(join, agent).some((owner) => owner.nameScope === agent.nameScope),
+      !fleet.ownersOf(join, agent).some(isOnSameHost),
   );
   if (outside === undefined) return;
   yield {

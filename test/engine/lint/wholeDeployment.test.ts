@@ -104,3 +104,32 @@ it.each([
 it("a template of JSON in a file named .hcl has no syntax error", () => {
   expect(count("syntax", { "consul.hcl": '{ "datacenter": "a", "retry_join": ${seeds} }' })).toBe(0);
 });
+
+const alertmanager = (own: string, peer: string): string =>
+  `docker run -p 9094:9094 prom/alertmanager --cluster.advertise-address=${own}:9094 --cluster.peer=${peer}:9094\n`;
+
+it("containers need UDP published if each has its own script, but not on one bridge", () => {
+  const apart = {
+    "a.sh": alertmanager("10.1.0.1", "10.1.0.2"),
+    "b.sh": alertmanager("10.1.0.2", "10.1.0.1"),
+  };
+  const together = alertmanager("172.17.0.2", "172.17.0.3") + alertmanager("172.17.0.3", "172.17.0.2");
+  expect(count("memberlist-cannot-form", apart)).toBe(2);
+  expect(count("memberlist-cannot-form", { "a.sh": together })).toBe(0);
+});
+
+it.each([
+  ["10.1.0.2", 1],
+  ["127.0.0.2", 0],
+])("an Alertmanager on loopback whose only peer is %s gets %i warnings", (peer, warnings) => {
+  expect(count("gossip-advertise-unreachable", { "a.sh": alertmanager("127.0.0.1", peer) })).toBe(warnings);
+});
+
+it.each([
+  ["a", 1],
+  ["127.0.0.1", 0],
+])("a server on loopback, beside containers that join %s, gets %i warnings", (seed, warnings) => {
+  const others = ["b", "c"].map((name) => service(name, `-retry-join=${seed}`)).join("");
+  const text = `services:\n${service("a", "-advertise=127.0.0.1")}${others}`;
+  expect(count("gossip-advertise-unreachable", { "compose.yaml": text })).toBe(warnings);
+});
