@@ -100,8 +100,8 @@ export const CAUSES: readonly Cause[] = [
       /Member '(?<member>[^']+)' has conflicting node ID '(?<id>[^']*)' with (?:this agent's ID|member '[^']*')/,
     example: "Member 'web-3' has conflicting node ID '4876afa8' with this agent's ID",
     means:
-      "{member} has the same node ID as another agent. The host was renamed, or cloned with its data directory, or an agent meets itself under its WAN name.",
-    todo: "If {member} is a client's old name, run `consul force-leave -prune` with that name. If it is this agent's WAN name, correct the port in the join list. A clone needs a new node ID.",
+      "{member} has the same node ID as another agent. Usually a host was cloned or renamed, containers derive their IDs from one host, or an agent meets itself under its WAN name.",
+    todo: "If both run, one needs a new node ID, and `disable_host_node_id`. If {member} is a client's old name, run `consul force-leave -prune` with that name. If it is this agent's WAN name, correct the port in the join list.",
     source: "consul agent/consul/merge.go, lanMergeDelegate.NotifyMerge",
   },
   {
@@ -422,7 +422,7 @@ export const CAUSES: readonly Cause[] = [
     words: /no space left on device|read-only file system/,
     example: "write /opt/serf/snapshot: no space left on device",
     means: "The disk is full or can't be written to.",
-    todo: "Free space on the disk, or remount it.",
+    todo: "Free space on the disk, enlarge it, or remount it. Don't delete anything in the agent's data directory.",
     source: "the kernel's ENOSPC, EROFS",
   },
   {

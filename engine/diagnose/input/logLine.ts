@@ -201,7 +201,9 @@ function readLogfmt(line: string): LogLine | undefined {
     // A value without its closing quote was truncated, which the mark shows to later stages.
     const name = pair[1] ?? "";
     const value = pair[4] ?? `${pair[2] ?? ""}${pair[3] === '"' ? "" : "…"}`;
-    if (!values.has(name)) values.set(name, value.includes("\\") ? value.replace(/\\(["\\])/g, "$1") : value);
+    // Each nested logger adds its component, so the last says the most.
+    if (!values.has(name) || name === "component")
+      values.set(name, value.includes("\\") ? value.replace(/\\(["\\])/g, "$1") : value);
   }
   return readKeyValues(values, line);
 }

@@ -47,6 +47,8 @@ export interface Diagnosis {
   readonly sides: readonly [a: string, b: string] | undefined;
   /** The texts have a member list without unread rows, as a runbook needs it. */
   readonly hasReadableList: boolean;
+  /** No log has its agent's start. */
+  readonly isExcerpt: boolean;
   readonly warnings: readonly LoggedWarning[];
   readonly notes: readonly Note[];
   readonly gaps: readonly Gap[];
@@ -97,6 +99,7 @@ export function diagnoseRead(
     censuses,
     sides: sidesOf(pools, findings),
     hasReadableList: lists.length > 0 && lists.every(({ coverage }) => coverage.unread.length === 0),
+    isExcerpt: !logs.some(({ hasStart }) => hasStart),
     warnings,
     notes: [...notesOn(pools)],
     unknowns: [...unknownsOf(pools, findings)],

@@ -122,7 +122,7 @@ function ofLogs(diagnosis: Diagnosis): Answer {
   // "Nothing wrong in these 80 lines."
   if (first === undefined) {
     const headline = joinMessages([allClear, uncheckedBy(report.seen).sentence]);
-    return { report: { ...report, status: "unchecked", headline }, why: [] };
+    return { report: { ...report, status: "unchecked", headline }, why: pastFailure(diagnosis) };
   }
 
   const finding = findings.find(({ id }) => id === first.finding?.id);
@@ -138,9 +138,16 @@ function ofLogs(diagnosis: Diagnosis): Answer {
   };
 }
 
+/** A member that failed and came back leaves no problem open, but it may be why these lines were picked. */
+function pastFailure({ warnings, isExcerpt }: Diagnosis): readonly Message[] {
+  const failed = warnings.find(({ id, end }) => id === "member-failed" && end === undefined);
+  if (failed === undefined || !isExcerpt) return [];
+  return [quoted(failed), msg`Earlier: ${failed.means}`, failed.usually];
+}
+
 function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Message[] {
   const { evidence, isEffect, loggedIn } = finding;
-  const ofOthers = loggedIn === undefined || isMerge(finding) ? [] : quotesOutside(loggedIn, warnings);
+  const ofOthers = loggedIn === undefined ? [] : quotesOutside(loggedIn, warnings);
   return [...evidence.slice(0, isEffect ? QUOTES_MAX : 1), ...ofOthers];
 }
 

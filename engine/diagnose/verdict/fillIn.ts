@@ -43,12 +43,14 @@ export function adviceFor(group: MessageGroup): {
 
 /** What usually leads to these messages. The reason inside a line says more than its entry. */
 export function usuallyOf(group: MessageGroup): Message {
-  const { match, causes, hasFailure } = group;
+  const { match, causes, hasFailure, first } = group;
   const kind = writerOf(group);
   const reason = causes[0]?.of;
+  // "==> EOF" at the end of a start.
+  const isBareError = match === undefined && first.text.startsWith("==> ");
 
   if (reason?.usually !== undefined) return inWordsOf(kind, reason.usually);
-  if (reason !== undefined && (hasFailure || !isEffect(reason.fails)))
+  if (reason !== undefined && (hasFailure || isBareError || !isEffect(reason.fails)))
     return usuallyOfError(reason.fails, kind);
 
   // An error of the network is no failure if the other end called. The entry then knows more about it.
@@ -107,13 +109,15 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
       : msg`force-leave the old name once it is failed`,
   gossipPort: (kind) =>
     kind === "memberlist"
-      ? msg`8301 for Consul, 4648 for Nomad, 7946 for others`
+      ? msg`8301 for Consul, 4648 for Nomad, 9094 for Alertmanager, 7946 for others`
       : `${PRODUCTS[kind].gossipPort}`,
 };
 
 /** Rings and Alertmanager write alike, and any program may write the lines of Serf's library. */
-function writerOf({ first: { product }, match, program = "memberlist" }: MessageGroup): ProductId {
+function writerOf({ first: { product, logger }, match, program = "memberlist" }: MessageGroup): ProductId {
   if (match?.of.saidBy === "Nomad") return "nomad";
+  // Before they named their loggers, both wrote Raft's lines alike.
+  if (match?.of.saidBy === "Raft" && logger === "" && hasRaft(program)) return program;
   if (product === "serf") return program === "serf" || program === "alertmanager" ? program : "memberlist";
   return poolKindOf(program) === product ? program : product;
 }

@@ -192,7 +192,11 @@ export class History {
       case "warmUp":
         return seen.count < REPEATED_MIN && (this.shows(seen, "elected") || this.shows(seen, "served"));
       case "once":
-        return run.hasInfo && seen.count < REPEATED_MIN && silenceAfter(seen) > SHUTDOWN_MS;
+        return (
+          run.hasInfo &&
+          seen.count < REPEATED_MIN &&
+          silenceAfter(seen) > Math.max(SHUTDOWN_MS, seen.lastedMs)
+        );
       case "quiet":
         return run.hasInfo && !isDown && silenceAfter(seen) >= QUIET_MS;
     }

@@ -107,7 +107,7 @@ function readPeers(situation: Situation): Part {
   const { program } = situation;
   return hasRaft(program)
     ? say(msg`Run this on each server:`, withTarget(listPeers(program), situation))
-    : say(msg`List Raft's peers on each server.`);
+    : say(msg`List Raft's peers on each server, with \`-stale\`.`);
 }
 
 export const LAYER_STEPS = {

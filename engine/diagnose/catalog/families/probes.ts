@@ -45,7 +45,7 @@ export const PROBES = family("memberlist", [
   },
   {
     id: "refute-suspect",
-    line: /^memberlist: Refuting a suspect message \(from: (?<by>.+)\)$/,
+    line: /^memberlist: Refuting a suspect message \(from: (?<by>.*)\)$/,
     example: "memberlist: Refuting a suspect message (from: web-1)",
     weight: "watch",
     means: "{by|A member} suspected this agent, which answered that it is alive.",

@@ -1,7 +1,9 @@
 /** A line that may be over is still explained: what it means, its usual causes, and one command that reads. */
 import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { CAUSES } from "../../../../engine/diagnose/catalog/causes.ts";
+import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { isMerge } from "../../../../engine/view/findingKinds.ts";
 import { diagnose } from "./answer.ts";
@@ -93,4 +95,47 @@ it("only a line that points to a merge by itself gets advice for one", () => {
         !diagnosed(`2026-03-01T09:00:00.000Z [WARN]  agent: ${example}`).findings.some(isMerge),
     );
   expect(unfounded.map(({ id }) => id)).toEqual([]);
+});
+
+it("a member that failed and came back gets the usual causes, but no warning", () => {
+  const log =
+    line("INFO", "serf.lan", "serf: EventMemberFailed: oak 10.1.0.2", "07:59") + joined("oak 10.1.0.2");
+  expect(answer(log)).toMatch(/^\[ \?\? \] No open problem.*Earlier: oak.*Usually/s);
+});
+
+it("an error that ends a start gets its usual causes, though it names no address", () => {
+  expect(answer("==> Joining cluster...\n==> EOF")).toContain("another gossip key");
+});
+
+it("Raft's lines without a logger get the port of the program around them", () => {
+  const [first] = explain(
+    "2018/01/01 09:00:00 [WARN] raft: Election timeout reached, restarting election\n2018/01/01 09:00:00 [INFO] raft: Node at 10.1.0.1:4647 [Candidate] entering Candidate state",
+  ).explained;
+  expect(textOf(first?.usually ?? "")).toContain("TCP port 4647");
+});
+
+it.each([
+  ["09:03", false],
+  ["09:05", true],
+])("an error of 09:00 and 09:02 is over at %s: %s", (time, isOver) => {
+  const errors = ["09:00", "09:02"].map((at) => line("ERROR", "cache", "refresh went wrong", at));
+  const [warning] = diagnosed(
+    errors.join("") + line("INFO", "serf.lan", "serf: EventMemberJoin: oak 10.1.0.2", time),
+  ).warnings;
+  expect(warning).toMatchObject({ count: 2 });
+  expect(warning?.end !== undefined).toBe(isOver);
+});
+
+it("the innermost component says which ring is empty", () => {
+  const log =
+    'level=error caller=a.go:1 component=querier component=scheduler-worker msg=lookup err="empty ring"';
+  expect(answer(log)).toContain("/scheduler/ring");
+});
+
+it("another file's worst line is quoted beside a merge", () => {
+  const texts = [
+    'level=warn caller=a.go:1 msg=push err="rpc error: code = Unimplemented desc = unknown service logproto.Pusher"',
+    'level=warn caller=a.go:1 msg=push err="at least 2 live replicas required, could only find 1"',
+  ];
+  expect(answer(...texts)).toMatch(/Merged pools.*1\.log, line 1.*live replicas/s);
 });
