@@ -181,6 +181,20 @@ const ONE_AGENT: Scenes = {
     });
   },
 
+  async forgottenKeyFile({ referee, consul, watcher }) {
+    const old = consul.gossipKey;
+    consul.gossipKey = randomBytes(32).toString("base64");
+    await referee.trouble("key rotation that the watcher missed", {
+      async cause() {
+        for (const step of [`-install=${consul.gossipKey}`, `-use=${consul.gossipKey}`, `-remove=${old}`])
+          await consul.command(["keyring", step]);
+      },
+      repair: () => watcher.give("keys", consul.gossipKey),
+      place: /Lanekeeper's gossip key/,
+      never: /keyring files/,
+    });
+  },
+
   async halfRotation({ referee, consul, lab, watcher }) {
     let key = "";
     await referee.trouble("key rotation that a client missed", {

@@ -22,7 +22,7 @@ import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
 import { StoredCoordinates } from "./storedCoordinates.ts";
-import { isAboutKey } from "../connection/problems.ts";
+import { KeyRefusals } from "./keyRefusals.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** How long signals count, ms. Members fail far more rarely than they are pinged. */
@@ -47,13 +47,10 @@ interface Gathered {
   readonly pools: readonly PoolSignals[];
 }
 
-/** In a large pool, more than this many members that accept our key stand for most. */
-const KEY_WITNESSES = 4;
-
 export class LiveSignals {
   /** Autopilot marks a crashed server as left, which doesn't make it any less long gone. */
   private readonly failedAtMs = new Map<string, number>();
-  private readonly refusals = { count: 0, sinceMs: 0 };
+  private readonly refusals = new KeyRefusals();
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
   readonly coordinates: StoredCoordinates;
@@ -158,7 +155,6 @@ export class LiveSignals {
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
     const isWide = spansDatacenters({ kind, poolType: info.poolType });
 
-    const recorded = this.recordedSignals();
     const signals = [
       ...this.keyRefusals(nowMs, listed),
       ...this.alwaysSuspected(nowMs, listed),
@@ -168,6 +164,7 @@ export class LiveSignals {
       ...this.trials,
     ];
 
+    const recorded = this.recordedSignals();
     const raft = this.viewBuilder.get("raftAnswers") ?? [];
     const reporters = this.viewBuilder.get("reporters");
     const problems = this.viewBuilder.get("problems");
@@ -226,19 +223,21 @@ export class LiveSignals {
       : recorded;
   }
 
-  /** The first to refuse our key may only be the first that was asked after a rotation. So others must accept it since. */
+  /** We have another key now, so earlier refusals say nothing about those members. */
+  handleNewKey(): void {
+    this.refusals.excuse(this.viewBuilder.get("reporters"));
+  }
+
   private keyRefusals(nowMs: number, members: readonly Member[]): Signal[] {
     const reporters = this.viewBuilder.get("reporters");
-    const refusing = reporters.flatMap(({ problem, address }) =>
-      problem && isAboutKey(problem) ? address : [],
-    );
-    if (refusing.length > this.refusals.count) this.refusals.sinceMs = nowMs;
-    this.refusals.count = refusing.length;
-    if (refusing.length === 0) return [];
+    const { blamed: refusing, recovered } = this.refusals.update(nowMs, reporters, members);
 
-    const accepting = reporters.filter((each) => !each.problem && each.answeredAtMs >= this.refusals.sinceMs);
-    const half = members.filter(({ state }) => state !== "left").length / 2;
-    if (accepting.length <= Math.max(refusing.length, Math.min(half, KEY_WITNESSES))) return [];
+    // The key explains why they came and went, which would otherwise count as flapping for minutes.
+    if (recovered.length > 0)
+      this.recorded = this.recorded.filter(
+        ({ member }) => member === "" || !recovered.includes(this.addressOf(member)),
+      );
+    if (refusing.length === 0) return [];
 
     return members
       .filter((member) => member.state !== "left" && refusing.includes(formatAddress(member)))

@@ -34,6 +34,7 @@ export type GuestEvent =
   | PushPullEvent
   | PingEvent
   | ProbeAnswered
+  | { readonly kind: "keyAdded" }
   /** A packet that answers none of our requests: the sender takes us for a member, or is flooding us. */
   | { readonly kind: "unasked"; readonly from: string };
 
@@ -124,7 +125,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         transport.addSeed(command.address);
         return rounds.begin(command.address);
       case "keys":
-        return this.addKeys(command.keys);
+        return this.addKeys(command.keys, out);
       case "stop":
         this.isStopped = true;
         return this.pushPulls.closeAll(out);
@@ -134,11 +135,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   }
 
   /** The next answer shows which of them the pool uses. */
-  private addKeys(keys: readonly Secret[]): void {
+  private addKeys(keys: readonly Secret[], out: Outbox<GuestEvent>): void {
     const { keyring } = this.context.options.security;
     const known = keyring?.all.length;
     for (const key of keys) keyring?.add(key);
-    if (keyring?.all.length !== known) this.context.reads.forgetKeyRefusals();
+    if (keyring?.all.length === known) return;
+
+    this.context.reads.forgetKeyRefusals();
+    out.event({ kind: "keyAdded" });
   }
 
   private due(now: Instant, out: Outbox<GuestEvent>): void {

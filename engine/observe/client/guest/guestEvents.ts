@@ -22,6 +22,8 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
     case "linksTried":
       return observer.findings.handleLinks(nowMs, event.trials);
+    case "keyAdded":
+      return observer.findings.signals.handleNewKey();
     case "unanswered":
       return observer.reporterFailed(nowMs, event.address, event.problem);
     case "poolProblems":

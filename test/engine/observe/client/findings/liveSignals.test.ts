@@ -54,13 +54,18 @@ it("reports a server that was down before, with the first answer", () => {
 
 it("makes no finding of a restart, but doesn't call the pool well meanwhile", () => {
   const read = watch();
-  expect([read("aaa", 60), read("aaf", 10), read("aal", 15), read("aaa", 5)]).toEqual([
+  expect([read("aaa", 60), read("aaf", 10), read("aal", 10), read("aaa", 5)]).toEqual([
     "well",
     "trouble",
     "trouble",
     "well",
   ]);
   expect([read("aal", 15), read("aaa", 5)]).toEqual(["unknown", "well"]);
+});
+
+it("counts a server's absence from its crash, not from when Autopilot marks it as left", () => {
+  const read = watch();
+  expect([read("aaa", 60), read("aaf", 10), read("aal", 15)].at(-1)).toBe("trouble serversDown:s3");
 });
 
 it("stays in trouble from a server's crash to its finding, although Autopilot marks it as left", () => {
