@@ -39,6 +39,8 @@ interface ProductFacts {
   readonly onlyServersGossip: boolean;
   /** Members gossip over TCP only, and so can't probe each other on request. */
   readonly isTcpOnly: boolean;
+  /** It generates its gossip key itself, so its users have none to ask the pool with. */
+  readonly makesOwnKey?: true;
   /** The values of the tag `role`, if the product sets it. */
   readonly roles?: Roles;
   readonly settings: Settings;
@@ -385,8 +387,18 @@ export const PRODUCTS: Readonly<Record<ProductId, ProductFacts>> = {
   alertmanager: ALERTMANAGER,
   serfOrRing: { ...RING, isTcpOnly: false, settings: {} },
   // No command lists their members, but their logs do, from the start.
-  swarm: { ...MEMBERLIST, poolKind: "ring", showMembers: "journalctl -u docker --no-pager" },
-  metallb: { ...MEMBERLIST, poolKind: "ring", showMembers: "kubectl -n metallb-system logs SPEAKER" },
+  swarm: {
+    ...MEMBERLIST,
+    makesOwnKey: true,
+    poolKind: "ring",
+    showMembers: "journalctl -u docker --no-pager",
+  },
+  metallb: {
+    ...MEMBERLIST,
+    makesOwnKey: true,
+    poolKind: "ring",
+    showMembers: "kubectl -n metallb-system logs SPEAKER",
+  },
 };
 
 export function poolKindOf(product: ProductId): PoolKind {

@@ -3,6 +3,7 @@ import { formatAddress, isUnspecified, parseIp, subnetOf } from "../../base/addr
 import { hasRaft, PRODUCTS, type PoolType } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
+import { askFor } from "./checks.ts";
 import type { Pools } from "./pools.ts";
 
 /** Through the local agent's API, the check tries the leader, the followers, and other datacenters. */
@@ -16,6 +17,8 @@ const HOST_NAME = /^[a-z][a-z\d-]*$/i;
 /** Pings the members. It enters the pool through another one than `member`, which may not answer. */
 export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan"): string {
   const { program } = all;
+  if (PRODUCTS[program].makesOwnKey) return askFor(program).members.command;
+
   const known = addressesIn(all);
   const target = known.find(({ name }) => name === member);
   const poolType = target?.poolType ?? loggedBy;

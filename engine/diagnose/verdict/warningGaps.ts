@@ -75,7 +75,7 @@ export function bestClue(given: Case, unproved: readonly Gap[]): Gap[] {
 
   const explained = explainedMessages(given.texts, given.history);
   const clue = explained.find(({ usually }) => usually !== "") ?? (isOnlyExcerpt ? explained[0] : undefined);
-  return clue === undefined ? shown : [{ ...aboutWarning(clue, given), kind: "unfinished" }];
+  return clue === undefined ? shown : [{ ...aboutWarning(clue, given), kind: "unfinished", ask: first.ask }];
 }
 
 /** Where nothing is open but that the logs are excerpts: their worst line, or that no line shows trouble. */
