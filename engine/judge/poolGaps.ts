@@ -34,7 +34,10 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   );
   // The guest has the members. An API that has never listed any was added only for Raft.
   if (hasListByGossip && isRaftOnly(view) && view.count === 0) return;
-  if (hasListByGossip && pool.isStale && hasRaft(view.info.kind)) return yield lostApi(pool);
+  if (hasListByGossip && pool.isStale && hasRaft(view.info.kind)) {
+    yield lostApi(pool);
+    return;
+  }
 
   const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD };
   if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };

@@ -68,7 +68,7 @@
   bind:clientWidth={widthPx}
 >
   {#each widthPx > 0 ? layout.cells : [] as { cards, isLeft, row, rowSpan, room } (cards[0]?.key)}
-    <div class={["cell", { "is-left": isLeft }]} style:grid-row={`${row} / span ${rowSpan}`}>
+    <div class={["cell", { "is-left": isLeft }]} style:grid-row={`${row} / ${row + rowSpan}`}>
       {#each cards as card (card.key)}
         <GroupCard {card} {room} {nowMs} />
         <div class="link-ends">

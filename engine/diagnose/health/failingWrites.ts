@@ -77,7 +77,7 @@ function between(tally: Tally, { servers, answer }: Path, who: Message, others: 
     who,
     others,
     port,
-    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: TCP port ${String(port)} is blocked, or a server is overloaded. ${reason}`,
+    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: TCP port ${String(port)} is blocked, or servers are down or overloaded. ${reason}`,
     evidence: [reason],
     toBeCertain: msg`Ask another agent: if it fails too, the trouble is at the far end.`,
   };

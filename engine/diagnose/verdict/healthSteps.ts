@@ -157,7 +157,7 @@ export const HEALTH_STEPS = {
     KEEP_SERVERS,
   ],
   checkRpcPath: ({ who = "", others = "", port = 0 }) => [
-    say(msg`Check TCP port ${port} from ${who} to ${others}, then the servers' load and logs.`),
+    say(msg`Check TCP port ${port} from ${who} to ${others}, then whether the servers run, and their load.`),
     KEEP_SERVERS,
   ],
   freeFollowers: ({ who = "", port = 0 }) => [

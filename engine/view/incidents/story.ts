@@ -81,7 +81,7 @@ export function continueStory(
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
 
   const entries = story.entries.map((entry) =>
-    entry.kind === "incident" && entry.state !== "over" ? followed(entry, tracking, wasAway) : entry,
+    entry.kind === "incident" && entry.state !== "over" ? followed(entry, tracking, events, wasAway) : entry,
   );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
   if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
@@ -125,7 +125,12 @@ function begun(
   ];
 }
 
-function followed(entry: IncidentEntry, { open }: Tracking, wasAway: boolean): IncidentEntry {
+function followed(
+  entry: IncidentEntry,
+  { open }: Tracking,
+  events: readonly IncidentEvent[],
+  wasAway: boolean,
+): IncidentEntry {
   const incident = open.find(({ id }) => id === entry.incident);
   const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
   if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
@@ -134,8 +139,12 @@ function followed(entry: IncidentEntry, { open }: Tracking, wasAway: boolean): I
   if (toMs < Infinity) return { ...entry, state: "recovering", toMs, ...(wasAway && { isEndUnseen: true }) };
   if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
 
-  const label = entry.isOutage || incident.topic === "merge" ? incident.label : entry.label;
-  return { ...entry, label, state: "lasting", isEndUnseen: false };
+  // It takes on the words of the problem that has just renamed its incident.
+  const [better] = events.flatMap((each) =>
+    "problem" in each && each.problem.label === incident.label ? each.problem : [],
+  );
+  const { label, sentence } = (entry.isOutage || incident.topic === "merge" ? better : undefined) ?? entry;
+  return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
 }
 
 function leadersIn({ seen }: Report): Story["leaders"] {

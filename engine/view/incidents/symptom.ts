@@ -18,7 +18,7 @@ export interface Symptom {
   readonly subject: Subject;
   /** The members that it names, without the `.datacenter` of a WAN pool. */
   readonly names: readonly string[];
-  /** What it costs, such as `outage ams` or `server ams srv-1`. A new harm makes an incident worse. */
+  /** What it costs, such as `outage/ams` or `server/ams/srv-1`. A new harm makes an incident worse. */
   readonly harms: readonly string[];
 }
 
@@ -70,7 +70,7 @@ function harmsOf(problem: Problem, { topic, kind, subject, names }: Symptom): st
   if (CUTS.includes(kind)) return problem.tone === "outage" ? ["cut"] : [];
 
   const place = placesOf(subject).join();
-  const servers = costsServers(problem) ? names.map((name) => `server ${place} ${name}`) : [];
+  const servers = costsServers(problem) ? names.map((name) => `server/${place}/${name}`) : [];
   return stopsWrites(problem) ? [outageIn(place), ...servers] : servers;
 }
 
@@ -85,12 +85,12 @@ function harmsOfMerge({ kind, finding }: Problem): string[] {
 }
 
 function unreadParts({ kind, check }: Problem): string[] {
-  if (kind === "silent") return ["members unread", "raft unread", "all unread"];
-  return [check === "leader" || check === "servers" ? "raft unread" : "members unread"];
+  if (kind === "silent") return ["unread/members", "unread/raft", "unread/all"];
+  return [check === "leader" || check === "servers" ? "unread/raft" : "unread/members"];
 }
 
 function outageIn(place: string): string {
-  return `outage ${place}`;
+  return `outage/${place}`;
 }
 
 export function isOutage({ harms, subject }: Symptom): boolean {
@@ -157,7 +157,8 @@ function shareNames(a: Symptom, b: Symptom): boolean {
 
 /** What has no place may be anywhere. */
 export function arePlacedAlike(a: Symptom, b: Symptom): boolean {
-  const [here, there] = [whereIs(a), whereIs(b)];
+  const here = whereIs(a);
+  const there = whereIs(b);
   return here.length === 0 || there.length === 0 || here.some((place) => there.includes(place));
 }
 

@@ -8,6 +8,7 @@
  *     ams is read as good        ended
  */
 import type { Message } from "../../base/message.ts";
+import { countsServers } from "../findingKinds.ts";
 import type { Check } from "../report/parts.ts";
 import type { Problem, Report } from "../report/report.ts";
 import { readingsBehind, recoveryOf, type Reading } from "./recovery.ts";
@@ -99,7 +100,7 @@ export function track(
 
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
-    if (nowMs - sinceMs < waitFor(problem, symptom)) {
+    if (nowMs - sinceMs < waitFor(problem, symptom, own)) {
       pending.push({ ...symptom, sinceMs });
       continue;
     }
@@ -170,9 +171,14 @@ function isExplained(symptom: Symptom, incidents: readonly Incident[]): boolean 
     .some(({ symptoms }) => symptoms.some((known) => explains(known, symptom)));
 }
 
-function waitFor({ kind, finding }: Problem, { topic }: Symptom): number {
+function waitFor({ kind, finding, live }: Problem, { topic }: Symptom, own: Incident | undefined): number {
   if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
   if (topic === "blind") return kind === "silent" ? WAIT_MS.silence : WAIT_MS.lostSource;
+
+  // The WAN pool loses the servers of a dead datacenter one by one, so its first count is too high.
+  const isRecount =
+    own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
+  if (isRecount) return WAIT_MS.state;
   return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
 }
 

@@ -127,7 +127,9 @@ export class PoolPrinter implements UpdateSink {
   /** In text, an error is told by its incident, and what another pool overrules isn't told at all. */
   private isToBePrinted({ kind, finding: id }: PoolEvent): boolean {
     if (id === undefined) return true;
-    if (kind === "healthEnded") return this.warnings.delete(id);
+    // A warning also ends when it turns into an error, which must not read as good news.
+    if (kind === "healthEnded")
+      return this.warnings.delete(id) && this.pool.cluster().report.status !== "error";
 
     const finding = this.pool.view().findings.find((each) => each.id === id);
     const problem = liveAmong(this.pool.cluster().report.problems).find(
@@ -182,17 +184,21 @@ export function printIncident(
   } as const;
   if (output === "json") return print(eventText(line, output, pool));
 
-  const found = incident.topic === "merge" ? "mixFound" : "healthFound";
-  const kind = isBlind || event.kind === "unread" ? "note" : event.kind === "ended" ? "healthEnded" : found;
   if (streams().stdout.isTTY === true) return printForPeople(line, pool, problem?.live?.finding);
   print(
     eventText(
-      { ...line, kind },
+      { ...line, kind: releasedKindOf(event) },
       output,
       pool,
       problem?.live && namedFinding(problem.live.view, problem.live.finding),
     ),
   );
+}
+
+function releasedKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent["kind"] {
+  if (topic === "blind" || kind === "unread") return "note";
+  if (kind === "ended") return "healthEnded";
+  return topic === "merge" ? "mixFound" : "healthFound";
 }
 
 /** Returns a handler that prints leader changes. It uses standard error, because scripts read the events on stdout. */
