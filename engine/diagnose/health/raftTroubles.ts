@@ -143,9 +143,13 @@ function riskToQuorum(servers: Servers): Message {
   const lost = voters.filter(
     (peer) => raft.missing.includes(peer) || raft.notFollowing.some((server) => isSameServer(peer, server)),
   );
-  return 2 * lost.length < voters.length
-    ? msg`One more failure would cost the quorum.`
-    : msg`Too few follow for a quorum, so writes may fail.`;
+  if (2 * lost.length >= voters.length) return msg`Too few follow for a quorum, so writes may fail.`;
+
+  // Autopilot's list leaves out a server that may be falling behind too.
+  const mayBeMore = raft.answers.some(
+    ({ health, autopilot }) => autopilot && health && health.length < voters.length,
+  );
+  return mayBeMore ? "" : msg`One more failure would cost the quorum.`;
 }
 
 export function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[] {

@@ -14,6 +14,8 @@ export interface Expected {
   readonly never?: RegExp;
   /** Labels that the first page must have. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Only the watcher has this trouble. */
+  readonly isOurOwn?: true;
   /** No page is owed, but one that comes must be right. */
   readonly mayBeQuiet?: true;
   /** A rule of `alerts.yml` that must fire. */

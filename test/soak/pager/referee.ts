@@ -85,7 +85,7 @@ export class Referee {
     const course = { startMs, repairMs, alerts: this.alertsSince(beforeMs) };
     const misses = [
       ...missesOfTrouble(trouble, course, consul.retired),
-      ...thoseThatHold({ "Consul felt nothing": !wasReal }),
+      ...thoseThatHold({ "Consul felt nothing": !wasReal && !trouble.isOurOwn }),
     ];
     this.record({ title, place, wholeMs, misses, ...course, ...readings });
   }

@@ -190,6 +190,7 @@ const ONE_AGENT: Scenes = {
           await consul.command(["keyring", step]);
       },
       repair: () => watcher.give("keys", consul.gossipKey),
+      isOurOwn: true,
       place: /Lanekeeper's gossip key/,
       never: /keyring files/,
     });
