@@ -53,6 +53,7 @@ function gapOf(servers: Leadership, reasons: readonly Reason[], own: readonly st
       kind: "gap",
       subject: { kind: "datacenter", name: cluster },
       sentence: joinMessages([what, failure]),
+      label: msg`failed requests to ${place}`,
       effect: { check, status: "unchecked" },
       step: [
         { text: msg`Check again in a minute. If it lasts, read the log of the agent, or of its proxy.` },

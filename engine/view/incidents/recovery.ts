@@ -46,7 +46,7 @@ export function readingsBehind(
   { finding, check, subject, status, live }: Problem,
   { seen }: Report,
 ): Reading[] {
-  if (status === "unchecked") return [];
+  if (status === "unchecked" && subject.kind === "source") return [];
 
   const facts = [...NEEDED[kindRow(finding?.kind ?? "")?.check ?? check], live?.view.info.poolType];
   const places = placesOf(subject);
@@ -79,7 +79,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
   // A request to the leader has just failed.
-  if (other.topic === "blind")
+  if (problem.status === "unchecked")
     return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
   if (problem.kind === "question") return symptom.topic === "merge";
   if (problem.kind === "returned" || !isOneTrouble(symptom, other)) return false;

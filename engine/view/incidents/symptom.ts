@@ -49,7 +49,8 @@ export function withoutDatacenter(name: string, places: readonly string[]): stri
 function topicOf(problem: Problem): Topic {
   const { kind, finding, status, check } = problem;
   if (kind === "merge" || kind === "pastMerge") return "merge";
-  if (status === "unchecked") return "blind";
+  // Requests that a datacenter's servers keep failing are often the start of its outage.
+  if (status === "unchecked") return problem.subject.kind === "datacenter" ? "servers" : "blind";
   if (check === "merges") return "nearMerge";
 
   const isService = stopsWrites(problem) || costsServers(problem);

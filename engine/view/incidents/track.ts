@@ -171,9 +171,13 @@ function isExplained(symptom: Symptom, incidents: readonly Incident[]): boolean 
     .some(({ symptoms }) => symptoms.some((known) => explains(known, symptom)));
 }
 
-function waitFor({ kind, finding, live }: Problem, { topic }: Symptom, own: Incident | undefined): number {
+function waitFor(
+  { kind, status, finding, live }: Problem,
+  { topic }: Symptom,
+  own: Incident | undefined,
+): number {
   if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
-  if (topic === "blind") return kind === "silent" ? WAIT_MS.silence : WAIT_MS.lostSource;
+  if (status === "unchecked") return kind === "silent" ? WAIT_MS.silence : WAIT_MS.lostSource;
 
   // The WAN pool loses the servers of a dead datacenter one by one, so its first count is too high.
   const isRecount =

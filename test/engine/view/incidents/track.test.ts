@@ -85,6 +85,16 @@ describe("one trouble is one incident", () => {
     expect(play(reportOn(both))).toEqual(["opened changed"]);
   });
 
+  it("if failing requests turn out to be elections", () => {
+    const views = [
+      led(FRA),
+      led(FRA, { proof: "failed", failure: "refused" }),
+      led(outage(FRA, "repeatedElections", "fra")),
+      led(FRA),
+    ];
+    expect(play(...views.map((view) => reportOn(view)))).toEqual(["", "opened", "worsened", "ended"]);
+  });
+
   it("also if it comes and goes", () => {
     const playback = new Playback();
     const events = [NO_LEADER, HEALTHY, NO_LEADER, HEALTHY].flatMap((report) => playback.see(report, 20));
