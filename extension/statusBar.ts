@@ -1,7 +1,7 @@
 /** The status bar item: the worst that the observed pools show, in words. A click opens that pool. */
 import * as vscode from "vscode";
 import { compareNames, statusText, type PoolStatus } from "../engine/index.ts";
-import { hasProblem, hasRecovered, type Tone } from "../engine/view/report/report.ts";
+import { hasProblem, type Tone } from "../engine/view/report/report.ts";
 import { t } from "../webview/l10n.ts";
 import { COMMANDS, STATUS_CLICK } from "./contributions.ts";
 import { onCommand } from "./log.ts";
@@ -45,9 +45,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
 
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
-    const look = hasRecovered(real.flatMap(({ problems }) => problems))
-      ? { icon: "history" }
-      : LOOKS[summary.tone];
+    const look = LOOKS[summary.tone];
     const { icon, background } = isAllTest ? { icon: "beaker" } : look;
     item.text = `$(${icon}) ${text}`;
     item.backgroundColor = background && new vscode.ThemeColor(`statusBarItem.${background}Background`);

@@ -1,6 +1,6 @@
 /** The rows of tree views as plain data. No VS Code here. */
 import type { MemberId, MemberState } from "../../engine/index.ts";
-import { hasRecovered, toneOf, type Problem, type Tone } from "../../engine/view/report/report.ts";
+import { toneOf, type Problem, type Tone } from "../../engine/view/report/report.ts";
 import { COMMANDS } from "../contributions.ts";
 
 export interface BaseRow<Icon extends string = string> {
@@ -44,7 +44,6 @@ export type RowIcon =
   | "problem"
   | "silent"
   | "unsure"
-  | "recovered"
   | "merge"
   | "note"
   | "cluster"
@@ -65,7 +64,7 @@ export const TONE_ICONS: Readonly<Record<Tone, RowIcon>> = {
 };
 
 export function iconOf(problems: readonly Problem[]): RowIcon {
-  return hasRecovered(problems) ? "recovered" : TONE_ICONS[toneOf(problems)];
+  return TONE_ICONS[toneOf(problems)];
 }
 
 /** The part of `key` before the first slash becomes the row's `contextValue`. */

@@ -144,7 +144,6 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   group: ["server-environment"],
   problem: ["warning", COLOURS.suspect],
   silent: ["warning"],
-  recovered: ["history"],
   unsure: ["question"],
   merge: ["git-merge", COLOURS.foreign],
   note: ["info"],

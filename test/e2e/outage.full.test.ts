@@ -253,7 +253,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     agents.get("ams-web-2")?.signal("SIGCONT");
     await start("fra-server-2");
     await eventually("a write", canWrite);
-    await headline("came back");
+    await headline("come back");
     await statusBar().getByText("8 alive").waitFor();
     await look("7-back", "3 of 3 servers");
   });

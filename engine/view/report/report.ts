@@ -80,11 +80,6 @@ export function toneOf([worst]: readonly Pick<Problem, "tone">[]): Tone {
   return worst?.tone ?? "well";
 }
 
-/** Whether all that is left to say is that members came back. That is history, not a doubt. */
-export function hasRecovered(problems: readonly Pick<Problem, "kind">[]): boolean {
-  return problems.length > 0 && problems.every(({ kind }) => kind === "returned");
-}
-
 export function hasProblem(
   { problems }: { readonly problems: readonly Pick<Problem, "kind">[] },
   ...kinds: readonly ProblemKind[]

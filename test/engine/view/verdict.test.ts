@@ -94,7 +94,7 @@ function observed(scene: Scene): PoolView {
       coordinates: [],
     });
   }
-  const view = observer.viewBuilder.snapshot(START_MS + 120_000);
+  const view = observer.viewBuilder.snapshot(START_MS + 90_000);
   const problem = scene.isStale ? ({ kind: "noListener", message: "", advice: "" } as const) : undefined;
   const texts = { sentence: "node-1 is slow.", evidence: [], toBeCertain: "", firstStep: "" };
   const slow = {
@@ -134,14 +134,14 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     terminal: reading(toTerminal(reportDocument(reportOn(view))), {
       merged: /^\[FAIL.*merged/,
       trouble: /^\[(FAIL\] Slow member|WARN\] .* ha(s|ve) failed)/,
-      unknown: /^.*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
+      unknown: /^.*(Can't tell|just come back|one pool\?)|leader and peers are unknown/,
       well: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     json: (poolJson(view, reportOn(view)) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(`${kindOf(overview)}: ${toTerminal(reportDocument(overview))}`, {
       merged: /^merge/,
       trouble: /^(degraded|broken)/,
-      unknown: /^question: .*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
+      unknown: /^question: .*(Can't tell|just come back|one pool\?)|leader and peers are unknown/,
       well: /^question: .* Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     tree: reading(
