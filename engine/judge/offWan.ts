@@ -2,6 +2,7 @@
 import { msg } from "../base/message.ts";
 import { serversOf } from "../view/federation.ts";
 import { countsServers } from "../view/findingKinds.ts";
+import { hasCrashed, hasServerJustLeft } from "../view/poolFacts.ts";
 import type { MemberId } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { stateAt, type Place, type PoolFinding } from "../view/wholeCluster.ts";
@@ -32,6 +33,15 @@ export function offWan(cluster: WholeCluster, isExplained: (place: Place) => boo
     const isOfSeveral = new Set(servers.map((server) => server.cluster)).size > 1;
     return [{ ...(isOfSeveral ? MUTUAL_SUSPICIONS : reason), effect: { check: "wan", status: "warning" } }];
   }
+
+  // `consul leave` leaves the WAN pool first.
+  const isLeaving = ({ view, id }: Place): boolean => {
+    const nowMs = cluster.pools[0]?.nowMs ?? view.atMs;
+    return (
+      stateAt({ view, id }) === "left" && hasServerJustLeft(view, id, nowMs) && !hasCrashed(view, id, nowMs)
+    );
+  };
+  if (rows.every((row) => cluster.placesOf(row).some(isLeaving))) return ofMembers("serverLeft", servers);
 
   const count = counts.find(({ shown }) => shown.members.every((row) => rows.includes(row)));
   return [{ ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) }];

@@ -134,6 +134,14 @@ it("a server that its datacenter has removed pages nobody, although the WAN pool
   expect(play(reportOn(FRA, wan))).toEqual([""]);
 });
 
+it("a server that has left the WAN pool pages only if it goes on running", () => {
+  const wan = poolOf("wan", { fra: "fra-s1 fra-s2 fra-s3:left" });
+  expect(play(reportOn(FRA, wan), reportOn({ view: FRA, nowMs: FRA.atMs + 60_000 }, wan))).toEqual([
+    "",
+    "opened",
+  ]);
+});
+
 it("a merge opens at once, and a passing error or a warning never", () => {
   const playback = new Playback();
   const perhaps = reportOn(withFinding(FRA, "udpBlocked", /web/, { certainty: "possible" }));
