@@ -41,7 +41,8 @@ export function offWan(cluster: WholeCluster, isExplained: (place: Place) => boo
       stateAt({ view, id }) === "left" && hasServerJustLeft(view, id, nowMs) && !hasCrashed(view, id, nowMs)
     );
   };
-  if (rows.every((row) => cluster.placesOf(row).some(isLeaving))) return ofMembers("serverLeft", servers);
+  if (rows.every((row) => cluster.placesOf(row).some(isLeaving)))
+    return [{ ...reason, effect: { check: "wan", status: "warning" } }];
 
   const count = counts.find(({ shown }) => shown.members.every((row) => rows.includes(row)));
   return [{ ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) }];
