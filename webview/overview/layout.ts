@@ -6,7 +6,6 @@
  *     └─────┘          ├─ label ─[ sfo ]
  *     [ ams ]─ label ──┴─ label ─[ sin ]
  */
-import { groupBy } from "../../engine/base/collections.ts";
 import { ALL_NAMED_MAX } from "./dots.ts";
 import type { Card } from "./picture.ts";
 
@@ -44,7 +43,9 @@ const GLYPH_PX = { min: 20, max: 42, share: 0.16 };
 const TIGHT_BELOW_PX = 800;
 
 export function layoutOf(cards: readonly Card[], { widthPx, heightPx }: Size): Layout {
-  const datacenters = [...groupBy(cards, ({ datacenter }) => datacenter).values()];
+  const datacenters = [...new Set(cards.map(({ datacenter }) => datacenter))].map((name) =>
+    cards.filter(({ datacenter }) => datacenter === name),
+  );
   const stacks = datacenters.length > 1 ? datacenters : cards.map((card) => [card]);
   const rows = Math.ceil(stacks.length / 2);
   const leftCount = Math.max(1, stacks.length - rows);
