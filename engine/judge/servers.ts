@@ -8,7 +8,9 @@ import { isAbout, type Gathered, type Reason } from "./reason.ts";
 import { isOutage, leaderStatus } from "./severity.ts";
 
 export function withServers({ reasons, seen }: Gathered): Gathered {
-  const kept = reasons.filter((reason) => !reasons.some((other) => tellsMore(other, reason)));
+  const kept = reasons.filter(
+    (reason) => !reasons.some((other) => tellsMore(other, reason) || hasMoreBehind(other, reason)),
+  );
   const datacenters = new Set(seen.servers.map(({ cluster }) => cluster));
   const added = [...datacenters].flatMap((name) => unreported(leadershipOf(name, seen), kept));
   return withFailedRequests({ reasons: [...kept, ...added], seen });
@@ -20,6 +22,15 @@ function tellsMore(one: Reason, { finding, subject, pool }: Reason): boolean {
     return false;
   if (pool === one.pool || finding === undefined || subject?.kind !== "datacenter") return false;
   return countsServers(finding) && finding.members.length === 0 && isAbout(one, subject.name);
+}
+
+/** A guest gets Autopilot's answer a moment after the API, so it may still count on a follower that has fallen behind. */
+function hasMoreBehind(one: Reason, other: Reason): boolean {
+  if (one.kind !== "problem" || ![one, other].every(({ finding }) => finding?.kind === "notFollowing"))
+    return false;
+
+  const [more = [], fewer = []] = [one, other].map(({ finding }) => finding?.members);
+  return more.length > fewer.length && fewer.every((name) => more.includes(name));
 }
 
 /** What the servers' own answers show, while no finding says it. */

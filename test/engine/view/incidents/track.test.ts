@@ -95,6 +95,12 @@ describe("one trouble is one incident", () => {
     expect(play(...views.map((view) => reportOn(view)))).toEqual(["", "opened", "worsened", "ended"]);
   });
 
+  it("in the words of the source that has more followers behind", () => {
+    const api = withFinding(askedAt(FRA, "fra-s1", "api"), "notFollowing", /s[23]/);
+    const events = new Playback().see(reportOn(withFinding(FRA, "notFollowing", /s2/), api), 10);
+    expect(events).toMatchObject([{ problem: { names: ["fra-s2", "fra-s3"] } }]);
+  });
+
   it("also if it comes and goes", () => {
     const playback = new Playback();
     const events = [NO_LEADER, HEALTHY, NO_LEADER, HEALTHY].flatMap((report) => playback.see(report, 20));
