@@ -3,7 +3,7 @@ import { memoize } from "../base/collections.ts";
 import { hasWanPool, productOfRole } from "../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { isInPool } from "../view/memberStates.ts";
-import { isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
+import { isByGossip, isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
 import { ALERTMANAGER, isRingView, systemOf } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
@@ -121,7 +121,7 @@ function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]>
       poolType: view.info.poolType,
       datacenter: ownDatacenter(view),
       isWhole: !mayLackMembers(view),
-      isByGossip: view.info.attach !== "api",
+      isByGossip: isByGossip(view),
     }));
 }
 

@@ -14,7 +14,7 @@ export function isRetired(
   servers: readonly HealthMember[],
   raft: RaftCluster | undefined,
 ): boolean {
-  // While Raft is unread, only having watched its replacement shows that.
+  // While Raft is unread, one that has left is retired only if a watch has seen a full set of servers since.
   if (raft === undefined ? server.state !== "left" : !isOutOfRaft(server, raft)) return false;
 
   const expected = Math.max(0, ...servers.map(expectedServers));
