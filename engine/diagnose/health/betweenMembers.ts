@@ -1,11 +1,13 @@
 /** Troubles on the paths between members: loss, a block between two groups, or one broken link. */
 import { addTo, groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
-import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
-import { aboutMembers, aboutSides } from "../evidence/subjects.ts";
+import { clusterName } from "../evidence/member.ts";
+import { spansDatacenters, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
+import { aboutDatacenter, aboutMembers, aboutSides } from "../evidence/subjects.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
-import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+import { wanCuts } from "./wanCuts.ts";
 
 /** The pings between two members, in both directions. */
 interface Link {
@@ -71,6 +73,41 @@ export function lossBetweenMembers(tally: Tally): Found[] {
       scope: "paths",
     };
   });
+}
+
+/** Fewer missed pings may have one datacenter in common by chance. */
+const MISSES_MIN = 10;
+
+/** Pings to and from several servers of sfo get lost, but every suspicion is refuted, so it isn't cut off. */
+export function lossOverWan(tally: Tally): Found[] {
+  if (!spansDatacenters(tally.pool) || wanCuts(tally).length > 0) return [];
+  if (tally.all("rise").length < 2 || tally.all("failed").length > 0) return [];
+
+  const homeOf = (member: string): string => tally.named([member]).map(clusterName).join();
+  const missed = pingsOn(linksOf(tally)).filter(isUnanswered);
+  const across = missed.map(({ from, to }) => ({ from: homeOf(from), to: homeOf(to) }));
+  const [culprit] = assignBlame(across, sendersOf(across).length).culprits;
+  if (culprit === undefined || culprit.accused.length === 0 || culprit.accusers.length === 0) return [];
+
+  const name = culprit.member;
+  const count = across.filter(({ from, to }) => (from === name) !== (to === name)).length;
+  const members = targetsOf(missed).filter((member) => homeOf(member) === name);
+  if (count < Math.max(MISSES_MIN, 0.9 * missed.length) || members.length < 2) return [];
+
+  return [
+    {
+      kind: "packetLoss",
+      certainty: "likely",
+      subject: aboutDatacenter(name),
+      about: name,
+      members,
+      sentence: msg`Packets to or from ${name} get lost over the WAN.`,
+      evidence: [
+        msg`${count} of the ${missed.length} pings that got no answer were between ${name} and the others.`,
+      ],
+      who: name,
+    },
+  ];
 }
 
 /** All answer this machine, but no ping passes between a-1 a-2 and b-1 b-2, or between web-3 and any other. */

@@ -1,6 +1,7 @@
 /** A member whose gossip key differs from the pool's, usually because it missed a key rotation. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { compareNames } from "../../view/nameOrder.ts";
 import { assignBlame } from "./blame.ts";
 import type { Found } from "./cause.ts";
 import { isUnanswered, type Tally } from "./tally.ts";
@@ -15,15 +16,17 @@ export function missingKey(tally: Tally): Found[] {
   const signs = [failsToDecrypt(tally), refusesOurKey(tally), usesOtherKey(tally)];
   const suspects = signs.find(({ length }) => length > 0) ?? [];
 
-  return suspects.map(({ member, evidence }) => ({
-    kind: "missingKey",
-    certainty: "likely",
-    members: [member],
-    sentence: msg`${tally.described([member])} doesn't have the same gossip keys as the rest of the pool.`,
-    evidence: [evidence],
-    toBeCertain: msg`Compare the keys that are installed on it with those of another member. If they
+  return suspects
+    .sort((a, b) => compareNames(a.member, b.member))
+    .map(({ member, evidence }) => ({
+      kind: "missingKey",
+      certainty: "likely",
+      members: [member],
+      sentence: msg`${tally.described([member])} doesn't have the same gossip keys as the rest of the pool.`,
+      evidence: [evidence],
+      toBeCertain: msg`Compare the keys that are installed on it with those of another member. If they
       match, check that UDP reaches it.`,
-  }));
+    }));
 }
 
 /** The logs have "No installed keys could decrypt the message", and web-3 is always at one end. */

@@ -31,7 +31,7 @@ export function isRunningUnreached(tally: Tally, member: string): boolean {
 
 function isUnreachedInLogs(tally: Tally, member: string): boolean {
   const signals = tally.about(member);
-  if (signals.some(reachesHost) || !signals.some(isSignOfLife)) return false;
+  if (signals.some(reachesHost)) return false;
 
   // web-3 was declared failed, although its own connections to web-1 and web-2 work.
   const failures = tally.count("failed", member);

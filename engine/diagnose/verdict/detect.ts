@@ -37,7 +37,7 @@ import { isOfNomad } from "../evidence/raft.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
 import type { Cause } from "../health/cause.ts";
 import { findCauses } from "../health/findCauses.ts";
-import { blockedBetweenGroups, linkCut, lossBetweenMembers } from "../health/betweenMembers.ts";
+import { blockedBetweenGroups, linkCut, lossBetweenMembers, lossOverWan } from "../health/betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "../health/blockedPorts.ts";
 import { clientsDown } from "../health/clientsDown.ts";
 import { aloneInList, excluded } from "../health/cutOff.ts";
@@ -124,6 +124,7 @@ const DETECTORS: readonly (Detector | Cause)[] = [
   udpBlocked, //            answers over TCP only
   lossSeenByPeers, //       misses pings of several members, and they miss its pings
   lossBetweenMembers, //    answers this machine, but only some pings of other members
+  lossOverWan, //           one datacenter is at an end of all missed pings
   blockedBetweenGroups, //  all answer this machine, but no ping passes between two groups of them
   linkCut, //               two members miss only each other's pings
   tcpBlocked, //            answers over UDP only

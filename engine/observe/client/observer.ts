@@ -17,7 +17,14 @@ import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { PoolMemory } from "../../view/poolProtocol.ts";
-import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem } from "../../view/view.ts";
+import {
+  isTest,
+  type Coordinate,
+  type MemberId,
+  type MemberState,
+  type PoolInfo,
+  type PoolProblem,
+} from "../../view/view.ts";
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import {
@@ -59,7 +66,7 @@ export class Observer {
   readonly viewBuilder: ViewBuilder;
   readonly raft: KnownRaft;
   private readonly reporters = new Reporters();
-  private readonly partition = new PartitionSide(this.reporters);
+  readonly partition = new PartitionSide(this.reporters);
   private readonly accusations: Accusations;
   readonly contact: Contact;
   readonly findings: LiveFindings;
@@ -461,7 +468,9 @@ export class Observer {
     const self = memberAt(this.viewBuilder, reporter, after.states);
     if (self !== undefined) {
       this.reporters.setMember(reporter, self);
-      this.findings.signals.recordProbe(nowMs, this.viewBuilder.table.name(self), "tcp", "answered");
+      // A test cluster's tables are read from memory, which proves nothing about the network.
+      if (!isTest({ info: this.viewBuilder.get("info") }))
+        this.findings.signals.recordProbe(nowMs, this.viewBuilder.table.name(self), "tcp", "answered");
     }
 
     const isReturned = this.findings.returns.answered(reporter, before, after, nowMs, (id) =>

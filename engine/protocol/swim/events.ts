@@ -92,7 +92,12 @@ export type SwimEvent =
       readonly join: boolean;
       readonly isOurs: boolean;
     }
-  | { readonly kind: "pushPullFailed"; readonly failure: ExchangeFailure; readonly isOurs: boolean }
+  | {
+      readonly kind: "pushPullFailed";
+      readonly failure: ExchangeFailure;
+      readonly isOurs: boolean;
+      readonly isTimeout: boolean;
+    }
   | { readonly kind: "packetDropped"; readonly from: Address; readonly reason: WireError | PacketProblem };
 
 /** Why a push/pull failed, as text for users. */

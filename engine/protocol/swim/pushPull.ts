@@ -20,7 +20,7 @@ import type { Sleeper } from "./timers.ts";
 
 type Out = Outbox<SwimEvent>;
 type Done = (now: Instant, reason: string | undefined, out: Out) => void;
-type Answered = (now: Instant, answer: Result<PushPull, string>, out: Out) => void;
+type Answered = (now: Instant, answer: Result<PushPull, string>, out: Out, isTimeout?: boolean) => void;
 
 const NOTHING = { kind: "pushPull", join: false, nodes: [], userState: EMPTY_BYTES } as const;
 
@@ -104,10 +104,10 @@ export class PushPulls implements Sleeper {
   }
 
   private exchangeWith(now: Instant, peer: Address, join: boolean, out: Out, done: Done): void {
-    this.ask(now, peer, { join }, out, (at, answer, to) => {
+    this.ask(now, peer, { join }, out, (at, answer, to, isTimeout) => {
       // The other side repeats our join flag, but we rely on our own.
       const reason = answer.ok ? this.exchange.merge(at, { ...answer.value, join }, to) : answer.error;
-      to.event(outcomeOf(peer, join, reason, true));
+      to.event(outcomeOf(peer, join, reason, true, isTimeout));
       done(at, reason, to);
     });
   }
@@ -134,7 +134,7 @@ export class PushPulls implements Sleeper {
       },
       failed(at, _stream, problem, to) {
         const why = typeof problem === "string" ? END_REASONS[problem] : problem.message;
-        answered(at, fail(`${formatAddress(peer)}: ${why}`), to);
+        answered(at, fail(`${formatAddress(peer)}: ${why}`), to, problem === "timeout");
       },
     };
 
@@ -152,9 +152,10 @@ export function outcomeOf(
   join: boolean,
   reason: string | undefined,
   isOurs: boolean,
+  isTimeout = false,
 ): SwimEvent {
   if (reason === undefined) return { kind: "pushPullMerged", peer, join, isOurs };
-  return { kind: "pushPullFailed", failure: { peer, reason }, isOurs };
+  return { kind: "pushPullFailed", failure: { peer, reason }, isOurs, isTimeout };
 }
 
 const END_REASONS: Readonly<Record<StreamEnd, string>> = {

@@ -49,6 +49,7 @@ export class Cluster implements FaultTarget {
   private readonly gatherings = new Set<Gathering>();
   private readonly listeners = new Set<ClusterListener>();
   private extraCount = 0;
+  private wrongKey: Secret | undefined;
   private readonly aead = new NodeAead();
 
   constructor(private readonly make: ClusterOptions) {
@@ -133,7 +134,10 @@ export class Cluster implements FaultTarget {
 
   pause(agent: ClusterAgent, isPaused: boolean): void {
     if (!agent.isThere) return;
-    for (const running of agent.nodes.values()) running.setPaused(isPaused);
+    for (const [poolType, running] of agent.nodes) {
+      running.setPaused(isPaused);
+      this.pools.get(this.poolKey(agent, poolType))?.setPaused(running, isPaused);
+    }
     agent.state = isPaused ? "paused" : "running";
   }
 
@@ -283,7 +287,8 @@ export class Cluster implements FaultTarget {
 
   private wrongKeyring(): Keyring {
     const { random } = this.make.runtime;
-    return new Keyring(this.aead, [new Secret(Uint8Array.from({ length: 16 }, () => random.below(256)))]);
+    this.wrongKey ??= new Secret(Uint8Array.from({ length: 16 }, () => random.below(256)));
+    return new Keyring(this.aead, [this.wrongKey]);
   }
 }
 

@@ -1,8 +1,8 @@
 /**
  * One pool of a test cluster as a `PoolSource`. Each member's table is read as a guest would read its
- * push/pull answer. In a large pool only the first members report.
+ * push/pull answer, and its complaints as `diagnose` would read its log. In a large pool only the first members report.
  */
-import { formatAddress } from "../../base/address.ts";
+import { formatAddress, type Address } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { now } from "../../io/clock.ts";
 import { Observer } from "../../observe/client/observer.ts";
@@ -19,6 +19,8 @@ import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/tally.ts";
 import type { FaultNote } from "../../view/event.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
+import { complaintsIn } from "./complaints.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 
 /** Limits for the number of reporting members, and for the rows of all their tables together. */
@@ -32,6 +34,10 @@ const READ_WITHIN_MS = 100;
 const READ_WITHIN_MS_A_MEMBER = 0.1;
 /** Table rows that one reading takes; the rest follows in the next. */
 const ROWS_AT_ONCE = 4_000;
+/** After a change, all tables are read at this interval in runtime ms, until what lasts has become a finding. */
+const FOLLOW_UP_MS = 2_000;
+/** A paused member counts as silent after this many runtime ms. */
+const ANSWER_MS_MAX = 4_000;
 
 export class ClusterPool extends FedPool implements PoolSource {
   private readonly members = new Map<string, RunningNode>();
@@ -43,7 +49,11 @@ export class ClusterPool extends FedPool implements PoolSource {
   /** The callbacks of pending pings, by helper and target. */
   private readonly pings = new Map<string, (answer: ProbeAnswer) => void>();
   private readonly stale = new Set<RunningNode>();
+  /** Each with the function that cancels its timeout. */
+  private readonly paused = new Map<RunningNode, () => void>();
   private isReadPlanned = false;
+  /** Undefined while the pool is at rest. */
+  private changedAtMs: number | undefined;
   /** Tables are not read while the pool forms: they change all the time, and nobody watches yet. */
   private isSettling = true;
 
@@ -78,15 +88,33 @@ export class ClusterPool extends FedPool implements PoolSource {
   joined(member: RunningNode): void {
     this.members.set(reporterOf(member), member);
     if (this.isTapped) this.listenTo(member);
-    this.readSoon(member);
+    this.changed(member);
   }
 
   /** Drops a stopped member as a reporter. */
   stopped(member: RunningNode, why: string): void {
+    this.setPaused(member, false);
     this.stale.delete(member);
     if (!this.members.delete(reporterOf(member))) return;
     this.gone.add(member.node.swim.tally);
     addTraffic(this.goneTraffic, member.traffic);
+    this.fellSilent(member, why);
+  }
+
+  /** A paused member gives no list, or its last one would pass for current. */
+  setPaused(member: RunningNode, isPaused: boolean): void {
+    this.paused.get(member)?.();
+    this.paused.delete(member);
+    if (!isPaused) return this.readSoon(member);
+
+    this.stale.delete(member);
+    this.paused.set(
+      member,
+      this.runtime.after(ANSWER_MS_MAX, () => this.fellSilent(member, t`is paused`)),
+    );
+  }
+
+  private fellSilent(member: RunningNode, why: string): void {
     const message = `${member.node.name} ${why}.`;
     this.observer.reporterFailed(this.runtime.wallMs, reporterOf(member), {
       kind: "unreachable",
@@ -109,7 +137,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       case "memberUpdated":
       case "memberLeft":
       case "memberFailed":
-        return this.readSoon(member);
+        return this.changed(member);
       case "memberReaped":
         this.observer.handleLeave(this.runtime.wallMs, member.node.name, {
           node: event.name,
@@ -204,9 +232,15 @@ export class ClusterPool extends FedPool implements PoolSource {
       const answer: ProbeAnswer = rttMs === undefined ? { kind: "notReached" } : { kind: "reached", rttMs };
       return this.pings.get(`${member.node.name}\0${name}`)?.(answer);
     }
+
+    for (const complaint of complaintsIn(event, member.node.name, this.nameAt)) {
+      this.observer.findings.signals.recordComplaint(this.runtime.wallMs, complaint);
+      this.changed(member);
+    }
+
     if (event.kind === "memberRefuted" || event.kind === "memberReaped") return this.readSoon(member);
     if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
-    this.readSoon(member);
+    this.changed(member);
     if (this.hidesAccusers) return;
     const { name: node, from } = event;
     const incarnation = member.node.swim.member(node)?.incarnation ?? 0;
@@ -219,8 +253,27 @@ export class ClusterPool extends FedPool implements PoolSource {
     return first === member;
   }
 
-  private readSoon(member: RunningNode): void {
+  private readonly nameAt = (address: Address): string | undefined =>
+    this.members.get(formatAddress(address))?.node.name;
+
+  private changed(member: RunningNode): void {
     if (this.isSettling) return;
+    this.readSoon(member);
+    if (this.changedAtMs === undefined) this.followUp();
+    this.changedAtMs = this.runtime.now;
+  }
+
+  /** A table that doesn't change says something too: that its member still runs, and still disagrees. */
+  private followUp(): void {
+    this.runtime.after(FOLLOW_UP_MS, () => {
+      this.renew();
+      if (this.runtime.now - (this.changedAtMs ?? 0) < 2 * SETTLED_MS) this.followUp();
+      else this.changedAtMs = undefined;
+    });
+  }
+
+  private readSoon(member: RunningNode): void {
+    if (this.isSettling || this.paused.has(member)) return;
     if (this.stale.has(member) || !this.isReporter(member)) return;
     this.stale.add(member);
     this.plan();
@@ -251,6 +304,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     const table = ownTable(member.node);
     if (table === undefined) return 0;
     this.observer.handleState(this.runtime.wallMs, reporterOf(member), table.rows, table.serf);
+    this.observer.partition.followMajority();
     return table.rows.count;
   }
 

@@ -147,7 +147,7 @@ export class Faults {
         agents.forEach((agent) => target.leave(agent));
         return ok(() => this.restartAll(agents));
       case "wrongKey":
-        agents.forEach((agent) => target.restart(agent, "another"));
+        this.restartAll(agents, "another");
         return ok(() => this.restartAll(agents));
       case "pause":
         agents.forEach((agent) => target.pause(agent, true));
@@ -182,8 +182,10 @@ export class Faults {
     }
   }
 
-  private restartAll(agents: readonly ClusterAgent[]): void {
-    for (const agent of agents) this.target.restart(agent);
+  /** All stop first, or some would join through others that are about to stop. */
+  private restartAll(agents: readonly ClusterAgent[], key?: "another"): void {
+    for (const agent of agents) this.target.kill(agent);
+    for (const agent of agents) this.target.restart(agent, key);
   }
 
   /** Stops and resumes members in turn, until it is undone. */

@@ -4,17 +4,23 @@ import type { Doubts, Listing, Signal } from "../../../diagnose/evidence/signals
 import { isDown, isGone } from "../../../view/memberStates.ts";
 import { opposingReporters } from "../../../view/poolFacts.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
-import { stateOf, type MemberState, type PoolInfo, type Reporter } from "../../../view/view.ts";
+import { isTest, stateOf, type MemberState, type PoolInfo, type Reporter } from "../../../view/view.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** Only the latest answers are compared with each other. */
 const REPORTERS_MAX = 16;
+/** A refutation has reached all members of a WAN pool after this time, ms, unless they don't hear its sender. */
+const REFUTED_WITHIN_MS = 5_000;
+/** Shorter than `SETTLED_MS`, after which a server that is cut off would be called down. */
+const EXCLUDED_AFTER_MS = 15_000;
 
 export class Disagreements {
   /** By address: since when most other members have listed it as gone. */
   private goneSinceMs: ReadonlyMap<string, number> = new Map();
   /** Since when the pods of an installation have listed different members. */
   private differSinceMs: number | undefined;
+  /** Since when two members of a test cluster's pool have not known each other. */
+  private apartSinceMs: number | undefined;
   private beganAtMs: number | undefined;
 
   constructor(private readonly viewBuilder: ViewBuilder) {}
@@ -29,24 +35,30 @@ export class Disagreements {
       )
       .sort((a, b) => b.answeredAtMs - a.answeredAtMs)
       .slice(0, REPORTERS_MAX);
-    const lists = this.ofPods(reporters, nowMs) ?? sides.map((side) => this.listOf(side));
+    const lists =
+      this.ofPods(reporters, nowMs) ??
+      this.neverJoined(latest, nowMs) ??
+      sides.map((side) => this.listOf(side));
     return [...lists, ...this.excluded(latest, nowMs)];
   }
 
   doubts(): Doubts[] {
     const { table } = this.viewBuilder;
-    return this.viewBuilder.get("reporters").flatMap(({ member, problem, states, incarnations }) => {
-      if (member === undefined || problem !== undefined) return [];
+    return this.viewBuilder
+      .get("reporters")
+      .flatMap(({ member, problem, states, incarnations, answeredAtMs }) => {
+        if (member === undefined || problem !== undefined) return [];
 
-      // An answer may be older than the member's refutation.
-      const isRefuted = (id: number): boolean =>
-        stateOf(table.columns.state[id]) === "alive" &&
-        (incarnations[id] ?? 0) < this.viewBuilder.incarnation(id);
-      const missed = [...states].flatMap((code, id) =>
-        isDown(stateOf(code)) && !isRefuted(id) ? table.name(id) : [],
-      );
-      return { kind: "doubts", reporter: table.name(member), missed };
-    });
+        // An answer may be older than the member's refutation.
+        const isRefuted = (id: number): boolean =>
+          stateOf(table.columns.state[id]) === "alive" &&
+          answeredAtMs < (table.columns.stateSinceMs[id] || Infinity) + REFUTED_WITHIN_MS &&
+          (incarnations[id] ?? 0) < this.viewBuilder.incarnation(id);
+        const missed = [...states].flatMap((code, id) =>
+          isDown(stateOf(code)) && !isRefuted(id) ? table.name(id) : [],
+        );
+        return { kind: "doubts", reporter: table.name(member), missed };
+      });
   }
 
   /** Signals for pods whose lists differ. A difference that appears during observation must last `SETTLED_MS`. */
@@ -61,6 +73,16 @@ export class Disagreements {
       : undefined;
   }
 
+  /** Only of a test cluster is it known that all reporters are meant to be one pool. */
+  private neverJoined([one, ...others]: readonly Reporter[], nowMs: number): Signal[] | undefined {
+    if (one === undefined || !isTest({ info: this.viewBuilder.get("info") })) return undefined;
+
+    const other = others.find(({ states }) => states.every((code, id) => !code || !one.states[id]));
+    this.apartSinceMs = other && (this.apartSinceMs ?? nowMs);
+    if (other === undefined || nowMs - (this.apartSinceMs ?? nowMs) < SETTLED_MS) return undefined;
+    return [this.listOf(one), this.listOf(other), { kind: "onePool" }];
+  }
+
   private excluded(reporters: readonly Reporter[], nowMs: number): Signal[] {
     const isGoneForMost = (one: Reporter, sinceMs: number): boolean => {
       const others = reporters.filter((other) => other !== one && other.answeredAtMs >= sinceMs);
@@ -72,7 +94,7 @@ export class Disagreements {
     );
     return doubted.flatMap((one): Signal[] => {
       // A member that has restarted answers before it has joined again.
-      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + SETTLED_MS;
+      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + EXCLUDED_AFTER_MS;
       const isLasting = one.answeredAtMs >= lastingAtMs && isGoneForMost(one, lastingAtMs);
       return isLasting ? [{ kind: "excluded", member: this.viewBuilder.table.name(one.member ?? 0) }] : [];
     });

@@ -14,6 +14,7 @@ import {
   type Probe,
   type Signal,
 } from "../../../diagnose/evidence/signals.ts";
+import type { Complaint } from "../../../diagnose/health/tally.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";
@@ -100,6 +101,10 @@ export class LiveSignals {
       member: to,
       signal: { ...signal, rttMs: probeTimeoutMs + atMs - missed.atMs },
     };
+  }
+
+  recordComplaint(atMs: number, complaint: Signal & Complaint): void {
+    this.record(atMs, complaint.to, complaint);
   }
 
   recordRise(atMs: number, member: string): void {

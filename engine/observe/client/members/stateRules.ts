@@ -42,6 +42,16 @@ export class PartitionSide {
     if (address === this.home) this.home = "";
   }
 
+  /** Changes to the side that most reporters are on. For test clusters, where no user has chosen a member to ask. */
+  followMajority(): void {
+    const own = this.reporters.memberAt(this.home);
+    if (!this.isPartitioned || own === undefined) return;
+
+    const all = this.reporters.reportersListing(own).filter((each) => this.reporters.isAnswering(each));
+    const across = all.filter((each) => isGone(this.reporters.stateOf(each, own)));
+    if (2 * across.length > all.length) this.home = across[0] ?? "";
+  }
+
   /** Whether the pool is partitioned and `reporter` is the member whose side is shown. */
   isHome(reporter: string): boolean {
     return this.isPartitioned && reporter === this.home;
