@@ -67,6 +67,12 @@ export function headlineOf(
   const status = worstMark(rows.map((row) => row.status));
   const [first] = problems;
 
+  const meanwhile =
+    first &&
+    first.status !== "error" &&
+    (unanswered(first, problems, seen) ?? unsteady(first, problems, seen));
+  if (meanwhile) return { status, headline: meanwhile };
+
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
     return { status, headline: isCalm(problems, seen) ? withAllElse(headline, rows, seen) : headline };
@@ -76,6 +82,48 @@ export function headlineOf(
   if (worst !== undefined)
     return { status, headline: msg`${CHECK_TITLES[worst.check]} of ${place}: ${worst.facts}` };
   return withoutTrouble(problems, rows, seen);
+}
+
+/** sfo has stopped answering us. That its servers are then suspected and fail, one by one, is no news. */
+function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
+  const [name, other] = new Set(problems.flatMap(unansweredDatacenter));
+  if (name === undefined || other !== undefined || seen.clusters.length + seen.remote.length < 2)
+    return undefined;
+
+  const { kind, finding, subject, status } = first;
+  const places = subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
+  const follows =
+    ["suspect", "failed", "offWan", "wanUnreachable"].includes(finding?.kind ?? kind) &&
+    places.every((place) => place === name);
+  return follows || status === "unchecked"
+    ? msg`Can't tell whether ${name} is healthy: it doesn't answer`
+    : undefined;
+}
+
+function unansweredDatacenter({ kind, subject, check }: Problem): string[] {
+  if (kind === "gap" && check === "wan" && subject.kind === "datacenter") return [subject.name];
+  return kind === "unheard" && check === "members" && subject.kind === "source" && subject.datacenter
+    ? [subject.datacenter]
+    : [];
+}
+
+/** While members accuse each other, the names change every few seconds, and any may be at fault. The rows have them. */
+function unsteady(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
+  const { kind, names, check, subject } = first;
+  const running = problems.flatMap((each) =>
+    each.kind === "unsteady" && each.check === check ? each.names : [],
+  );
+  const isUnsteady =
+    kind === "unsteady" ||
+    kind === "offWan" ||
+    (kind === "suspect" && (names.length > 1 || running.length > 0)) ||
+    (kind === "failed" && names.length > 0 && names.every((name) => running.includes(name)));
+  if (!isUnsteady) return undefined;
+
+  const places = datacentersIn(subject);
+  return check === "wan"
+    ? msg`Gossip over the WAN is unsteady`
+    : msg`Gossip in ${places.length > 0 ? listed(places) : placeOf(seen)} is unsteady`;
 }
 
 function isTrouble(status: Mark): boolean {
@@ -148,13 +196,13 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
     const isCertain = certainty === "certain";
     if (problem.live !== undefined && isCompared(problem.live)) return sentence;
     if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
-    if (kind === "wanUnreachable" && subject.kind !== "members") return sentence;
+    if ((kind === "wanUnreachable" || kind === "packetLoss") && subject.kind !== "members") return sentence;
     if (kind === "forwardingFails" && subject.kind === "link")
       return msg`Requests from ${subject.between[0]} don't reach ${subject.between[1]}`;
 
     const title = count === 0 ? msg`${titleOf(kind)} in ${place}` : msg`${titleOf(kind)} in ${place}: ${who}`;
     if (certainty === "possible") return msg`${title}?`;
-    if (check === "wan" && count > 0 && (kind === "wanUnreachable" || kind === "serversDown"))
+    if (check === "wan" && count > 0 && ["wanUnreachable", "serversDown", "cutOff"].includes(kind))
       return msg`${who} ${count}{is|are} down, or out of reach over the WAN`;
 
     const isLeaderless = seen.servers.some(
@@ -164,9 +212,6 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
     return FINDINGS[kind]?.({ place, who, count, isCertain, isLeaderless }) ?? title;
   }
 
-  // These lists change every few seconds, so the rows have the names. A suspect's accuser may be the one at fault.
-  if (kind === "offWan" && problem.status === "warning") return msg`Gossip over the WAN is unsteady`;
-  if (kind === "suspect" && count > 1) return msg`Several members of ${place} are suspected`;
   if (kind === "serverLeft" && count > 1) return msg`Several servers of ${place} have just left`;
 
   if ((kind === "failed" || kind === "suspect") && count > 0) {

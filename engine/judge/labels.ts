@@ -22,6 +22,7 @@ const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> 
   suspect: (who) => msg`${who} suspect`,
   serverLeft: (who) => msg`${who} just left`,
   returned: (who) => msg`${who} came back`,
+  unsteady: () => msg`unsteady gossip`,
 };
 
 export function labelOf(problem: Unlabeled): Message {

@@ -87,6 +87,11 @@ function isOverruled(found: PoolFinding, cluster: WholeCluster): boolean {
   const isKnownBetter = (id: MemberId): boolean =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive");
 
+  // A server that is cut off only there is just off the WAN.
+  const isOffWan = (row: MemberId): boolean => cluster.offWan.includes(row);
+  if (finding.kind === "cutOff" && view.info.poolType === "wan" && found.shown.members.some(isOffWan))
+    return true;
+
   // The WAN pool may still miss a server that its own datacenter has removed.
   if (lanThatCounts(found, cluster) !== undefined) return true;
   if (finding.members.length === 0) return cluster.isOutdated(view);

@@ -57,6 +57,7 @@ const STATES = {
     msg`${count}{Server|Servers} ${who} failed, and ${count}{is|are} now listed as left.`,
   serverLeft: (who, count) => msg`${count}{Server|Servers} ${who} ${count}{has|have} just left.`,
   returned: (who, count) => msg`${who} failed, and ${count}{has|have} just come back.`,
+  unsteady: (who, count) => msg`${who} ${count}{runs, but was|run, but were} suspected.`,
 } satisfies Partial<Record<ProblemKind, (who: Message, count: number) => Message>>;
 
 /** A list with one reason about these members; empty if there are none. */

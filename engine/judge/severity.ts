@@ -25,6 +25,7 @@ const EFFECTS: Readonly<Record<ProblemKind, Effect>> = {
   failed: { check: "members", status: "warning" },
   suspect: { check: "members", status: "warning" },
   returned: { check: "members", status: "warning" },
+  unsteady: { check: "members", status: "warning" },
   silent: { check: "members", status: "unchecked" },
   waiting: { check: "members", status: "unchecked" },
   unheard: { check: "members", status: "unchecked" },

@@ -1,11 +1,26 @@
 /** Gathers what the watched pools of a cluster show: their findings, their gaps, and the states of their members. */
 import { msg } from "../base/message.ts";
 import { isMissed, isServer, shownDatacenter } from "../view/datacenters.ts";
-import { isGone } from "../view/memberStates.ts";
-import { hasCrashed, hasServerJustLeft, opposingReporters, returnedIds } from "../view/poolFacts.ts";
+import { isDown, isGone } from "../view/memberStates.ts";
+import {
+  accusedReporters,
+  refutedIds,
+  hasCrashed,
+  hasServerJustLeft,
+  opposingReporters,
+  returnedIds,
+} from "../view/poolFacts.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { distinctDatacenters } from "../view/subject.ts";
-import { idsWith, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view/view.ts";
+import {
+  idsWith,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+  type Reporter,
+} from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { stateAt, type ClusterPool, type Place } from "../view/wholeCluster.ts";
 import { offWan } from "./offWan.ts";
@@ -19,7 +34,12 @@ export function gatherWatched(cluster: WholeCluster): Gathered {
   const cuts = found.flatMap(cutOf);
   const isExplained = (place: Place): boolean => cuts.some((cut) => explains(cut, place));
 
-  const splits = cluster.pools.filter(({ view }) => !cuts.some(({ wan }) => wan === view)).flatMap(splitOf);
+  const uncut = cluster.pools.filter(({ view }) => !cuts.some(({ wan }) => wan === view));
+  const splits = uncut.flatMap(splitOf);
+  const unexplained = uncut.filter(
+    ({ view, isStale }) =>
+      !isStale && ![...found, ...splits].some(({ pool, kind }) => pool === view && kind !== "doubt"),
+  );
   const gaps = cluster.pools.flatMap((pool) => gapsOf(pool, cluster));
   return {
     reasons: [
@@ -28,6 +48,7 @@ export function gatherWatched(cluster: WholeCluster): Gathered {
       ...gaps,
       ...memberStates(cluster, isExplained),
       ...offWan(cluster, isExplained),
+      ...unexplained.flatMap((pool) => unsteadyIn(pool, cluster)),
     ],
     seen: seenInCluster(cluster),
   };
@@ -58,9 +79,10 @@ function explains({ wan, datacenter }: Cut, place: Place): boolean {
 }
 
 function splitOf({ view, nowMs }: ClusterPool): Reason[] {
-  const ends = opposingReporters(view, nowMs)?.map(({ member = 0 }) => shownDatacenter(view, member));
-  if (ends === undefined) return [];
+  const sides = opposingReporters(view, nowMs);
+  if (sides === undefined || hasLostOne(sides[0], sides[1]) || hasLostOne(sides[1], sides[0])) return [];
 
+  const ends = sides.map(({ member = 0 }) => shownDatacenter(view, member));
   const sentence = msg`The pool is split in two: both sides run, but don't reach each other.`;
   return [
     {
@@ -70,6 +92,40 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
       pool: view,
     },
   ];
+}
+
+/** A single member is no side of a split. A finding says that it is cut off, once it has lost all others. */
+function hasLostOne(side: Reporter, other: Reporter): boolean {
+  const kept = side.states.filter((code) => stateOf(code) === "alive");
+  const lost = side.states.filter(
+    (code, id) => isDown(stateOf(code)) && stateOf(other.states[id]) === "alive",
+  );
+  return kept.length > 1 && lost.length === 1;
+}
+
+/** In a large pool, some member has always just refuted a suspicion. */
+const REFUTED_SHARE_MAX = 0.02;
+
+/** A suspicion is refuted within a second. Between two of them, a pool that loses half its packets looks healthy. */
+function unsteadyIn({ view, nowMs }: ClusterPool, cluster: WholeCluster): Reason[] {
+  const refuted = refutedIds(view, nowMs);
+  const ids = [
+    ...(refuted.length > REFUTED_SHARE_MAX * view.count ? refuted : []),
+    ...accusedReporters(view, nowMs),
+  ];
+
+  const members = ids
+    .flatMap((id) => cluster.rowOf({ view, id }) ?? [])
+    .map((row) => namedAt(cluster.view, row));
+  const reasons = ofMembers("unsteady", members);
+  if (view.info.poolType !== "wan" || view === cluster.own) return reasons;
+
+  // The accuser's datacenter may be the one at fault.
+  return reasons.map((reason) => ({
+    ...reason,
+    subject: { kind: "sides", datacenters: [] },
+    effect: { check: "wan", status: "warning" },
+  }));
 }
 
 function memberStates(cluster: WholeCluster, isExplained: (place: Place) => boolean): Reason[] {

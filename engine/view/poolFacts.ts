@@ -1,10 +1,11 @@
 /** Plain questions to the view of one pool: does it answer, is its list whole, who has just left or come back. */
 import { isMissed, ownDatacenter } from "./datacenters.ts";
-import { isGone } from "./memberStates.ts";
+import { isDown, isGone } from "./memberStates.ts";
 import { roleOf } from "./role.ts";
 import type { Leadership } from "./servers.ts";
 import { SETTLED_MS } from "./timings.ts";
 import {
+  idsWith,
   stateOf,
   type FindingRow,
   type MemberId,
@@ -19,6 +20,8 @@ const EXAMINED_AFTER_MS = 15_000;
 const OLD_AFTER_MS = 150_000;
 /** A member that stays for longer has restarted. One that keeps failing becomes a finding. */
 const RETURNED_WITHIN_MS = 45_000;
+/** No member is declared failed after a shorter suspicion. Source: memberlist config.go, DefaultLocalConfig. */
+const SUSPICION_MS_MIN = 3_000;
 
 export function leadershipIn(view: PoolView): readonly Leadership[] {
   if (view.servers !== undefined) return view.servers;
@@ -58,6 +61,27 @@ export function returnedIds(
   for (let id = 0; id < count; id += 1)
     if ((returnedAtMs[id] ?? 0) > sinceMs && stateOf(state[id]) === "alive") ids.push(id);
   return ids;
+}
+
+/** The members that were suspected a short while ago, and have refuted it. */
+export function refutedIds(view: PoolView, nowMs: number): MemberId[] {
+  const { state, stateSinceMs, returnedAtMs, wasDown } = view.columns;
+  return idsWith(view, wasDown, 1).filter(
+    (id) =>
+      stateOf(state[id]) === "alive" &&
+      (stateSinceMs[id] ?? 0) > Math.max(nowMs - RETURNED_WITHIN_MS, returnedAtMs[id] ?? 0),
+  );
+}
+
+/** The members that are listed as suspect or failed, but have given us their own list since they were accused. */
+export function accusedReporters({ reporters, columns }: PoolView, nowMs: number): MemberId[] {
+  return reporters.flatMap(({ member, problem, answeredAtMs }) => {
+    if (member === undefined || problem !== undefined || nowMs - answeredAtMs >= OLD_AFTER_MS) return [];
+
+    const state = stateOf(columns.state[member]);
+    const accusedAtMs = (columns.stateSinceMs[member] ?? 0) - (state === "failed" ? SUSPICION_MS_MIN : 0);
+    return isDown(state) && answeredAtMs > accusedAtMs ? member : [];
+  });
 }
 
 /** Whether members may be missing: ACLs filtered every list, a list was truncated, or some pods are in no list. */

@@ -343,7 +343,7 @@ export function memberDatacenter({ columns, strings }: PoolView, id: MemberId): 
 }
 
 /** Whether the pool belongs to a test cluster. Those never cause notifications. */
-export function isTest({ info }: PoolView): boolean {
+export function isTest({ info }: Pick<PoolView, "info">): boolean {
   return info.attach === "cluster" || info.attach === "simulation";
 }
 

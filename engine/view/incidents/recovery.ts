@@ -82,7 +82,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (problem.status === "unchecked")
     return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
   if (problem.kind === "question") return symptom.topic === "merge";
-  if (problem.kind === "returned" || !isOneTrouble(symptom, other)) return false;
+  if (["returned", "unsteady"].includes(problem.kind) || !isOneTrouble(symptom, other)) return false;
 
   if (other.kind === symptom.kind) return true;
   if (isOutage(symptom)) return isOutage(other);

@@ -39,6 +39,8 @@ export const PROBLEM_KINDS = [
   "serverLeft",
   /** Members that failed and came back. It takes several rounds to call that flapping. */
   "returned",
+  /** Members that are or were just accused, although they run. No finding says why yet. */
+  "unsteady",
   /** There has been no answer yet. */
   "waiting",
 ] as const;

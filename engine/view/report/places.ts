@@ -74,8 +74,8 @@ export function rowsNamedBy({ live, subject }: Problem, { view }: WholeCluster):
   return [...Array(view.count).keys()].filter((row) => names.has(shownName(view, row)));
 }
 
-/** A member's state shows these. */
-const STATES: readonly ProblemKind[] = ["failed", "suspect", "serverCrashed", "serverLeft"];
+/** A member's state shows these, while they last. */
+const STATES: readonly ProblemKind[] = ["failed", "suspect", "unsteady", "serverCrashed", "serverLeft"];
 
 /** The rows that get a warning mark, each with the first problem that names it. */
 export function marksOf(problems: readonly Problem[], whole: WholeCluster): Map<MemberId, Problem> {

@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import type { Fault } from "../../engine/view/cluster.ts";
+import { headlinesAfter } from "./headlines.ts";
+
+const DATACENTERS = ["fra", "ams", "sfo"].map((name) => ({ name, servers: 3, clients: 2 }));
+const targets = ["sfo-server-1"];
+
+it.each<[string, Fault]>([
+  ["Server sfo-server-1 of sfo is down", { kind: "pause", targets }],
+  ["UDP is blocked at sfo-server-1 in sfo", { kind: "blockUdp", targets }],
+  ["Gossip key missing in sfo: sfo-server-1", { kind: "wrongKey", targets }],
+  ["Pools not joined in sfo", { kind: "separate", targets: ["sfo-client-1", "sfo-client-2"] }],
+  ["sfo is down, or cut off from the other datacenters.", { kind: "kill", targets: ["sfo"] }],
+  [
+    "sfo-server-1 runs, but is probably cut off from sfo",
+    { kind: "partition", from: targets, to: ["all"], isOneWay: false },
+  ],
+  [
+    "Packets to or from sfo get lost over the WAN.",
+    { kind: "loss", probability: 0.5, from: ["sfo"], to: ["fra", "ams"], isOneWay: false },
+  ],
+])("gets to “%s” in three steps at most", (verdict, fault) => {
+  const headlines = headlinesAfter({ fault }, DATACENTERS, 70);
+  expect(headlines.at(-1)).toBe(verdict);
+  expect(headlines.length, headlines.join("\n")).toBeLessThanOrEqual(3);
+});
+
+it("is healthy again only some time after a suspicion was refuted", () => {
+  expect(headlinesAfter({ fault: { kind: "pause", targets }, forMs: 3_500 }, DATACENTERS, 60)).toEqual([
+    "Member sfo-server-1 of sfo is suspected",
+    "Gossip in sfo is unsteady",
+    "ams, fra and sfo are healthy",
+  ]);
+});

@@ -1,0 +1,31 @@
+/** The headlines that a test cluster shows after a fault. */
+import assert from "node:assert";
+import { textOf } from "../../engine/base/message.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
+import type { ClusterSpec, FaultRequest } from "../../engine/view/cluster.ts";
+import { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { startCluster } from "./testCluster.ts";
+
+const FAULT_AT_S = 10;
+
+/** Each headline that replaces another, read once a second. */
+export function headlinesAfter(
+  request: FaultRequest,
+  datacenters: ClusterSpec["datacenters"],
+  watchedS: number,
+): string[] {
+  const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed: 1 });
+  const pools = [...cluster.pools.values()];
+  const headlineAt = (seconds: number): string => {
+    // As the editor's worker does.
+    if (seconds % 5 === 0) for (const pool of pools) pool.renew();
+    runtime.run(seconds * 1_000);
+    const [own, ...others] = pools.map((pool) => ({ view: pool.snapshot() }));
+    return textOf(makeReport({ cluster: own && new WholeCluster(own, others) }).headline);
+  };
+
+  const before = headlineAt(FAULT_AT_S);
+  assert(cluster.inject(request).ok);
+  const after = Array.from({ length: watchedS }, (_, at) => headlineAt(FAULT_AT_S + 1 + at));
+  return after.filter((headline, at) => headline !== (after[at - 1] ?? before));
+}
