@@ -123,9 +123,9 @@ const BUNDLES = [
     splitting: true,
     chunkNames: "chunk-[hash]",
     plugins: [withoutAjv],
-    // Bundled CommonJS packages call `require` for Node's own modules.
+    // Bundled CommonJS packages call `require` for Node's own modules. Making one for every chunk would slow each start.
     banner: {
-      js: 'import { createRequire as makeRequire } from "node:module"; const require = makeRequire(import.meta.url);',
+      js: 'import { createRequire as makeRequire } from "node:module"; const require = (name) => makeRequire(import.meta.url)(name);',
     },
   },
   { ...launcher, ...esm },

@@ -22,7 +22,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
   "see a pool": {
     "check-pool": [
       "is the pool all right? finds merges, outages, blocked ports",
-      () => import("./commands/checkPool.ts"),
+      () => import("./commands/checkPool/index.ts"),
     ],
     observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
     dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],

@@ -5,7 +5,7 @@ import { vi } from "vitest";
 import { jsonText } from "../../engine/base/json.ts";
 import { textOf } from "../../engine/base/message.ts";
 import { ok } from "../../engine/base/result.ts";
-import { runCheckPool } from "../../engine/cli/commands/checkPool.ts";
+import { runCheckPool } from "../../engine/cli/commands/checkPool/checkPool.ts";
 import type { Alarm } from "../../engine/cli/commands/observe/alarmFormats.ts";
 import { Pager } from "../../engine/cli/commands/observe/pager.ts";
 import { clusterJson, poolJson } from "../../engine/cli/poolOutput.ts";

@@ -3,7 +3,6 @@ import type { Address } from "../../base/address.ts";
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { checkPool, refusalToCheck } from "../../io/network/checkPool.ts";
 import {
   parseClusterAccess,
   requestsOf,
@@ -44,6 +43,9 @@ interface SessionReadings {
   readonly gaps: readonly Gap[];
 }
 
+/** A check by API starts sooner without this code. */
+const loadPings = () => import("../../io/network/checkPool.ts");
+
 export async function checkCluster(
   addresses: readonly string[],
   options: CheckPoolOptions,
@@ -61,7 +63,7 @@ export async function checkCluster(
     isOnePool: options.onePool,
     seeds: gossip.map(({ seed }) => seed),
   };
-  const refusal = pings && refusalToCheck(pings);
+  const refusal = pings && (await loadPings()).refusalToCheck(pings);
   if (refusal !== undefined) return fail(problemText(refusal));
 
   const withLinks = async (
@@ -92,6 +94,7 @@ export async function checkCluster(
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
+    const { checkPool } = await loadPings();
     const run = await checkPool(
       { ...pings, readRaft: () => readBeside()?.raft, onProgress },
       stopped,

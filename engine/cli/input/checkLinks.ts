@@ -1,7 +1,7 @@
 /** Adds the links between datacenters to the check of a cluster whose WAN port the user didn't name. */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
-import { checkPool, type CheckRequest } from "../../io/network/checkPool.ts";
+import type { CheckRequest } from "../../io/network/checkPool.ts";
 import { attachRequest, type PoolAccess } from "../../io/network/clusterAccess.ts";
 import type { PingRun } from "../../observe/check/checkRun.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
@@ -31,6 +31,7 @@ export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Prom
   const request = addresses[0] && (gossip ?? (await gossipBesideApi(addresses[0], check)));
   if (request === undefined || request.via !== undefined) return undefined;
 
+  const { checkPool } = await import("../../io/network/checkPool.ts");
   const seeds = addresses.map(({ ip, port }) => ({ host: ip, port }));
   const run = await checkPool(
     { ...request, seeds, poolType: "wan", asksServers: false, onlyLinks: { spentMs } },

@@ -13,7 +13,7 @@ import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { exitWith, redirectedStreams, streams } from "../../terminal.ts";
 import { runCheckJoin } from "../checkJoin.ts";
-import { runCheckPool } from "../checkPool.ts";
+import { runCheckPool } from "../checkPool/checkPool.ts";
 import { runDiagnose } from "../diagnose.ts";
 import { runExplain } from "../explain.ts";
 import { runLint } from "../lint/lint.ts";

@@ -1,0 +1,91 @@
+/** Checks each cluster that the user means, prints its report, and returns the exit code. */
+import { hideSecrets } from "../../../base/hideSecrets.ts";
+import { jsonText } from "../../../base/json.ts";
+import { t } from "../../../base/message.ts";
+import { makeReport } from "../../../judge/makeReport.ts";
+import { checkJson } from "../../../observe/check/checkJson.ts";
+import { checkReportText, pingHints } from "../../../observe/check/reportText.ts";
+import type { Hints } from "../../../view/report/inputs.ts";
+import {
+  CHECK_CODES,
+  outcomeOf,
+  OUTCOMES,
+  toCheckVerdict,
+  verdictLine,
+  type Outcome,
+} from "../../../view/report/released.ts";
+import type { Report } from "../../../view/report/report.ts";
+import { PoolWords } from "../../input/accessArguments.ts";
+import { checkCluster, type CheckedCluster, type CheckPoolOptions } from "../../input/checkCluster.ts";
+import { usualApis, type UsualApi } from "../../input/poolArguments.ts";
+import { exitWith, streams, terminalOf, warn } from "../../terminal.ts";
+
+export async function runCheckPool(
+  addresses: readonly string[],
+  options: CheckPoolOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const usual = await usualApis(addresses, options);
+  if (usual.length > 1 && options.tokenFile !== undefined)
+    return exitWith(2, t`--token-file is for one cluster, but there are Consul and Nomad. Give its URL`);
+
+  const reports: (Report | undefined)[] = [];
+  if (usual.length === 0) reports.push(await printCheck(addresses, options, stopped));
+  for (const api of usual) {
+    announce(api, usual.length > 1 && options.output === "text");
+    reports.push(await printCheck([], { ...options, ...api.flags }, stopped));
+  }
+
+  // One line for all, so that no script takes one cluster's verdict for both.
+  const outcomes = reports.map((report): Outcome => (report === undefined ? "unknown" : outcomeOf(report)));
+  const worst = OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? "unknown";
+  if (options.output === "text" && streams().stdout.isTTY !== true && reports.some(Boolean))
+    streams().stdout.write(`${verdictLine(worst)}\n`);
+
+  const codes = reports.map(
+    (report) => CHECK_CODES[report === undefined ? "unknown" : toCheckVerdict(report, options.failOn)],
+  );
+  return codes.includes(CHECK_CODES.problem) ? CHECK_CODES.problem : Math.max(...codes);
+}
+
+function announce({ name }: UsualApi, isHeading: boolean): void {
+  if (isHeading) streams().stdout.write(`== ${name}\n`);
+  else warn(`using ${name}`);
+}
+
+/** Undefined if the cluster couldn't be read. */
+async function printCheck(
+  addresses: readonly string[],
+  options: CheckPoolOptions,
+  stopped: Promise<void>,
+): Promise<Report | undefined> {
+  const checked = await checkCluster(addresses, options, stopped);
+  if (!checked.ok) {
+    warn(checked.error);
+    return undefined;
+  }
+
+  const { run, readings } = checked.value;
+  const isJson = options.output === "json";
+  const report = makeReport(readings, isJson ? {} : await hintsOf(checked.value, addresses, options));
+  const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
+  const text = isJson ? jsonText(checkJson(run, report)) : hideSecrets(checkReportText(run, report, layout));
+  streams().stdout.write(`${text}\n`);
+  return report;
+}
+
+async function hintsOf(
+  { run, readings }: CheckedCluster,
+  [address]: readonly string[],
+  options: CheckPoolOptions,
+): Promise<Hints> {
+  const words = new PoolWords(address, options);
+  const apiView = readings.examined === undefined ? readings.cluster?.own : undefined;
+  const hints = { ...words.hints(apiView), onePool: `lanekeeper check-pool ${words.observing()} --one-pool` };
+  if (apiView === undefined)
+    return { ...hints, ...pingHints(run), separate: run.sides && words.separating(run.sides) };
+  if (apiView.findings.length === 0 && apiView.census?.question === undefined) return hints;
+
+  const { separation } = await import("../../poolOutput.ts");
+  return { ...hints, ...separation(apiView, words) };
+}

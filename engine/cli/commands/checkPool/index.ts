@@ -1,0 +1,57 @@
+/**
+ * `lanekeeper check-pool`: pings the members of a pool, asks them to ping each other, and names what is
+ * wrong. Exit codes: 0 healthy, 1 a problem, 2 can't tell or wrong use.
+ */
+import { Option, type Command } from "commander";
+import type { CheckPoolOptions } from "../../input/checkCluster.ts";
+import {
+  apiOptions,
+  askServersOption,
+  cidrOption,
+  formatOption,
+  keyFileOption,
+  kubeOptions,
+  labelOption,
+  onePoolOption,
+  POOL_FORMS,
+  poolTypeOption,
+  ringOption,
+  viaOption,
+} from "../../options.ts";
+import { untilStopped } from "../../terminal.ts";
+
+export function addCommand(program: Command): void {
+  kubeOptions(apiOptions(program.command("check-pool")))
+    .argument("[pool...]", `${POOL_FORMS}; several of one cluster are read together`)
+    .description(
+      "find out whether a pool is all right: merges, servers that are down, blocked ports and splits",
+    )
+    .addOption(
+      cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
+    )
+    .addOption(askServersOption())
+    .addOption(viaOption())
+    .addOption(keyFileOption())
+    .addOption(labelOption())
+    .addOption(poolTypeOption())
+    .addOption(ringOption())
+    .addOption(onePoolOption())
+    .addOption(
+      new Option(
+        "--fail-on <level>",
+        "exit with 1 if a row is at this level or worse, else with 2 if the members or the leader couldn't be read",
+      ).choices(["error", "warning"]),
+    )
+    .option("--verbose", "also print all findings with their evidence, all pings, and the traffic")
+    .addOption(formatOption())
+    .addHelpText(
+      "after",
+      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members, and asks the servers who leads.\nThrough an API or --kube it reads Raft or the rings.\nWith --cidr, Consul's servers also ping each other's datacenters.",
+    )
+    .action(async (addresses: string[], options: CheckPoolOptions) => {
+      const { runCheckPool } = await import("./checkPool.ts");
+      process.exitCode = await untilStopped((stopped) => runCheckPool(addresses, options, stopped), {
+        ignoresClosedOutput: true,
+      });
+    });
+}
