@@ -5,7 +5,7 @@ import { CERTAINTIES } from "./kindRow.ts";
 import type { MeantPool } from "./meant.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs } from "./poolFacts.ts";
-import type { EarlierPings } from "./report/inputs.ts";
+import type { EarlierPings, Gap } from "./report/inputs.ts";
 import { hasProblem, toneOf, TONES, type Problem, type Report, type Tone } from "./report/report.ts";
 import { countStates, isTest, type FindingRow, type PoolInfo } from "./view.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
@@ -33,6 +33,7 @@ export interface PoolStatus {
   readonly isEncrypted: boolean | undefined;
   /** Inputs of the report that no view has. A page needs them to come to the same report. */
   readonly compared?: readonly FindingRow[];
+  readonly awaited?: readonly Gap[];
   readonly pings?: EarlierPings | undefined;
   /** What has happened to its cluster; only the main pool has it. */
   readonly story?: readonly StoryEntry[];
@@ -62,6 +63,7 @@ export type PoolTitle = Pick<
   | "environment"
   | "meant"
   | "compared"
+  | "awaited"
   | "pings"
   | "story"
   | "partOf"

@@ -145,15 +145,19 @@ export class DashboardPanel {
 
   /** Answers the first request of a page that has loaded. */
   sendFirstSnapshot(): void {
+    if (this.state === "closed") return;
+    this.state = "ready";
+
+    // The rest of the cluster comes first, or the page would judge this pool alone for a moment.
+    this.sentPools = "";
+    this.sendRelated(new FederationFeed());
+    this.sendPools();
+
     const playback = this.recording?.playback;
     if (playback !== undefined) this.push({ kind: "playback", playback });
     this.sendSnapshot();
     this.push({ kind: "selection", members: this.session?.selection ?? [] });
-    if (this.state === "closed") return;
-    this.state = "ready";
-    this.sentPools = "";
-    this.sendRelated(new FederationFeed());
-    this.sendPools();
+
     this.sentRemediation = "";
     this.sendRemediation();
     this.sendCluster();

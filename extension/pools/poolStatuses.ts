@@ -3,6 +3,7 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
+import { msg } from "../../engine/base/message.ts";
 import {
   byToneAndName,
   ClusterWatch,
@@ -16,6 +17,7 @@ import {
 } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/clusterDatacenters.ts";
+import { CLI } from "../../engine/view/commandWords.ts";
 import type { IncidentEvent } from "../../engine/view/incidents/track.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
@@ -102,13 +104,7 @@ export class PoolStatuses implements vscode.Disposable {
     if (!this.sessions.isClosing) void this.watch.renew();
     const sessions = this.sessions.list();
     for (const id of this.pings.keys()) if (this.sessions.get(id) === undefined) this.pings.delete(id);
-    this.clusters = this.watch.clusters().map((cluster) => {
-      const { pool, isFailing } = cluster.main;
-      return {
-        ...cluster,
-        report: makeReport({ cluster: cluster.whole, isFailing, pings: this.pings.get(pool.id) }),
-      };
-    });
+    this.clusters = this.watch.clusters().map((cluster) => ({ ...cluster, report: this.reportOn(cluster) }));
     for (const cluster of this.clusters) {
       this.storeWays(cluster);
       this.storeName(cluster);
@@ -123,6 +119,16 @@ export class PoolStatuses implements vscode.Disposable {
     } else this.timer ??= setInterval(() => this.renew(), LOOK_MS);
     for (const event of events) this.incidents.fire(event);
     this.changes.fire();
+  }
+
+  private reportOn(cluster: ClusterOf<PoolSession>): Report {
+    const { main, whole } = cluster;
+    const gaps = whole && this.watch.awaitedIn(cluster);
+    const hints = main.pool.api === undefined ? { network: msg`run ${CLI.checkPool}` } : {};
+    return makeReport(
+      { cluster: whole, isFailing: main.isFailing, pings: this.pings.get(main.pool.id), gaps },
+      hints,
+    );
   }
 
   private continueStories(): ClusterEvent[] {

@@ -240,7 +240,9 @@ function serversAndClients(
 
 /** The WAN pool, or a way into the cluster that has stopped answering, so that it can be detached. */
 function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow | undefined {
-  const { pool, view } = part;
+  const { pool, view, problem } = part;
+  if (view === undefined && problem === undefined) return undefined;
+
   const isSilent =
     view === undefined || hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
   const isWan = view?.info.poolType === "wan";

@@ -38,6 +38,12 @@
 
   let opened = $state("");
   const row = $derived(report.rows.find(({ check }) => check === opened));
+
+  /** Its first answer may be on the way. */
+  function isAddedAlready(action: CheckAction): boolean {
+    const isWayAwaited = statuses[0]?.awaited?.some(({ effect }) => effect?.check !== "wan") === true;
+    return isWayAwaited && (action === "addApi" || action === "addGossip");
+  }
 </script>
 
 {#snippet mark(key: string, title: string, kind: LinkKind, status: string)}
@@ -59,7 +65,7 @@
   {#each checkMarks(whole, report) as { check, title, kind, status, action } (check)}
     <li>
       {@render mark(check, title, kind, STATUS_WORDS[status])}
-      {#if action !== undefined && isLive}
+      {#if action !== undefined && isLive && !isAddedAlready(action)}
         {@const [label, params] = actions[action]}
         <Button {label} look="link" needsPool onclick={() => dashboard.send("poolCommand", params)} />
       {/if}

@@ -1,4 +1,6 @@
 /** The marks of a report's headline and checks, and the buttons beside them. Pure. */
+import { listed } from "../../engine/base/message.ts";
+import { NAMED_MAX } from "../../engine/view/poolStatus.ts";
 import { CHECK_TITLES, type CheckRow, type Report } from "../../engine/view/report/report.ts";
 import { ownServers } from "../../engine/view/seen.ts";
 import { isLeaderRead } from "../../engine/view/servers.ts";
@@ -35,8 +37,14 @@ export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
   }));
 }
 
-/** A grey "Leader" would contradict a leader in the picture, so it says whose is unknown. */
+/** A grey "Leader" would contradict a leader in the picture, and a green one a dead datacenter. So it says whose. */
 function titleOf({ check, status }: CheckRow, { seen }: Report): string {
+  const { clusters, remote } = seen;
+  if (status === "ok" && remote.length > 0 && ["members", "servers", "leader"].includes(check))
+    return clusters.length <= NAMED_MAX
+      ? t`${CHECK_TITLES[check]} of ${listed(clusters)}`
+      : t`${CHECK_TITLES[check]} outside ${listed(remote, NAMED_MAX)}`;
+
   const all = check === "leader" && status === "unchecked" ? ownServers(seen) : [];
   const unread = all.filter((each) => !isLeaderRead(each)).map(({ cluster }) => cluster);
   if (unread.length === 0 || unread.length === all.length) return textOf(CHECK_TITLES[check]);

@@ -81,8 +81,11 @@ class Dashboard {
   /** Made from the same inputs as the extension's report, but for the moment that is shown. */
   readonly report = $derived.by(() => {
     const { whole: cluster, pool } = this;
-    const pings = cluster && pool.isLive ? this.statusOf(cluster.own.info.id)?.pings : undefined;
-    return makeReport({ cluster, pings }, cluster && pageHints(cluster));
+    const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
+    return makeReport(
+      { cluster, pings: status?.pings, gaps: status?.awaited },
+      cluster && pageHints(cluster),
+    );
   });
   /** The report's findings, also those that are out of date. */
   readonly findings = $derived(liveAmong([...this.report.problems, ...this.report.notes]));

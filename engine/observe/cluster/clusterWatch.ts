@@ -1,14 +1,23 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
-import { t } from "../../base/message.ts";
+import { msg, t } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { serversOf } from "../../view/federation.ts";
 import { isByGossip } from "../../view/poolFacts.ts";
 import type { PoolTitle } from "../../view/poolStatus.ts";
+import type { Gap } from "../../view/report/inputs.ts";
 import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, meantIn, rangesLeftOut, type ObservedCluster } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
-import { isNamed, isReachedAlike, namedId, type Session, type SessionHost } from "./session.ts";
+import {
+  isNamed,
+  isReachedAlike,
+  namedId,
+  type PoolAddress,
+  type Session,
+  type SessionHost,
+} from "./session.ts";
 
 const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 
@@ -41,6 +50,15 @@ export class ClusterWatch<Own extends Session> {
     return this.federatedPools.unreadOf(named);
   }
 
+  /** What is known to belong to the cluster, but hasn't answered yet. It rules out an all-clear. */
+  awaitedIn({ main, parts }: Pick<ObservedCluster<Own>, "main" | "parts">): Gap[] {
+    const pools = [main, ...parts].flatMap((session) =>
+      (session.view ?? session.problem) === undefined ? session.pool : this.federatedPools.awaitedBy(session),
+    );
+    // A guest and an API may both be asking for the WAN pool.
+    return [...new Map(pools.map((pool) => [pool.name, pool])).values()].map(noAnswerYet);
+  }
+
   /** What a dashboard has to know of a pool besides its view. */
   titleOf(session: Own, { main, parts, whole }: ObservedCluster<Own>): Omit<PoolTitle, "name" | "address"> {
     const idOf = ({ view, pool }: Own): string => view?.info.id ?? pool.id;
@@ -55,6 +73,7 @@ export class ClusterWatch<Own extends Session> {
       isFailing: session.problem !== undefined || session.hasEnded,
       meant: meantIn(session, main),
       compared: whole?.pools.find(({ view }) => view.info.id === idOf(session))?.compared ?? [],
+      awaited: this.awaitedIn({ main, parts }),
       leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
       unread: [
         ...[...this.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
@@ -89,6 +108,18 @@ export class ClusterWatch<Own extends Session> {
     this.shared.set(session, text);
     session.shareRaft(raft);
   }
+}
+
+function noAnswerYet(pool: PoolAddress): Gap {
+  const along = pool.poolType === "wan" ? msg`The WAN pool` : pool.name;
+  const sentence = msg`${isNamed(pool) ? pool.host : along} hasn't answered yet.`;
+  const ownCheck = pool.api === undefined || !hasRaft(pool.kind) ? "members" : "servers";
+  return {
+    kind: "gap",
+    sentence,
+    effect: { check: isNamed(pool) ? ownCheck : "wan", status: "unchecked" },
+    step: [{ text: sentence }],
+  };
 }
 
 /** A warning if the watch would go blind with its agent, and the ranges in which it could ask other servers. */

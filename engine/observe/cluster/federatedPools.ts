@@ -33,12 +33,14 @@ interface Wanted {
 }
 
 interface Search<Own> {
-  readonly named: Own;
+  named: Own;
   wanted: Wanted;
   tries: number;
   /** When to try next. Infinity while a request is pending, and after a problem that only the user can fix. */
   dueAtMs: number;
   session?: Own | undefined;
+  /** It was started with the named pool's earlier settings, and stays until `session` has answered. */
+  former?: Own | undefined;
   problem?: PoolProblem | undefined;
 }
 
@@ -69,15 +71,8 @@ export class FederatedPools<Own extends Session> {
       .filter((named) => this.sessions.wantsFederation(named))
       .flatMap((named) => this.wantedBy(named).map((each) => ({ named, wanted: each })));
 
-    const wantedIds = new Set(wanted.map((each) => each.wanted.pool.id));
-    for (const [id, search] of this.searches) {
-      const isBetterReader = ({ pool }: Own): boolean =>
-        isNamed(pool) || (pool.api === undefined && search.named.pool.api !== undefined);
-      const isStillWanted = wantedIds.has(id) && all.includes(search.named);
-      if (isStillWanted && !this.readersOf(search.wanted).some(isBetterReader)) continue;
-      this.searches.delete(id);
-      void search.session?.end();
-    }
+    for (const [id, search] of [...this.searches])
+      this.handOver(search, wanted.find((each) => each.wanted.pool.id === id)?.named);
 
     const tries: Promise<void>[] = [];
     for (const each of wanted) {
@@ -86,17 +81,52 @@ export class FederatedPools<Own extends Session> {
       this.searches.set(each.wanted.pool.id, search);
 
       if (search.session?.hasEnded === true) this.tryLater(search);
-      const isDue = this.clock() >= search.dueAtMs && this.readersOf(each.wanted).length === 0;
+      const isDue = this.clock() >= search.dueAtMs && this.needsReader(search);
       if (isDue && this.seedsOf(search).length > 0) tries.push(this.ask(search));
     }
     return (await Promise.all(tries)).length > 0;
   }
 
+  /** Passes a search to the session that wants its pool now, or ends it. */
+  private handOver(search: Search<Own>, named: Own | undefined): void {
+    const { wanted, named: before } = search;
+    const { id } = wanted.pool;
+    const readers = this.readersOf(wanted);
+    const isBetterReader = ({ pool }: Own): boolean =>
+      isNamed(pool) || (pool.api === undefined && before.pool.api !== undefined);
+
+    if (named === undefined || !continues(before, named) || readers.some(isBetterReader)) {
+      this.searches.delete(id);
+      void search.session?.end();
+      void search.former?.end();
+    } else if (named.pool === before.pool) search.named = named;
+    else {
+      const former = readers.find(({ pool }) => pool.id === id);
+      this.searches.set(id, { named, wanted, former, tries: 0, dueAtMs: 0 });
+    }
+  }
+
+  private needsReader({ wanted, former }: Search<Own>): boolean {
+    return this.readersOf(wanted).every((reader) => reader === former);
+  }
+
+  /** The pools that owe an answer: they are being asked for the first time, or answered an earlier watch. */
+  awaitedBy(named: Own): PoolAddress[] {
+    const isKnown = ({ pool }: Wanted): boolean => this.sessions.memoryOf(pool.id) !== undefined;
+    return this.withoutReader(named)
+      .filter(({ tries, problem, wanted }) => tries > 0 && (problem === undefined || isKnown(wanted)))
+      .map(({ wanted }) => wanted.pool);
+  }
+
   /** Skips datacenters outside the allowed IP ranges: the verdict says that only their servers are seen. */
   unreadOf(named: Own): Unread[] {
-    return [...this.searches.values()]
-      .filter((search) => search.named === named && this.readersOf(search.wanted).length === 0)
-      .flatMap((search) => this.whyUnread(search) ?? []);
+    return this.withoutReader(named).flatMap((search) => this.whyUnread(search) ?? []);
+  }
+
+  private withoutReader(named: Own): Search<Own>[] {
+    return [...this.searches.values()].filter(
+      (search) => search.named === named && this.readersOf(search.wanted).length === 0,
+    );
   }
 
   private whyUnread(search: Search<Own>): Unread | undefined {
@@ -180,13 +210,16 @@ export class FederatedPools<Own extends Session> {
     search.session = session;
     await session?.settled();
 
-    const isWanted = this.searches.get(pool.id) === search && this.readersOf(search.wanted).length === 0;
+    const isWanted = this.searches.get(pool.id) === search && this.needsReader(search);
     const view = isWanted ? session?.view : undefined;
     const memory = this.sessions.memoryOf(pool.id) ?? { members: [] };
     const isRightPool = view !== undefined && (search.wanted.fits(view) || isRemembered(memory, view));
     if (session !== undefined && isRightPool) {
       search.problem = undefined;
-      return this.sessions.adopt(session);
+      this.sessions.adopt(session);
+      await search.former?.end();
+      search.former = undefined;
+      return;
     }
 
     search.problem =
@@ -202,4 +235,12 @@ export class FederatedPools<Own extends Session> {
     search.dueAtMs = this.clock() + (hasUntriedSeed ? 0 : RETRY_MS);
     search.session = undefined;
   }
+}
+
+/** Whether what was read along with `before` may go on. A range that the user has taken back ends it at once. */
+function continues(before: Session, after: Session): boolean {
+  return (
+    before.observation === after.observation &&
+    before.pool.confirmedCidrs.every((range) => after.pool.confirmedCidrs.includes(range))
+  );
 }

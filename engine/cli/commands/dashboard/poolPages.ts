@@ -115,7 +115,7 @@ export class PoolPages {
 
       const { whole } = cluster;
       const name = main === this.main ? ((whole && federationName(whole)) ?? this.info.name) : main.pool.name;
-      const report = makeReport({ cluster: whole });
+      const report = makeReport({ cluster: whole, gaps: whole && watch.awaitedIn(cluster) });
       if (main === this.main) this.story = continueStory(this.story, report, Date.now()).story;
 
       return sessions.map((session) => {

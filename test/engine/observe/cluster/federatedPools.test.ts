@@ -46,6 +46,8 @@ function windowWith(confirmedCidrs: string[], answer: PoolView | PoolProblem["ki
   };
   return Object.assign(state, {
     run,
+    lan,
+    awaited: () => pools.awaitedBy(lan).map(({ name }) => name),
     note: () =>
       pools
         .unreadOf(lan)
@@ -119,4 +121,38 @@ it("asks for the LAN pool of another datacenter only within the ranges, and list
   expect(outside.asked).toHaveLength(1);
   expect(within.asked[1]).toBe("10.1.0.2:8301 with the key of lan/10.1.0.1:8301");
   expect(within.note()).toContain("west LAN isn't read: Another pool answered");
+});
+
+it("awaits the WAN pool until its first answer or failure", async () => {
+  for (const answer of [WAN, "noListener"] as const) {
+    const window = windowWith(["10.1.0.2/32"], answer);
+    const running = window.run();
+    expect(window.awaited()).toEqual(["dc1 WAN"]);
+    await running;
+    expect(window.awaited()).toEqual([]);
+  }
+});
+
+it.each([
+  { change: "joining", ranges: undefined, meanwhile: 2, asked: 1 },
+  { change: "a further range", ranges: ["10.1.0.2/32", "10.2.0.0/16"], meanwhile: 2, asked: 2 },
+  { change: "a range taken back", ranges: ["10.1.0.1/32"], meanwhile: 1, asked: 2 },
+])("lists $meanwhile pools just after $change", async ({ ranges, meanwhile, asked }) => {
+  const window = windowWith(["10.1.0.2/32"], WAN);
+  await window.run();
+  const { pool, worker, observation } = window.lan;
+  const next = new PoolSession(
+    ranges ? { ...pool, confirmedCidrs: ranges } : pool,
+    "guest",
+    worker,
+    observation,
+  );
+  next.handle({ kind: "snapshot", view: EAST });
+  window.listed[0] = next;
+
+  const running = window.run();
+  expect(window.listed).toHaveLength(meanwhile);
+  await running;
+  expect(window.listed.slice(1).map((wan) => wan.pool.confirmedCidrs)).toEqual([next.pool.confirmedCidrs]);
+  expect(window.asked.filter((line) => line.includes(":8302 "))).toHaveLength(asked);
 });
