@@ -92,6 +92,8 @@ export interface PoolMemory {
   readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
   /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
   readonly peerIps?: readonly string[];
+  /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */
+  readonly observers?: readonly string[];
   /** During a merge: where each member came from, by name and address. Expires at `untilMs`, ms since 1970. */
   readonly sides?: { readonly untilMs: number; readonly origins: readonly (readonly [string, Origin])[] };
 }

@@ -38,7 +38,7 @@ let queue = Promise.resolve();
 
 const questions: PoolQuestions = {
   async probe(probe) {
-    const reason = pool === undefined ? t`the pool isn't observed` : t`only a guest pings single members`;
+    const reason = pool === undefined ? t`the pool isn't observed` : t`an API pings no members`;
     return (await pool?.probe?.(probe)) ?? { kind: "notAsked", reason };
   },
   async agentMetrics() {

@@ -1,6 +1,7 @@
 /** Resumes observing the pools that were attached when the window was closed or reloaded, always as a guest. */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
+import { COMMANDS } from "../contributions.ts";
 import { messageOf } from "../log.ts";
 import { askInNotification } from "../quickInput.ts";
 import type { Services } from "../services.ts";
@@ -10,11 +11,14 @@ import type { KnownPool } from "./pool.ts";
 /** Workspace state entries: the ids of the attached pools, and by id the IP ranges that the user confirmed. */
 const ATTACHED = "lanekeeper.attachedPools";
 const RANGES = "lanekeeper.attachedRanges";
+/** Workspace state entry: the ids of those that were joined. */
+const JOINED = "lanekeeper.joinedPools";
 
 type Ranges = Readonly<Record<string, readonly string[] | undefined>>;
 
 export function registerLastSession({ sessions, workspaceState, log }: Services): vscode.Disposable {
   const ranges = workspaceState.get<Ranges>(RANGES, {});
+  const joined = workspaceState.get<readonly string[]>(JOINED, []);
   const unclaimed = new Set(workspaceState.get<readonly string[]>(ATTACHED, []));
   /** Pools that are neither attached nor declined yet. They stay stored in case the window reloads again. */
   const waiting = new Set<KnownPool>();
@@ -28,18 +32,29 @@ export function registerLastSession({ sessions, workspaceState, log }: Services)
     const all: Ranges = Object.fromEntries([...kept, ...confirmed]);
     void workspaceState.update(ATTACHED, Object.keys(all));
     void workspaceState.update(RANGES, all);
+    void workspaceState.update(
+      JOINED,
+      attached.flatMap(({ role, pool }) => (role === "member" ? pool.id : [])),
+    );
+  };
+
+  const offerToJoin = async (pool: KnownPool): Promise<void> => {
+    const notice = t`Your observer stopped when the window closed. Lanekeeper now observes ${sessions.stored.nameOf(pool)} as a guest.`;
+    if (await askInNotification(notice, t`Join Again…`))
+      await vscode.commands.executeCommand(COMMANDS.joinPool, { poolId: pool.id });
   };
 
   const attach = async (pool: KnownPool): Promise<void> => {
     // A workspace's settings may have changed a pool's ranges since the user confirmed them.
     const trustedRanges = sessions.originOf(pool.id) === undefined ? pool.confirmedCidrs : [];
     await sessions.attach({ ...pool, confirmedCidrs: ranges[pool.id] ?? trustedRanges });
+    if (joined.includes(pool.id)) void offerToJoin(pool);
   };
 
   const resume = async (pools: readonly KnownPool[], asks: boolean): Promise<void> => {
     if (pools.length === 0) return;
     for (const pool of pools) waiting.add(pool);
-    const names = new Set(pools.map(({ name }) => name));
+    const names = new Set(pools.map((pool) => sessions.stored.nameOf(pool)));
     const question = t`Observed when this window was last closed: ${[...names].join(", ")}`;
     if (!asks || (await askInNotification(question, t`Observe Again`)))
       for (const pool of pools)

@@ -14,8 +14,8 @@ export class PoolMemories {
     return new Map(this.all()).get(poolId);
   }
 
-  update({ pool, view }: PoolSession): void {
-    if (view?.info.attach !== "shadow" && view?.info.attach !== "api") return;
+  update({ pool, view, role }: PoolSession): void {
+    if (view === undefined || role === "followed") return;
     const memory =
       pool.api === undefined ? memoryOf(view, pool.host, pool.confirmedCidrs) : memoryOfApi(view);
     if (memory === undefined || JSON.stringify(memory) === JSON.stringify(this.get(pool.id))) return;

@@ -300,7 +300,7 @@ export class Sessions implements vscode.Disposable {
   /** Looks at the pool as a guest and says what joining under that name would mean; joins nothing. */
   async planJoin(pool: KnownPool, name: string, cancel: vscode.CancellationToken): Promise<JoinPlanAnswer> {
     requireNetwork();
-    const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
+    const request = this.requestFor(pool, await this.secretsOf(pool));
     return PendingJoin.ask(this.workerPath, request, name, cancel);
   }
 

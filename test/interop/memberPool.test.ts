@@ -68,6 +68,8 @@ describe("in a Consul datacenter", () => {
       Promise.resolve(server.log().includes("skipping reconcile of node")),
     );
     expect(await catalog(server)).not.toContain("obs");
+    await eventually("the server's own list", () => Promise.resolve(pool.snapshot().reporters.length === 2));
+    expect(await pool.probe({ kind: "ping", member: "srv" })).toMatchObject({ kind: "reached" });
     await pool.askServers();
     await eventually("its leader", () => Promise.resolve(pool.snapshot().servers?.[0]?.leader === "srv"));
     await pool.detach();
@@ -120,7 +122,15 @@ describe("when another pool comes in", () => {
     expect(worded(problems.map(({ message }) => message))).toEqual([
       expect.stringContaining(`'there' lives at ${LOOPBACK}.22.1, outside of this pool's addresses`),
     ]);
-    expect(rowsOf(pool).map(({ name }) => name)).toEqual(["here", "obs"]);
+    expect(
+      pool.member.node.swim
+        .rows()
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(["here", "obs"]);
+    await eventually("the guest to see the newcomer", () =>
+      Promise.resolve(rowsOf(pool).some(({ name }) => name === "there")),
+    );
   });
 });
 

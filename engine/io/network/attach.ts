@@ -283,7 +283,7 @@ async function createGuestPool(
     intervalMs: request.intervalMs,
     membersMax: request.membersMax,
     tunnel,
-    sides: request.memory?.sides,
+    memory: request.memory,
     isSeedTunnel: request.seedMember !== undefined,
     ...(request.bindIp === undefined ? {} : { bindIp: request.bindIp }),
     ...(trace === undefined ? {} : { trace }),
@@ -423,19 +423,19 @@ export async function attachMember(
   request: AttachRequest,
   { identity, seed, seen }: MemberPlan,
 ): Promise<Result<MemberPool, PoolProblem>> {
-  const keys = request.keys.map((key) => new Secret(key));
   const { MemberPool } = await import("./memberPool.ts");
   const pool = new MemberPool({
-    info: { ...infoOf(request), kind: seen.info.kind, encrypted: keys.length > 0 },
+    info: { ...infoOf(request), kind: seen.info.kind, encrypted: request.keys.length > 0 },
     identity,
     seed,
     seen,
-    label: request.label,
+    security: guestSecurity(request),
+    confirmed: validCidrs(request.confirmedCidrs),
+    intervalMs: request.intervalMs,
     membersMax: request.membersMax,
-    keyring: keys.length === 0 ? undefined : new Keyring(new NodeAead(), keys),
-    ranges: validCidrs(request.confirmedCidrs),
+    memory: request.memory,
   });
-  const started = await pool.start();
+  const started = await pool.join();
   if (started.ok && request.asksServers === true) await pool.askServers();
   return started.ok ? ok(pool) : started;
 }

@@ -45,7 +45,9 @@ export interface GuestPoolOptions {
   /** The address of this machine that we send from; if absent, the system chooses. */
   readonly bindIp?: string;
   readonly membersMax?: number | undefined;
-  readonly sides?: PoolMemory["sides"];
+  readonly memory?: PoolMemory | undefined;
+  /** Where Lanekeeper listens, if it has joined the pool. */
+  readonly ownMember?: Address;
   readonly tunnel?: Tunnel | undefined;
   /** The user said that `seed` is a tunnel. */
   readonly isSeedTunnel?: boolean;
@@ -70,7 +72,7 @@ export class GuestPool extends FedPool implements PoolSource {
   private serverPoll: Driver<Suspicion, never> | undefined;
   private readonly transport: GuestTransport;
   private readonly budget: GuestBudget;
-  private readonly tap: WireTap;
+  protected readonly tap: WireTap;
   private packetsUnasked = 0;
   private readonly seedName: SeedName | undefined;
   private readonly probes = new Map<number, (answer: ProbeAnswer) => void>();
@@ -81,16 +83,23 @@ export class GuestPool extends FedPool implements PoolSource {
    * Called for every answer and every failure. The command line and the preflight wait for the first call.
    */
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
+  protected onTap: (isOn: boolean) => void = () => undefined;
 
   constructor(private readonly options: GuestPoolOptions) {
-    super(new Observer(options.info, options.membersMax, options.sides));
+    super(new Observer(options.info, options.membersMax, options.memory?.sides, options.memory?.observers));
     const { info, seed, seedName, security, confirmed, tunnel } = options;
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName =
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
 
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
-    this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
+    this.transport = new GuestTransport(
+      security,
+      [seed],
+      confirmed,
+      PRODUCTS[info.kind].isTcpOnly,
+      options.ownMember,
+    );
     this.observer.contact.intervalMs = options.intervalMs;
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
 
@@ -123,7 +132,10 @@ export class GuestPool extends FedPool implements PoolSource {
       isRing: this.transport.isRing,
       epochMs,
       clock: now,
-      onSwitch: listen,
+      onSwitch: (isOn) => {
+        listen(isOn);
+        this.onTap(isOn);
+      },
     });
     listen(false);
   }
@@ -191,8 +203,12 @@ export class GuestPool extends FedPool implements PoolSource {
     return isSilent ? { ...event, problem: silenceThrough(tunnel, event.address) } : event;
   }
 
-  private handle(event: GuestEvent): void {
+  protected show(event: GuestEvent): void {
     handleGuestEvent(this.observer, wallMs(), event);
+  }
+
+  private handle(event: GuestEvent): void {
+    this.show(event);
     if (event.kind === "stateRead") {
       this.userState = event.rows.userState;
       this.recordResult(event.from, undefined);

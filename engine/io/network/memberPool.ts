@@ -1,54 +1,35 @@
 /**
- * A live pool that is observed from inside, by a member with an observer's tags. Its own table is read like
- * an answer to a guest. If another pool merges with this one, the member stops exchanging state and leaves.
+ * A live pool that is also observed from inside, by a member with an observer's tags. Its own table is read like one more
+ * answer to the guest. If another pool merges with this one, the member leaves, and the guest goes on.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
+import { formatAddress, type Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { MemberContact, TICK_MS } from "../../observe/client/connection/memberContact.ts";
-import { GuestTransport } from "../../observe/client/guest/guestTransport.ts";
-import { ServerPoll, type Suspicion as SuspectedServer } from "../../observe/client/raft/serverPoll.ts";
-import { Observer } from "../../observe/client/observer.ts";
+import type { GuestEvent } from "../../observe/client/guest/guest.ts";
 import { laneGuard } from "../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
 import { laneOf, type JoinIdentity } from "../../observe/client/connection/admission.ts";
-import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
+import { buildVitals } from "../../observe/client/poolSource.ts";
 import { consulLan, serfAgent } from "../../protocol/serf/config.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { UserEvent } from "../../protocol/serf/messages.ts";
 import { lan } from "../../protocol/swim/config.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import {
-  NO_TRAFFIC,
-  type OwnTraffic,
-  type PoolInfo,
-  type PoolProblem,
-  type PoolView,
-} from "../../view/view.ts";
-import type { SharedRaft } from "../../view/sameCluster.ts";
+import type { OwnTraffic, PoolProblem, PoolView } from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
-import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
-import type { Keyring } from "../../protocol/wire/encryption.ts";
-import { epochMs, now, wallMs } from "../clock.ts";
-import { Driver } from "./driver.ts";
-import { FedPool, ownTable } from "./poolFeed.ts";
-import { WireTap } from "./wireTap.ts";
+import { wallMs } from "../clock.ts";
+import { GuestPool, type GuestPoolOptions } from "./guestPool.ts";
+import { ownTable } from "./poolFeed.ts";
 import { LiveMember } from "./liveMember.ts";
 
-export interface MemberPoolOptions {
-  readonly info: PoolInfo;
+export interface MemberPoolOptions extends GuestPoolOptions {
   readonly identity: JoinIdentity;
-  readonly seed: Address;
-  readonly keyring: Keyring | undefined;
-  readonly label: string;
-  /** Address ranges of this pool's members; if empty, any address is accepted. */
-  readonly ranges: readonly Cidr[];
-  /** What a guest saw before joining, which defines who belongs to the pool. */
+  /** What a guest saw before joining. Together with the confirmed ranges, it defines who belongs to the pool. */
   readonly seen: PoolView;
-  readonly membersMax?: number | undefined;
 }
 
 type Suspicion = Extract<SwimEvent, { kind: "memberSuspected" | "suspicionConfirmed" }>;
@@ -60,12 +41,18 @@ const LEAVE_MS_MAX = 20_000;
 /** Changes within this time, ms, are read together. */
 const READ_WITHIN_MS = 100;
 
-export class MemberPool extends FedPool implements PoolSource {
+export class MemberPool extends GuestPool {
   readonly member: LiveMember;
   private readonly addresses: Set<string>;
-  private readonly tap: WireTap;
+  private readonly identity: JoinIdentity;
+  private readonly seed: Address;
   private readonly contact: MemberContact;
-  private serverPoll: Driver<SuspectedServer, never> | undefined;
+  /** An answer to the guest would end the silence too early, while the member's own table still accuses everybody. */
+  protected override show(event: GuestEvent): void {
+    if (this.hasWithdrawn || event.kind === "poolProblems" || !this.contact.isAway(wallMs()))
+      super.show(event);
+  }
+
   private ticking: NodeJS.Timeout | undefined;
   private reading: NodeJS.Timeout | undefined;
   private hasWithdrawn = false;
@@ -73,15 +60,19 @@ export class MemberPool extends FedPool implements PoolSource {
   private goneNow: () => void = () => undefined;
   private isDetached = false;
 
-  constructor(private readonly options: MemberPoolOptions) {
-    super(new Observer(options.info, options.membersMax));
-    const { info, identity, seed, keyring, label, ranges, seen } = options;
+  constructor({ identity, seen, ...options }: MemberPoolOptions) {
+    super({ ...options, bindIp: identity.address.ip, ownMember: identity.address });
+    const { info, seed, confirmed } = options;
+    // With one keyring for both, the guest follows a key rotation too.
+    const { keyring, label = "" } = options.security;
+    this.identity = identity;
+    this.seed = seed;
     this.contact = new MemberContact(this.observer.contact, identity.name);
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.addresses = new Set([formatAddress(seed)]);
 
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
-    const guard = laneGuard(laneOf(seen, ranges, identity.name, isMember));
+    const guard = laneGuard(laneOf(seen, confirmed, identity.name, isMember));
     this.member = new LiveMember({
       ...identity,
       label,
@@ -97,70 +88,38 @@ export class MemberPool extends FedPool implements PoolSource {
       keyring,
     });
 
-    this.tap = new WireTap({
-      security: { label, keyring },
-      epochMs,
-      clock: now,
-      onSwitch: (isOn) =>
-        this.member.listen(isOn ? (note) => this.tap.handle(note, identity.address) : undefined),
-    });
+    this.onTap = (isOn) =>
+      this.member.listen(isOn ? (note) => this.tap.handle(note, identity.address) : undefined);
   }
 
   /**
    * Listens and joins through the seed. If that fails, it resolves with the reason and leaves nothing
    * running.
    */
-  async start(): Promise<Result<undefined, PoolProblem>> {
-    const { address } = this.options.identity;
+  async join(): Promise<Result<undefined, PoolProblem>> {
+    const { address } = this.identity;
     const problem = await this.member.start().then(
       () => undefined,
       (error: unknown) => noListener(address, error),
     );
     if (problem !== undefined) return fail(problem);
-    this.member.onEvent((event) => this.handle(event));
-    const { reached, failures } = await this.member.join([this.options.seed], true);
+    this.member.onEvent((event) => this.handleSerf(event));
+    const { reached, failures } = await this.member.join([this.seed], true);
     if (reached > 0) {
       this.read();
       this.ticking = setInterval(() => this.tick(), TICK_MS);
+      await this.start();
       return ok(undefined);
     }
     this.member.end();
-    return fail(notJoined(this.options.seed, failures[0]?.reason ?? msg`no answer`));
-  }
-
-  /** Begins to ask the servers who leads, where a guest may, and resolves after the first round. */
-  askServers(): Promise<void> {
-    const { observer } = this;
-    const { label, seed, ranges, identity } = this.options;
-    const transport = new GuestTransport({ label }, [seed], ranges);
-    const listMembers = () => (this.hasWithdrawn ? [] : observer.findings.members());
-    observer.onSuspicion = (suspect) => this.serverPoll?.command({ suspect });
-
-    return new Promise((resolve) => {
-      const poll = new ServerPoll(transport, listMembers, (reports) => {
-        observer.raft.handleServers(wallMs(), reports);
-        this.notify();
-        resolve();
-      });
-      this.serverPoll = new Driver(poll, () => undefined);
-      this.serverPoll.startDialing(identity.address.ip);
-    });
-  }
-
-  setRaft(raft: SharedRaft): void {
-    this.observer.raft.handleShared(wallMs(), raft);
-    this.notify();
-  }
-
-  wireMessages(request: WireRequest): WireAnswer {
-    return this.tap.answer(request);
+    return fail(notJoined(this.seed, failures[0]?.reason ?? msg`no answer`));
   }
 
   /** Leaves gracefully; the pool shows us as left. */
-  async detach(): Promise<void> {
+  override async detach(): Promise<void> {
     if (this.isDetached) return;
     this.isDetached = true;
-    this.serverPoll?.end();
+    await super.detach();
     clearInterval(this.ticking);
     clearTimeout(this.reading);
     const gone = this.hasWithdrawn ? this.gone : this.member.leave();
@@ -175,7 +134,7 @@ export class MemberPool extends FedPool implements PoolSource {
     this.notify();
   }
 
-  private handle(event: SerfEvent): void {
+  private handleSerf(event: SerfEvent): void {
     switch (event.kind) {
       case "memberJoined":
       case "memberUpdated":
@@ -185,7 +144,7 @@ export class MemberPool extends FedPool implements PoolSource {
       case "memberFailed":
         return this.readSoon();
       case "memberReaped":
-        this.observer.handleLeave(wallMs(), this.options.identity.name, { node: event.name, prune: true });
+        this.observer.handleLeave(wallMs(), this.identity.name, { node: event.name, prune: true });
         this.addresses.delete(formatAddress(event.member));
         return this.notify();
       case "coordinateHeard":
@@ -220,13 +179,13 @@ export class MemberPool extends FedPool implements PoolSource {
 
     const incarnation = this.member.node.swim.member(event.name)?.incarnation ?? 0;
     const count = (): void => this.showSuspicion(event, incarnation);
-    if (event.from !== this.options.identity.name) return count();
+    if (event.from !== this.identity.name) return count();
     this.observer.contact.missed({ member: event.name, isRead: false, count });
   }
 
   private showSuspicion(event: Suspicion, incarnation: number): void {
     const { name: node, from } = event;
-    this.observer.handleGossip(wallMs(), this.options.identity.name, {
+    this.observer.handleGossip(wallMs(), this.identity.name, {
       kind: "suspect",
       node,
       from,
@@ -253,13 +212,9 @@ export class MemberPool extends FedPool implements PoolSource {
 
   /** Another member has our name and won the pool's vote on it. Our node has already stopped sending. */
   private loseName(): void {
-    this.hasWithdrawn = true;
-    const message = msg`Another member has the name ${this.options.identity.name}, and the pool keeps that one. Lanekeeper has stopped sending.`;
-    this.observer.setPoolProblems([
-      { kind: "quarantined", message, advice: msg`Stop observing, and join under another name.` },
-    ]);
+    const message = msg`Another member has the name ${this.identity.name}, and the pool keeps that one. Lanekeeper goes on as a guest.`;
+    this.goOnAsGuest(message, msg`Stop observing, and join under another name.`);
     this.goneNow();
-    this.notify();
   }
 
   /**
@@ -268,18 +223,22 @@ export class MemberPool extends FedPool implements PoolSource {
    */
   private withdraw(reason: string): void {
     if (this.hasWithdrawn) return;
-    this.hasWithdrawn = true;
     const message = msg`A member of another pool appeared: ${reason}. Lanekeeper stopped exchanging states and is leaving the pool.`;
-    const advice = msg`Stop observing, then observe as a guest to see how it came in.`;
-    this.observer.setPoolProblems([{ kind: "quarantined", message, advice }]);
+    this.goOnAsGuest(message, msg`It goes on observing as a guest.`);
     this.member.command({ kind: "withdraw" });
+  }
+
+  private goOnAsGuest(message: Message, advice: Message): void {
+    this.hasWithdrawn = true;
+    const problem = { kind: "quarantined", message, advice } as const;
+    this.observer.reporterFailed(wallMs(), formatAddress(this.identity.address), problem);
     this.notify();
   }
 
   private readSoon(): void {
     this.reading ??= setTimeout(() => {
       this.reading = undefined;
-      if (!this.contact.isAway(wallMs())) this.read();
+      if (!this.hasWithdrawn && !this.contact.isAway(wallMs())) this.read();
     }, READ_WITHIN_MS);
   }
 
@@ -289,13 +248,16 @@ export class MemberPool extends FedPool implements PoolSource {
     this.reading = undefined;
     const table = ownTable(this.member.node);
     if (table === undefined) return;
-    this.observer.handleState(wallMs(), formatAddress(this.options.identity.address), table.rows, table.serf);
+    this.observer.handleState(wallMs(), formatAddress(this.identity.address), table.rows, table.serf);
     this.notify();
   }
 
   /** A member has no budget: it must answer every probe. */
-  protected traffic(): OwnTraffic {
-    return { ...NO_TRAFFIC, ...this.member.traffic };
+  protected override traffic(): OwnTraffic {
+    const sum = { ...super.traffic(), budgetPacketsPerSecond: 0, budgetBytesPerSecond: 0 };
+    for (const key of ["packetsIn", "packetsOut", "bytesIn", "bytesOut", "streamsOut"] as const)
+      sum[key] += this.member.traffic[key];
+    return sum;
   }
 
   protected override vitals(): Vitals {

@@ -11,6 +11,7 @@ import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { listedState } from "../../diagnose/input/cells.ts";
+import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
@@ -78,7 +79,12 @@ export class Observer {
   onSuspicion: (member: string) => void = () => undefined;
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
-  constructor(info: PoolInfo, membersMax?: number, sides?: PoolMemory["sides"]) {
+  constructor(
+    info: PoolInfo,
+    membersMax?: number,
+    sides?: PoolMemory["sides"],
+    private readonly knownObservers: readonly string[] = [],
+  ) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
     this.contact = new Contact(this.viewBuilder);
@@ -455,6 +461,8 @@ export class Observer {
       const known = this.viewBuilder.table.find(name);
       if ((known !== undefined && answer.names(known)) || !this.limit.takesIn(name)) continue;
       const id = this.viewBuilder.table.idOf(name, nowMs);
+      if (known === undefined && this.knownObservers.includes(name))
+        this.setIdentity(nowMs, id, "", 0, OBSERVER_TAGS, reporter);
       const state = serf.left.has(name) ? "left" : "failed";
       this.apply(nowMs, id, reporter, { kind: "remembered", state });
       answer.set(id, state, this.viewBuilder.incarnation(id));

@@ -8,6 +8,7 @@ import { agentProductOf, productOfRole, PRODUCTS } from "../../../base/products.
 import { isConsulServer, type PoolLane } from "../../../protocol/products/mergeGuards.ts";
 import { nodeOfWanName } from "../../../protocol/products/wanNames.ts";
 import { isObserver } from "../../../protocol/products/tags.ts";
+import { ownDatacenter } from "../../../view/datacenters.ts";
 import {
   memberRow,
   type MemberRow,
@@ -82,13 +83,14 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
 export function consequencesOfJoining(identity: JoinIdentity, view: PoolView): string {
   const others = rowsOf(view).filter(({ state }) => state === "alive").length;
   const hours = agentProductOf(view.info.kind).keptHours;
+  const pool = view.info.kind === "consul" ? msg`the LAN pool of ${ownDatacenter(view)}` : view.info.name;
   const catalog =
     view.info.kind === "consul"
       ? msg`Consul doesn't add it to the catalog. The leader logs once a minute that it skips it.`
       : "";
   return [
     joinMessages([
-      msg`This joins ${view.info.name} as a member: ${identity.name} at ${formatAddress(identity.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
+      msg`This joins ${pool} as a member: ${identity.name} at ${formatAddress(identity.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
       catalog,
     ]),
     msg`Detaching leaves gracefully: the pool shows ${identity.name} as left, and forgets it after 24 hours.`,
