@@ -17,6 +17,7 @@
     eventsText,
     isWithin,
     marksOf,
+    marksWithStory,
     memberIds,
     swimlanesOf,
     swimlanesWithin,
@@ -45,7 +46,10 @@
   const lanes = $derived(swimlanesOf(log, all.toMs).filter(({ member }) => isShown(member)));
   const within = $derived(swimlanesWithin(lanes, shown, lanesMax));
   const marks = $derived(
-    marksOf(log.events)
+    (pool.playback === undefined
+      ? marksWithStory(dashboard.log.events, dashboard.story)
+      : marksOf(log.events)
+    )
       .filter((mark) => mark.fromMs <= shown.toMs && (mark.toMs ?? all.toMs) >= shown.fromMs)
       .slice(-MARKS_MAX),
   );

@@ -105,7 +105,11 @@ function paintAxis({ context, picture, colour }: Painter): void {
 }
 
 /** Its text is a sentence, so it has the whole width, and the bar runs below it. */
-function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mark, row: number): void {
+function paintMark(
+  { context, picture, foreign, foreground, background }: Painter,
+  mark: Mark,
+  row: number,
+): void {
   const { widthPx, labelPx, window, heightPx } = picture;
   const top = rowTop(picture, row);
   const bottom = top + ROW_PX - 2;
@@ -113,6 +117,8 @@ function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mar
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
 
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
+  context.fillStyle = background;
+  context.fillRect(0, top, context.measureText(text).width + 6, 16);
   context.fillStyle = foreground;
   context.fillText(fitted(context, text, widthPx - 4), 2, top + 8);
 

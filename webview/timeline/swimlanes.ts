@@ -5,6 +5,7 @@
 import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/event.ts";
 import type { MemberId, MemberState, PoolView } from "../../engine/view/view.ts";
 import { clockText, durationText } from "../../engine/view/formatting.ts";
+import { entryText, type StoryEntry } from "../../engine/view/incidents/story.ts";
 import { t, textOf } from "../l10n.ts";
 import { cellOfSheet } from "../members/copies.ts";
 import { STATE_WORDS } from "../words.ts";
@@ -109,6 +110,23 @@ export function marksOf(events: readonly PoolEvent[]): Mark[] {
     else if (member === "") marks.push({ kind: "note", ...moment });
   }
   return marks;
+}
+
+/** The story has a few words where the events of a finding have whole sentences. Those stay in the table. */
+export function marksWithStory(events: readonly PoolEvent[], story: readonly StoryEntry[]): Mark[] {
+  const others = events.filter(({ kind }) => kind !== "healthFound" && kind !== "healthEnded");
+  const told = story.map((entry): Mark => ({
+    kind: "note",
+    text: textOf(entryText(entry)),
+    fromMs: entry.fromMs,
+    toMs: endOf(entry),
+  }));
+  return [...marksOf(others), ...told].sort((a, b) => a.fromMs - b.fromMs);
+}
+
+function endOf(entry: StoryEntry): number | undefined {
+  if (entry.kind === "leader") return entry.fromMs;
+  return entry.kind === "incident" && ["lasting", "unread"].includes(entry.state) ? undefined : entry.toMs;
 }
 
 /** The span at a moment; undefined outside of the lane's time. */

@@ -8,6 +8,7 @@ import { eventSentence } from "../../view/eventWords.ts";
 import { entryText, withStory, type StoryEntry } from "../../view/incidents/story.ts";
 import { reportDocument, type Report } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/view.ts";
+import { withReadableNames } from "./readableNames.ts";
 import type { Redactor } from "./redact.ts";
 
 export interface ClusterState {
@@ -21,7 +22,12 @@ export interface ClusterState {
 const EVENTS_MAX = 200;
 
 export function clusterSummary(state: ClusterState, redactor?: Redactor): string {
-  const { atMs, report, story, events } = redactor === undefined ? state : redacted(state, redactor);
+  if (redactor === undefined) return summaryOf(state);
+  const hidden = redacted(state, redactor);
+  return withReadableNames(summaryOf(hidden), hidden.views);
+}
+
+function summaryOf({ atMs, report, story, events }: ClusterState): string {
   const incidents = story.flatMap((entry) =>
     entry.kind === "incident" ? msg`${utcText(entry.fromMs)} ${entryText(entry)}. ${entry.sentence}` : [],
   );
@@ -42,13 +48,13 @@ export function clusterSummary(state: ClusterState, redactor?: Redactor): string
 /** The step is left out, because its commands are useless without names. */
 function redacted({ atMs, views, report, story, events }: ClusterState, redactor: Redactor): ClusterState {
   // In an agent's error text, a name that is also an ordinary word is hidden only if it is known as a name.
-  for (const view of views) redactor.entry({ kind: "view", view });
+  const entries = views.map((view) => redactor.entry({ kind: "view", view }));
   const hidden = redactor.entry({ kind: "events", events });
   const hide = (message: Message): Message => redactor.message(message);
 
   return {
     atMs,
-    views: [],
+    views: entries.flatMap((entry) => (entry.kind === "view" ? entry.view : [])),
     events: hidden.kind === "events" ? hidden.events : [],
     story: story.map((entry) => ({
       ...entry,

@@ -185,8 +185,16 @@ export class Redactor {
  * without `sentences`, and keeps only its allowlisted words.
  */
 function redactArgument(arg: string, names: Pseudonyms): string {
-  return redactText(arg, names, (word) => arg.includes(" ") && isCommon(word.toLowerCase()));
+  const [start = ""] = FIXED_START.exec(arg) ?? [];
+  return (
+    start +
+    redactText(arg.slice(start.length), names, (word) => arg.includes(" ") && isCommon(word.toLowerCase()))
+  );
 }
+
+/** A URL's scheme, or the path of one of our own requests. */
+const FIXED_START =
+  /^(https?:\/\/|\/v1\/(status\/(leader|peers)|agent\/(members|self)|operator\/(raft\/configuration|autopilot\/health))\b(\?stale\b)?([?&](dc|region)=)?)/;
 
 /** Whether the word is a fixed part of ids such as `mix/P/dc1/dc2` and `edge/lan/dc1/dc2`. */
 function isFixedPartOfId(word: string): boolean {
@@ -283,5 +291,6 @@ told too trace tries trigger true trusted try turn twice two type udp under unen
 unset until up use used user usually valid value verification verifies version vote voter vs w wait waited
 waiting wan warns was watched watching way we well went were what when where whether which whichever while
 who whoever whole whose window with within without would write wrong wrote yet you your zone denied
+conn context currently dc deadline dial eof exceeded get getting i making o reachable timeout
 `;
 const COMMON = new Set(VOCABULARY.split(/\s+/));

@@ -9,11 +9,13 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import type { PoolEvent } from "../event.ts";
 import { durationText } from "../formatting.ts";
-import { hasProblem, type Report } from "../report/report.ts";
+import type { Check } from "../report/parts.ts";
+import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
-import { isOutage, withoutDatacenter } from "./symptom.ts";
+import { isOutage, isSame, symptomOf, withoutDatacenter, type Symptom } from "./symptom.ts";
 import {
   inherit,
+  opensIncident,
   problemOf,
   startTracking,
   track,
@@ -41,6 +43,7 @@ interface IncidentEntry {
   readonly kind: "incident";
   readonly incident: string;
   readonly isOutage: boolean;
+  readonly isPossibleCut?: boolean;
   readonly label: Message;
   readonly sentence: Message;
   readonly state: "lasting" | "unread" | "recovering" | "over";
@@ -53,6 +56,8 @@ interface IncidentEntry {
 
 /** A longer time without a reading counts as not watched. */
 const UNWATCHED_MS = 15_000;
+/** A datacenter that has died looks like a possible cut for up to this long. */
+const FIRST_SIGN_MS = 180_000;
 /** Of each kind, so that elections and reloads don't push out the incidents. */
 const ENTRIES_MAX = 30;
 
@@ -75,14 +80,18 @@ export function continueStory(
   report: Report,
   nowMs: number,
 ): { story: Story; events: IncidentEvent[] } {
-  const { tracking, events } = track(story.tracking, report, nowMs);
+  const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
 
-  const entries = story.entries.map((entry) =>
-    entry.kind === "incident" && entry.state !== "over" ? followed(entry, tracking, events, wasAway) : entry,
-  );
+  const entries = story.entries
+    .filter((entry) => !wasFirstSign(entry, tracking, report, nowMs))
+    .map((entry) =>
+      entry.kind === "incident" && entry.state !== "over"
+        ? followed(entry, tracking, report, events, wasAway)
+        : entry,
+    );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
   if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
 
@@ -104,6 +113,23 @@ export function continueStory(
   };
 }
 
+/** More than what pages: a cut that only pings show stays a warning, however long it lasts. */
+function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
+  return opensIncident(problem, rowsRead) || isPossibleCut(problem);
+}
+
+function isPossibleCut({ finding, subject, status }: Problem): boolean {
+  return finding?.kind === "wanUnreachable" && subject.kind !== "members" && status === "warning";
+}
+
+/** Then the outage takes over its entry and its start. */
+function wasFirstSign(entry: StoryEntry, { open }: Tracking, report: Report, nowMs: number): boolean {
+  if (entry.kind !== "incident" || !entry.isPossibleCut || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
+  return open.some(
+    (each) => each.id === entry.incident && each.symptoms.some(isOutage) && problemOf(each, report),
+  );
+}
+
 function begun(
   incident: Incident,
   entries: readonly StoryEntry[],
@@ -114,20 +140,30 @@ function begun(
     each.kind === "incident" && each.incident === incident.id ? each : [],
   );
   const isDown = incident.symptoms.some(isOutage);
-  const problem = problemOf(incident, report);
+  const problem = problemOf(incident, report, own.length === 0 ? isWorthTelling : opensIncident);
   if (problem === undefined || own.some((each) => each.state !== "over" && each.isOutage === isDown))
     return [];
 
   const { label, sentence, live } = problem;
   const fromMs = own.length === 0 ? incident.startedAtMs : (live?.finding.sinceMs ?? nowMs);
   return [
-    { kind: "incident", incident: incident.id, isOutage: isDown, label, sentence, state: "lasting", fromMs },
+    {
+      kind: "incident",
+      incident: incident.id,
+      isOutage: isDown,
+      isPossibleCut: isPossibleCut(problem),
+      label,
+      sentence,
+      state: "lasting",
+      fromMs,
+    },
   ];
 }
 
 function followed(
   entry: IncidentEntry,
   { open }: Tracking,
+  report: Report,
   events: readonly IncidentEvent[],
   wasAway: boolean,
 ): IncidentEntry {
@@ -139,12 +175,33 @@ function followed(
   if (toMs < Infinity) return { ...entry, state: "recovering", toMs, ...(wasAway && { isEndUnseen: true }) };
   if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
 
-  // It takes on the words of the problem that has just renamed its incident.
-  const [better] = events.flatMap((each) =>
+  const mayChange = entry.isOutage || incident.topic === "merge";
+  const { label, sentence } = (mayChange ? bestAccount(incident, report, events) : undefined) ?? entry;
+  return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
+}
+
+/** The problem that has just renamed the incident, or that tells all of it with what is known by now. */
+function bestAccount(
+  incident: Incident,
+  report: Report,
+  events: readonly IncidentEvent[],
+): Problem | undefined {
+  const [renaming] = events.flatMap((each) =>
     "problem" in each && each.problem.label === incident.label ? each.problem : [],
   );
-  const { label, sentence } = (entry.isOutage || incident.topic === "merge" ? better : undefined) ?? entry;
-  return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
+  const worst = problemOf(incident, report);
+  if (renaming !== undefined || worst === undefined) return renaming;
+
+  const now = symptomOf(worst);
+  const isFullest = incident.symptoms
+    .filter(isOutage)
+    .every((each) => isSame(each, now) || each.names.length < now.names.length || isOneEnd(each, now));
+  return isOutage(now) && isFullest ? worst : undefined;
+}
+
+/** A cut link has turned out to be trouble of the datacenter at its end. */
+function isOneEnd(before: Symptom, now: Symptom): boolean {
+  return before.subject.kind === "link" && now.subject.kind === "datacenter";
 }
 
 function leadersIn({ seen }: Report): Story["leaders"] {

@@ -84,13 +84,14 @@ export function track(
   before: Tracking,
   report: Report,
   nowMs: number,
+  opens = opensIncident,
 ): { tracking: Tracking; events: IncidentEvent[] } {
   const { watch } = before;
   const open = new Map(before.open.map((incident) => [incident.id, incident]));
   const pending: Pending[] = [];
   const events: IncidentEvent[] = [];
 
-  for (const problem of report.problems.filter((each) => opensIncident(each, before.rowsRead))) {
+  for (const problem of report.problems.filter((each) => opens(each, before.rowsRead))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
     if (incidents.some(({ symptoms }) => symptoms.some((known) => isSame(known, symptom)))) continue;
@@ -132,8 +133,12 @@ export function track(
 }
 
 /** The worst of the report's problems that are part of the incident. */
-export function problemOf(incident: Incident, { problems }: Report): Problem | undefined {
-  return problems.find((problem) => opensIncident(problem) && belongsTo(incident, symptomOf(problem)));
+export function problemOf(
+  incident: Incident,
+  { problems }: Report,
+  opens = opensIncident,
+): Problem | undefined {
+  return problems.find((problem) => opens(problem) && belongsTo(incident, symptomOf(problem)));
 }
 
 /** Takes over the incidents of an earlier process, or of a source that has turned out to be of this cluster. */

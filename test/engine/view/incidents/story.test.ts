@@ -11,6 +11,7 @@ import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { reportOn, wholeOf } from "../judged.ts";
 
 const FRA = poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 mail" });
+const WAN = poolOf("wan", { fra: "fra-s1", ams: "ams-s1", nyc: "nyc-s1" });
 const LOST = withFinding(FRA, "quorumLost", /s[12]/, { sinceMs: 600_000 });
 const FAILED = {
   atMs: 5,
@@ -62,6 +63,25 @@ it("tells an outage with its own duration, the dead server before it, and the ne
     "Server down: fra-s2; recovered after 13 min",
     "Quorum lost in fra; recovered after 3 min",
     "fra-s3 became the leader of fra",
+  ]);
+});
+
+it("tells a cut that is only possible", () => {
+  const window = new Window();
+  const subject = { kind: "link", between: ["ams", "nyc"] } as const;
+  window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 180);
+  expect(window.see(WAN, 60)).toEqual(["nyc unreachable from ams?; recovered after 3 min"]);
+});
+
+it("tells a dead datacenter once: from its first sign, and by its cause", () => {
+  const window = new Window();
+  const subject = { kind: "datacenter", name: "nyc" } as const;
+  window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 30);
+  for (const sentence of ["Down, or cut off.", "All are down."])
+    window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, sentence }), 30);
+  window.see(WAN, 60);
+  expect(window.stories.entriesOf("fra")).toMatchObject([
+    { fromMs: 0, sentence: "All are down.", state: "over" },
   ]);
 });
 
@@ -128,6 +148,6 @@ it("is saved with the report, and redacted with the agents' error texts", () => 
     expect(hidden).not.toContain(planted);
   }
   expect(hidden).toMatch(
-    /Can't tell whether x\w+ is healthy.*Leader not reached in x\w+; ongoing.*: failed/s,
+    /Can't tell whether ‹dc 1› is healthy.*Leader not reached in ‹dc 1›; ongoing.*dial tcp.*‹server \d›: failed/s,
   );
 });
