@@ -325,7 +325,7 @@ export class LintService implements LintQuestions {
   private proveFixes(name: string, wanted: readonly FindingKey[] | undefined): readonly FixedFinding[] {
     const { all, fresh } = this.filtered();
     const here = fresh.filter((finding) => finding.path === name);
-    const proof = new FixVerifier(this.session, this.refine);
+    const proof = new FixVerifier(this.session, this.refine, wanted !== undefined);
     const hasSafeLocalFix = ({ fix }: LintFinding): boolean =>
       fix?.isSafe === true && fix.edits.every((edit) => edit.path === name);
     if (wanted === undefined) return proof.together(here.filter(hasSafeLocalFix));

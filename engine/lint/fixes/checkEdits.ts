@@ -51,15 +51,20 @@ export function readForEdits(source: Source): ParsedFile {
 }
 
 /** Whether the edits, all in this file, make the declared changes and no others. */
-export function changesAsDeclared(before: ParsedFile, edits: readonly TextEdit[]): boolean {
-  if (!before.isWhole) return false;
+export function changesAsDeclared(before: ParsedFile, edits: readonly TextEdit[], isTyping = false): boolean {
+  if (!before.isWhole && !(isTyping && suitsBrokenFile(before.source, edits))) return false;
   const after = readForEdits(new Source(before.source.path, applyEdits(before.source.text, edits)));
-  if (!after.isWhole) return false;
+  if (before.isWhole && !after.isWhole) return false;
   const changes = edits.flatMap((edit) => edit.changes ?? []);
   const removed = without(before.settings, after.settings);
   const added = without(after.settings, before.settings);
   if (!accountForChanges(changes, removed, added)) return false;
   return before.parts.every((parts, index) => keepsOtherParts(edits, parts, after.parts[index] ?? []));
+}
+
+/** A broken file may hide a setting, so none is added. And only in HCL does the parser read on reliably. */
+function suitsBrokenFile({ path, text }: Source, edits: readonly TextEdit[]): boolean {
+  return languageOf(path, text) === "hcl" && edits.every((edit) => newKeys(edit).length === 0);
 }
 
 function allAssignments({ fragments, launches }: FileFacts): Assignment[] {

@@ -33,6 +33,8 @@ export class FixVerifier {
   constructor(
     private readonly session: FleetSession,
     private readonly refine: Refine,
+    /** The user picks each fix in a file that is being typed, and may lack a closing brace. */
+    private readonly isTyping = false,
   ) {
     this.sources = new Map(session.files().map(({ path, source }) => [path, source]));
     this.before = countsOf(refineAll(session, [], refine), new Map());
@@ -124,7 +126,7 @@ export class FixVerifier {
       if (source === undefined) return false;
       const textEdits = own.map((edit) => source.toTextEdit(edit));
       return (
-        changesAsDeclared(this.parsedFile(source), textEdits) &&
+        changesAsDeclared(this.parsedFile(source), textEdits, this.isTyping) &&
         !textEdits.some((edit) =>
           isSettingTaken(edit, this.session.fleet, (folder) => this.parsedFilesIn(folder)),
         )

@@ -137,3 +137,22 @@ function provenFixes(text: string) {
   const proven = new FixVerifier(session, (_, findings) => findings).each(session.findings());
   return [...proven].map(({ fix }) => fix);
 }
+
+it.each([`${SERVER}acl {\n  enabled = true\n`, `${SERVER.replace("8300", "8302")}ports {\n`])(
+  "offers the port fixes of a file with an unclosed brace only while it is typed: %#",
+  (text) => {
+    const titles = (content: string, isTyping: boolean): string[] => {
+      const session = createSession([["consul.hcl", content]], { rules: RULES });
+      const ofJoin = session
+        .findings()
+        .filter(({ line }) => line === 2)
+        .flatMap(alternativesOf);
+      return [...new FixVerifier(session, (_, all) => all, isTyping).each(ofJoin)].map(
+        ({ fix }) => fix.title,
+      );
+    };
+    expect(titles(text, true)).toContainEqual(expect.stringContaining("8301"));
+    expect(titles(text, true)).toEqual(titles(`${text}}\n`, false));
+    expect(titles(text, false)).toEqual([]);
+  },
+);
