@@ -217,3 +217,11 @@ export function cancellable<T>(
     }),
   );
 }
+
+/** Shows a notification while `work` runs. */
+export function withProgress<T>(title: string, work: () => Promise<T>): Thenable<T> {
+  return vscode.window.withProgress(
+    { location: vscode.ProgressLocation.Notification, title: withoutLinks(title) },
+    work,
+  );
+}

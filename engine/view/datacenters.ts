@@ -85,7 +85,12 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
   const name = shownDatacenter(view, servers[0] ?? 0);
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
-  const counts = [t`${running} of ${size}{1 server|# servers}`];
+  const unknown = servers.filter((id) => stateOf(states[id]) === "unknown").length;
+  const counts = [
+    unknown > 0
+      ? t`${size}{1 server|# servers}, ${unknown} unknown`
+      : t`${running} of ${size}{1 server|# servers}`,
+  ];
   if (leader === "") counts.push(summary?.mayHaveLeader ? t`no leader seen` : t`no leader`);
   if (clients.length > 0) counts.push(headCount({ ...group, ids: clients }, "client").join(", "));
   else if (view.info.poolType === "wan") counts.push(t`only servers seen`);

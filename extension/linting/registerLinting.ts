@@ -9,10 +9,10 @@ import { workspaceSeeds } from "../observe/sources.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { choosePool, noPool } from "../pools/poolPick.ts";
 import { requireNetwork } from "../pools/sessions.ts";
-import { askText } from "../quickInput.ts";
+import { askText, withProgress } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { lintingIsOff, readLintSettings } from "../settings.ts";
-import { showInformation, showWarning, withoutLinks } from "../showMessage.ts";
+import { showInformation, showWarning } from "../showMessage.ts";
 import {
   registerCodeLenses,
   registerCompletion,
@@ -128,22 +128,21 @@ async function checkJoin({ sessions, secrets, program }: Services, address: unkn
     throw noPool(t`This check needs a pool that is observed through its gossip port.`);
   const pool = await choosePool(gossip, undefined, sessions.inFront);
   if (pool === undefined) return;
-  const to = typeof address === "string" ? address : await askAddress(pool);
+  const to = typeof address === "string" ? address : await askAddress(sessions.stored.nameOf(pool));
   if (to === undefined) return;
   const keys = await secrets.keys(pool.id);
   const title = t`Asking ${seedText(pool)} and ${to}`;
-  const progress = { location: vscode.ProgressLocation.Notification, title: withoutLinks(title) };
-  const { code, text } = await vscode.window.withProgress(progress, () =>
+  const { code, text } = await withProgress(title, () =>
     runCommandLine(program, argumentsOf(pool, to, keys.length > 0), { keys }),
   );
 
   await (code === 0 ? showInformation(text) : showWarning(text));
 }
 
-function askAddress(pool: KnownPool): Thenable<string | undefined> {
+function askAddress(cluster: string): Thenable<string | undefined> {
   return askText({
     title: t`Check Join`,
-    prompt: t`Address that an agent of ${pool.name} would join, such as 10.1.0.4:8301`,
+    prompt: t`Address that an agent of ${cluster} would join, such as 10.1.0.4:8301`,
     validateInput: (value) => (value.trim() === "" ? t`Enter an address.` : undefined),
   });
 }

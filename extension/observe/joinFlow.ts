@@ -40,22 +40,23 @@ async function addGossipAddress(sessions: Sessions, api: KnownPool): Promise<Kno
 }
 
 async function joinPool(sessions: Sessions, pool: KnownPool, hasWan: boolean): Promise<void> {
-  const name = await askName(pool);
+  const cluster = sessions.stored.nameOf(pool);
+  const name = await askName(cluster);
   if (name === undefined) return;
   const answer = await cancellable(
-    t`Checking whether ${pool.name} can be joined. Nothing is joined yet`,
+    t`Checking whether ${cluster} can be joined. Nothing is joined yet`,
     (cancel) => sessions.planJoin(pool, name, cancel),
   );
   if (answer === undefined) return;
   if (!answer.ok) throw new Error(t`${answer.problem.message} ${answer.problem.advice}`);
   const { planned } = answer;
-  if (await hasConsent(pool, planned.plan, hasWan)) await sessions.join(pool, planned);
+  if (await hasConsent(cluster, planned.plan, hasWan)) await sessions.join(pool, planned);
   else await planned.drop();
 }
 
-function askName(pool: KnownPool): Thenable<string | undefined> {
+function askName(cluster: string): Thenable<string | undefined> {
   return askText({
-    title: t`Join ${pool.name} as Observer`,
+    title: t`Join ${cluster} as Observer`,
     prompt: t`Name under which all members will list this machine. Nothing is joined yet`,
     value: `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`,
     validateInput: (value) =>
@@ -67,19 +68,19 @@ function askName(pool: KnownPool): Thenable<string | undefined> {
  * Asks twice, so that no one joins by accident: a modal dialog with all consequences, then the pool's name.
  */
 async function hasConsent(
-  pool: KnownPool,
+  cluster: string,
   plan: { readonly name: string; readonly consequences: string },
   hasWan: boolean,
 ): Promise<boolean> {
   const wan = hasWan ? [t`The WAN pool admits only servers, so Lanekeeper observes it as a guest.`] : [];
   const detail = [...plan.consequences.split("\n"), ...wan].join("\n\n");
-  if (!(await askInDialog(t`Join ${pool.name} as ${plan.name}?`, detail, t`Continue…`))) return false;
+  if (!(await askInDialog(t`Join ${cluster} as ${plan.name}?`, detail, t`Continue…`))) return false;
   const typed = await askText({
-    title: t`Join ${pool.name} as ${plan.name}`,
-    prompt: t`Type the name of the pool, ${pool.name}, to join it now`,
-    validateInput: (value) => (value === pool.name ? undefined : t`To join, enter exactly ${pool.name}.`),
+    title: t`Join ${cluster} as ${plan.name}`,
+    prompt: t`Type “${cluster}” to join it now`,
+    validateInput: (value) => (value === cluster ? undefined : t`To join, enter exactly ${cluster}.`),
   });
-  return typed === pool.name;
+  return typed === cluster;
 }
 
 function forbidden(): string {

@@ -97,7 +97,7 @@ function attachedPools(sessions: Sessions): readonly KnownPool[] {
 
 /**
  * Sets the gossip key, or the token if the pool is observed through an API. An observed pool is attached
- * again.
+ * again, as a guest.
  */
 async function setKey(services: Services, row: TreeRow | undefined): Promise<void> {
   const { sessions, secrets } = services;
@@ -114,8 +114,10 @@ async function setKey(services: Services, row: TreeRow | undefined): Promise<voi
   const named = { ...pool, name: sessions.stored.nameOf(pool) };
   const stored = pool.api === undefined ? await typeKey(named, secrets) : await typeToken(named, secrets);
   if (stored === undefined) return;
-  if (sessions.get(pool.id)?.role === "guest") {
-    await sessions.detach(pool.id);
+
+  // A member learns a new key from its pool, but the pools that are read along with it don't.
+  if (sessions.get(pool.id) !== undefined) {
+    await detachPool(sessions, pool.id);
     await sessions.attach(pool);
   }
   showStatusMessage(stored);

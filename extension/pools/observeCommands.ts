@@ -8,6 +8,7 @@ import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
 import { addWay, observePool, observeThroughBastion } from "../observe/observeFlow.ts";
 import { workspaceSeeds } from "../observe/sources.ts";
+import { withProgress } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import type { PoolsView } from "../trees/views.ts";
 import { confirmRanges } from "../unmix/grantAccess.ts";
@@ -62,7 +63,9 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     if (about?.adds !== undefined) {
       const { pool, view } = statuses.clusterOf(about.poolId)?.main ?? {};
       if (pool === undefined || view === undefined) throw new Error(t`This pool has not answered yet.`);
-      return show(await addWay(services, { way: about.adds, pool, view }), { mayCoverFile: true });
+      const added = await addWay(services, { way: about.adds, pool, view });
+      const title = t`Reading ${sessions.stored.nameOf(pool)} through the new address`;
+      return added && withProgress(title, () => show(added, { mayCoverFile: true }));
     }
 
     const unreached = about?.asksVia === true ? sessions.get(namedId(about.poolId)) : undefined;

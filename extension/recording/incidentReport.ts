@@ -7,7 +7,8 @@ import { RECORDING_COMMANDS } from "../contributions.ts";
 import { writeInFolder } from "../documents.ts";
 import { onCommand } from "../log.ts";
 import { chooseCluster, noPool, type PoolArgument } from "../pools/poolPick.ts";
-import { pickOne } from "../quickInput.ts";
+import type { PoolSession } from "../pools/poolSession.ts";
+import { pickOne, withProgress } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
@@ -17,7 +18,7 @@ import { recordingFolder } from "./recordingCommands.ts";
 const SUMMARY = "incident.md";
 
 export function registerIncidentReport(services: Services): void {
-  const { sessions, histories, remediations } = services;
+  const { sessions } = services;
   onCommand(RECORDING_COMMANDS.report, async (about?: PoolArgument) => {
     const pools = sessions.list().map(({ pool }) => pool);
     const poolId = about?.poolId ?? (await chooseCluster(services, pools, undefined))?.id;
@@ -32,25 +33,32 @@ export function registerIncidentReport(services: Services): void {
     const isRedacted = await askRedaction(folder);
     if (isRedacted === undefined) return;
 
-    const progress = {
-      location: vscode.ProgressLocation.Window,
-      title: t`Writing the incident report`,
-    };
-    const { report, recording, redactor } = await vscode.window.withProgress(progress, () =>
-      replay(histories.entries(session), session.observation.sinceMs ?? 0, isRedacted),
-    );
-    const { runbooks, joinLines } = await remediations.of(poolId);
-    const name = nameAtMoment(report.incident?.view.atMs ?? session.view?.atMs ?? 0);
-    const [merge, ...others] = report.files(
-      { runbook: runbooks[0], lines: joinLines?.lines ?? [], isRedacted },
-      name,
-    );
-    const { clusterSummary } = await loadTools();
-    const text = [clusterSummary(stateOf(services, poolId), redactor), merge?.text ?? ""].join("\n");
-
-    await writeInFolder(folder, [{ name: SUMMARY, text }, ...others, { name, text: recording }]);
-    await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, SUMMARY));
+    await withProgress(t`Writing the incident report`, () => save(services, session, folder, isRedacted));
   });
+}
+
+async function save(
+  services: Services,
+  session: PoolSession,
+  folder: vscode.Uri,
+  isRedacted: boolean,
+): Promise<void> {
+  const { histories, remediations } = services;
+  const poolId = session.pool.id;
+  const fromMs = session.observation.sinceMs ?? 0;
+  const { report, recording, redactor } = await replay(histories.entries(session), fromMs, isRedacted);
+
+  const { runbooks, joinLines } = await remediations.of(poolId);
+  const name = nameAtMoment(report.incident?.view.atMs ?? session.view?.atMs ?? 0);
+  const [merge, ...others] = report.files(
+    { runbook: runbooks[0], lines: joinLines?.lines ?? [], isRedacted },
+    name,
+  );
+  const { clusterSummary } = await loadTools();
+  const text = [clusterSummary(stateOf(services, poolId), redactor), merge?.text ?? ""].join("\n");
+
+  await writeInFolder(folder, [{ name: SUMMARY, text }, ...others, { name, text: recording }]);
+  await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, SUMMARY));
 }
 
 function stateOf({ statuses }: Services, poolId: string) {

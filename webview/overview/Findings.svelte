@@ -72,7 +72,9 @@
           </span>
         {/each}
         {#if members.length > NAMED_MAX}<span>{t`and ${members.length - NAMED_MAX} more`}</span>{/if}
-        {#if !isOwn}<span>{t`in ${source.view.info.name}`}</span>{/if}
+        {#if !isOwn}<span>
+            {source.view.info.poolType === "wan" ? t`in the WAN pool` : t`in ${source.view.info.name}`}
+          </span>{/if}
         <span>
           {contact !== undefined && contact.atMs === undefined
             ? t`since before observing began at ${clockText(pool.log.fromMs)}`

@@ -64,5 +64,14 @@
       <Button label={t`Show Force-Leave Commands`} look="tool" needsPool onclick={showForceLeave} />
     </p>
   {/if}
+  {#if dashboard.pool.isLive && report.problems.some(({ cause }) => cause?.kind === "wrongKey")}
+    <p>
+      <Button
+        label={t`Set Gossip Key…`}
+        look="primary"
+        onclick={() => dashboard.send("poolCommand", { command: "setKey" })}
+      />
+    </p>
+  {/if}
   {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
 </section>

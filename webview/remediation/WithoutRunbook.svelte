@@ -3,7 +3,7 @@
   import { hasForceLeave } from "../../engine/base/products.ts";
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { liveAmong } from "../../engine/view/report/places.ts";
-  import { shareOf } from "../../engine/view/report/report.ts";
+  import { mergesIn, shareOf } from "../../engine/view/report/report.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
@@ -28,13 +28,18 @@
       ? []
       : [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) === "failed"),
   );
+
+  /** Another pool of the cluster may have merged. */
+  const name = $derived(
+    (mergesIn(dashboard.report).length === 0 && dashboard.statusOf(view.info.id)?.name) || view.info.name,
+  );
 </script>
 
 {#if findings.length > 0 && dashboard.whole}<Findings whole={dashboard.whole} {findings} />{/if}
 <section class="card remedy" aria-labelledby="remedies-title">
   <h2 id="remedies-title">{t`Separate any two sides`}</h2>
   {#if !hasMerge}
-    <p><Sentence text={view.census?.question?.sentence ?? t`No merge found in ${view.info.name}.`} /></p>
+    <p><Sentence text={view.census?.question?.sentence ?? t`No merge found in ${name}.`} /></p>
   {/if}
   <p class="quiet">
     {t`A runbook gives the steps in a safe order, says how long to wait, and how to undo each step. It
