@@ -66,7 +66,9 @@ export function memberRows(
 /** Merges are excluded, because each has a row of its own. */
 function warningsOf(whole: WholeCluster, { problems }: Report): Map<MemberId, Problem> {
   return marksOf(
-    problems.filter((each) => !isAboutMerge(each) && each.kind !== "returned"),
+    problems.filter(
+      (each) => !isAboutMerge(each) && each.kind !== "returned" && each.subject.kind !== "link",
+    ),
     whole,
   );
 }
@@ -83,7 +85,9 @@ export function attentionCount(whole: WholeCluster, report: Report, areMergesSho
     ...down.flatMap((each) => rowsNamedBy(each, whole)),
   ]);
   const isNameless = (problem: Problem): boolean =>
-    (problem.finding !== undefined || problem.status === "error") && rowsNamedBy(problem, whole).length === 0;
+    problem.subject.kind === "link" ||
+    ((problem.finding !== undefined || problem.status === "error") &&
+      rowsNamedBy(problem, whole).length === 0);
   return (
     rows.size +
     report.problems.filter((each) => (isAboutMerge(each) ? areMergesShown : isNameless(each))).length

@@ -6,7 +6,7 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import GroupCard from "./GroupCard.svelte";
   import { layoutOf } from "./layout.ts";
-  import { arrowPath, routePath, routesOf, startsAt, type Box } from "./lines.ts";
+  import { arrowPath, routePath, routesOf, startsAt, type Box, type Seat } from "./lines.ts";
   import LinkLabel from "./LinkLabel.svelte";
   import type { Link } from "./links.ts";
   import type { Picture } from "./picture.ts";
@@ -22,30 +22,37 @@
   let widthPx = $state(0);
   let windowPx = $state(0);
   let boxes = $state.raw<ReadonlyMap<string | undefined, Box>>(new Map());
+  let arrows = $state.raw<readonly string[]>([]);
   const freePx = $derived(picture.cards.length > 1 ? windowPx - REST_OF_PAGE_PX : 0);
   const heightPx = $derived(Math.max(HEIGHT_MIN_PX, freePx));
   const layout = $derived(layoutOf(picture.cards, { widthPx, heightPx }));
   const routes = $derived(routesOf(picture));
 
-  /** The boxes of groups, labels and members, from the picture's top left corner. */
-  function measure(): typeof boxes {
+  /** Finds the groups, the labels, and the ends of arrows, from the picture's top left corner. */
+  function measure(): void {
     const { x, y } = element.getBoundingClientRect();
-    return new Map(
-      [...element.querySelectorAll<HTMLElement>("[data-anchor]")].map((each) => {
-        const { left, top, right, bottom } = each.getBoundingClientRect();
-        return [
-          each.dataset["anchor"],
-          { left: left - x, top: top - y, right: right - x, bottom: bottom - y },
-        ];
-      }),
-    );
+    const boxOf = (part: Element): Box => {
+      const { left, top, right, bottom } = part.getBoundingClientRect();
+      return { left: left - x, top: top - y, right: right - x, bottom: bottom - y };
+    };
+    const seatOf = (key: string): Seat | undefined => {
+      const dot = element.querySelector(`[data-dot="${CSS.escape(key)}"]`);
+      return dot?.firstElementChild ? { dot: boxOf(dot), glyph: boxOf(dot.firstElementChild) } : undefined;
+    };
+
+    const anchors = [...element.querySelectorAll<HTMLElement>("[data-anchor]")];
+    boxes = new Map(anchors.map((each) => [each.dataset["anchor"], boxOf(each)]));
+    arrows = picture.suspicions.flatMap(({ from, to }) => {
+      const [start, end] = [from, to].map(seatOf);
+      return start && end ? arrowPath(start, end) : [];
+    });
   }
 
   // A ResizeObserver also fires once initially, after the browser's next layout.
   $effect(() => {
     if (layout.cells.length === 1 && picture.suspicions.length === 0) return undefined;
 
-    const observer = new ResizeObserver(() => (boxes = measure()));
+    const observer = new ResizeObserver(measure);
     observer.observe(element);
     return () => observer.disconnect();
   });
@@ -91,9 +98,6 @@
         d={routePath(route, boxes)}
       />
     {/each}
-    {#each picture.suspicions as { from, to }, at (at)}
-      {@const [start, end] = [boxes.get(from), boxes.get(to)]}
-      {#if start && end}<path class="arrow" d={arrowPath(start, end)} />{/if}
-    {/each}
+    {#each arrows.slice(0, picture.suspicions.length) as d, at (at)}<path class="arrow" {d} />{/each}
   </svg>
 </div>

@@ -8,13 +8,11 @@
     state: MemberState;
     isServer?: boolean;
     leader?: Dot["leader"];
-    /** The key that arrows use to locate this glyph. */
-    anchor?: string;
   }
-  let { state, isServer = false, leader, anchor }: Props = $props();
+  let { state, isServer = false, leader }: Props = $props();
 </script>
 
-<svg class="glyph" viewBox="-15 -15 30 30" aria-hidden="true" data-anchor={anchor}>
+<svg class="glyph" viewBox="-15 -15 30 30" aria-hidden="true">
   {#if isServer}<rect class="layer-server" x="-13" y="-13" width="26" height="26" rx="6" />{/if}
   <path class="layer-{state}" d={shapePath(state, 0, 0, state === "failed" ? 6 : 7.5)} />
   {#if leader !== undefined}<text class="star" x="15" y="-9">{LEADERS[leader].star}</text>{/if}

@@ -60,7 +60,11 @@
     >
       {card.title}
     </button>
-    <span class="quiet group-counts">{counts}</span>
+    <span class="quiet group-counts">
+      {#if isTall}
+        {#each counts.split(/(?<= · )/) as part, at (at)}<span>{part}</span>{/each}
+      {:else}{counts}{/if}
+    </span>
   </div>
   {#if card.flag !== undefined}
     {@const kind = TONE_KINDS[card.flag.tone]}
@@ -80,12 +84,13 @@
           class={["dot", { "is-warned": isWarned, "is-hidden": !filter.matches(view, id) }]}
           tabindex={index === 0 ? 0 : -1}
           title={text}
+          data-dot={dot.key}
           aria-expanded={isSelected(dot)}
           data-vscode-context={memberMenu(dot)}
           onclick={() => selectMember(dot)}
           {onkeydown}
         >
-          <Glyph {state} isServer={dot.isServer} leader={dot.leader} anchor={dot.key} />
+          <Glyph {state} isServer={dot.isServer} leader={dot.leader} />
           <span class="unseen">{text}</span>
           {#if names !== "none"}
             <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>

@@ -72,6 +72,8 @@ const NAME_PX = { min: 64, max: 220, perLetter: 6.5, padding: 8, height: 28 };
 const TALL_PX = 200;
 /** A member with its name beside it. */
 const LIST_ROW_PX = 24;
+/** Its mark, and the lane for arrows. */
+const LIST_MARK_PX = 30;
 /** What a box needs for its border and its title. */
 const FRAME = { widthPx: 18, heightPx: 42 };
 const CROWD_PX = { min: 14, max: 400, share: 0.55, margins: 8 };
@@ -123,7 +125,7 @@ function namingOf({ ids, dots, crowd }: Card, { widthPx, heightPx, glyphPx }: Ro
     return { names: "below", columns: Math.ceil(count / rows) };
   }
 
-  const rows = rowsOf(LIST_ROW_PX + namePx);
+  const rows = rowsOf(LIST_MARK_PX + namePx);
   return {
     names: rows * LIST_ROW_PX <= heightPx ? "beside" : "none",
     columns: Math.ceil(count / rows),

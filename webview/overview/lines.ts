@@ -71,8 +71,36 @@ export function routePath(route: Route, boxes: ReadonlyMap<string | undefined, B
 
 const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.19 };
 
-/** An arc from one dot to another that bends upwards, where it covers no name. It ends with an arrowhead. */
-export function arrowPath(from: Box, to: Box): string {
+/** A member's button, with its name, and the mark in it. */
+export interface Seat {
+  readonly dot: Box;
+  readonly glyph: Box;
+}
+
+/** The free room to the left of a mark that has a name. */
+const LANE_PX = 10;
+
+/** An arc where no name is in its way, or else a way between the names. */
+export function arrowPath(from: Seat, to: Seat): string {
+  const { dot, glyph } = to;
+  const hasName = dot.right - glyph.right > LANE_PX;
+  const isNameBelow = dot.bottom - glyph.bottom > LANE_PX;
+  return !hasName || (isNameBelow && from.dot.top === dot.top)
+    ? arcPath(from.glyph, glyph)
+    : pathBetweenNames(from, to);
+}
+
+/** Along the edges of the buttons, and into the mark from its left. */
+function pathBetweenNames(from: Seat, to: Seat): string {
+  const [, y1] = centerOf(from.glyph);
+  const [, y2] = centerOf(to.glyph);
+  const gapY = y1 > y2 ? to.dot.bottom : to.dot.top;
+  const way = `M${from.glyph.left} ${y1}H${from.dot.left}V${gapY}H${to.dot.left}V${y2}H${to.glyph.left}`;
+  return `${way}m-4 -4l4 4l-4 4`;
+}
+
+/** It bends upwards, and ends with an arrowhead. */
+function arcPath(from: Box, to: Box): string {
   const [x1, y1] = centerOf(from);
   const [x2, y2] = centerOf(to);
   const length = Math.hypot(x2 - x1, y2 - y1) || 1;

@@ -218,6 +218,6 @@ function wanWords({ subject, status }: Problem): Pick<Link, "label" | "detail"> 
   if (subject.kind === "sides") return { label: t`split`, detail: "" };
   return {
     label: status === "error" ? t`unreachable` : t`unreachable?`,
-    detail: placesOf(subject).join(" → "),
+    detail: placesOf(subject).join(" ↔ "),
   };
 }

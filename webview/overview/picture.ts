@@ -1,7 +1,7 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
 import { datacenterLine } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { marksOf, problemsAt } from "../../engine/view/report/places.ts";
+import { marksOf, problemsAt, rowsNamedBy } from "../../engine/view/report/places.ts";
 import { toneOf, type Problem, type Report, type Tone } from "../../engine/view/report/report.ts";
 import type { MemberId, PoolView, StateCounts } from "../../engine/view/view.ts";
 import type { ClusterPool, WholeCluster } from "../../engine/view/wholeCluster.ts";
@@ -73,7 +73,7 @@ export function pictureOf(whole: WholeCluster, report: Report): Picture {
       isDown,
       problems,
       tone: toneOf(problems),
-      flag: problems.find(({ subject }) => subject.kind !== "sides" && subject.kind !== "link"),
+      flag: problems.find((problem) => isFlagOf(group, problem, whole)),
       dots,
       crowd: crowdOf(group, dots),
       warnings,
@@ -96,6 +96,16 @@ export function pictureOf(whole: WholeCluster, report: Report): Picture {
     links,
     suspicions: suspicionsOf(cards),
   };
+}
+
+/** A side doesn't wear the trouble of the other's members. In a split, each only seems to have failed. */
+function isFlagOf({ by, view, ids }: Group, problem: Problem, whole: WholeCluster): boolean {
+  const { kind } = problem.subject;
+  if (kind === "sides" || kind === "link") return false;
+  if (kind !== "members" || by === "datacenter") return true;
+
+  const rows = new Set(rowsNamedBy(problem, whole));
+  return by !== "split" && ids.some((id) => rows.has(whole.rowOf({ view, id }) ?? -1));
 }
 
 /** A merge replaces a question about the same sides, and the WAN pool's copy of a merge within one datacenter. */

@@ -61,7 +61,7 @@ describe("a federation", () => {
 
   it.each<[Subject, string, string]>([
     [{ kind: "datacenter", name: "west" }, "outage", "west"],
-    [{ kind: "link", between: ["east", "west"] }, "doubt", "east → west"],
+    [{ kind: "link", between: ["east", "west"] }, "doubt", "east ↔ west"],
   ])("colours only what is cut off: %o", (subject, west, detail) => {
     const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1:failed" });
     const { picture, links } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
@@ -73,7 +73,7 @@ describe("a federation", () => {
     const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1" });
     const subject = { kind: "link", between: ["north", "west"] } as const;
     const { links, dots } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
-    expect(links).toEqual(["east north well", "east west well", "north west broken north → west"]);
+    expect(links).toEqual(["east north well", "east west well", "north west broken north ↔ west"]);
     expect(dots).toContain("west-s1: server, alive");
   });
 
