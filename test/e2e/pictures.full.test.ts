@@ -80,21 +80,28 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.screenshot("readme-rules");
   });
 
-  it("of a test cluster in which a member fails", async () => {
+  it("of a federation with a broken link", async () => {
     await workbench.run("Lanekeeper: Detach from Pool");
     await workbench.run("View: Close All Editors");
     await workbench.run("Lanekeeper: Start Test Cluster…");
-    await workbench.row("Two Consul datacenters, and a Serf cluster").click();
-    await workbench.row("33 alive").first().waitFor();
+    await workbench.choice("Custom…").click();
+    await workbench.quickInput.getByText("NAME=SERVERS+CLIENTS").waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("fra=3+6,ams=3+3,nyc=3+3");
+    await workbench.answer();
+    await workbench.choice("Consul in simulated time").click();
+    await workbench.choice("Encrypted with").click();
+    await workbench.row("21 alive").first().waitFor();
+    await workbench.page.setViewportSize({ width: 1440, height: 900 });
+
     await workbench.run("Lanekeeper: Inject Fault…");
-    await workbench.quickInput.locator("input.input").first().fill("dc1-client-3");
-    await workbench.row("dc1-client-3").first().waitFor();
-    await workbench.page.keyboard.press("Enter");
-    await workbench.row("dc1-client-3 is stopped").first().click();
-    await workbench.row("until you clear it").first().click();
-    const dashboard = await workbench.webview(".foot");
-    await dashboard.locator(".headline", { hasText: "dc1-client-3 of dc1 has failed" }).waitFor();
-    await workbench.row("dc1-client-3 failed").first().waitFor();
-    await workbench.screenshot("readme-cluster");
+    await workbench.quickInput.getByText("nyc", { exact: true }).first().click();
+    await workbench.choice("nyc is cut off from").click();
+    await workbench.choice("until you clear it").click();
+    const dashboard = await workbench.webview(".drawing");
+    await dashboard.locator(".link-label:not(.kind-well)").first().waitFor();
+    await dashboard.locator(".link-label.kind-broken .link-state").first().click();
+    await dashboard.locator(".incidents", { hasText: "nyc unreachable; ongoing" }).waitFor();
+    await workbench.page.mouse.move(0, 0);
+    await workbench.screenshot("readme-federation");
   });
 });
