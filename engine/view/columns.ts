@@ -111,8 +111,16 @@ function emptyColumn({ array: Column, holds, width = 1 }: ColumnKind, capacity: 
   return holds === "duration" ? column.fill(NaN) : column;
 }
 
+/** The first of the ids, if they have no gaps. Such rows can be copied in one piece, which is many times faster. */
+export function startOfRun(ids: Uint32Array): number | undefined {
+  const [first] = ids;
+  return ids.every((id, at) => id - at === first) ? first : undefined;
+}
+
 /** A copy of the rows with these ids, in that order. */
 export function pickRows(from: MemberColumns, ids: Uint32Array): MemberColumns {
+  if (startOfRun(ids) === 0) return copyColumns(from, ids.length);
+
   const to = allocateColumns(ids.length);
   for (const [name, { width = 1 }] of COLUMN_LIST) {
     const source = from[name];

@@ -8,6 +8,7 @@ import {
   copyColumns,
   eachColumn,
   putRows,
+  startOfRun,
   type ColumnKind,
   type MemberColumns,
   type Numbers,
@@ -69,7 +70,17 @@ function changedCoordinates(
 
 function changedColumns(old: MemberColumns, { count, rows: { ids, columns } }: ViewDelta): MemberColumns {
   if (ids.length === 0 && old.name.length >= count) return old;
-  return eachColumn((kind, name) => changedColumn(kind, old[name], ids, columns[name], count));
+
+  const start = old.name.length;
+  const areAllNew = startOfRun(ids) === start && start + ids.length === count;
+  return eachColumn((kind, name) => {
+    if (!areAllNew) return changedColumn(kind, old[name], ids, columns[name], count);
+
+    const { width = 1 } = kind;
+    const longer = copyColumn(kind, old[name], count);
+    longer.set(columns[name].subarray(0, width * ids.length), width * start);
+    return longer;
+  });
 }
 
 /**
