@@ -22,8 +22,10 @@
     findings: readonly LiveProblem[];
     /** The problem of the report's step. If it is a merge, its buttons are there. */
     lead?: Problem | undefined;
+    /** Folds the evidence. */
+    isBrief?: boolean;
   }
-  let { whole, findings, lead }: Props = $props();
+  let { whole, findings, lead, isBrief = false }: Props = $props();
   const { view, own } = $derived(whole);
 
   const FINDINGS_MAX = 5;
@@ -95,7 +97,7 @@
         </p>{/if}
       {#if problem !== lead || !isMerge(finding)}<FindingButtons {finding} {whole} />{/if}
       {#if evidence.length > 0}
-        <details class="quiet" open={isAboutHealth(finding)}>
+        <details class="quiet" open={isAboutHealth(finding) && !isBrief}>
           <summary>{t`Evidence`}</summary>
           <ul>
             {#each evidence as line, at (at)}<li><Sentence text={line} /></li>{/each}

@@ -6,7 +6,7 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Findings from "./Findings.svelte";
 
-  let { problems }: { problems: readonly Problem[] } = $props();
+  let { problems, isBrief = false }: { problems: readonly Problem[]; isBrief?: boolean } = $props();
 
   const { whole, report } = $derived(dashboard);
   const findings = $derived(liveAmong(problems));
@@ -15,4 +15,4 @@
 {#each problems.filter(({ live }) => live === undefined) as { sentence }, at (at)}
   <p><Sentence text={sentence} /></p>
 {/each}
-{#if whole && findings.length > 0}<Findings {findings} {whole} lead={report.problems[0]} />{/if}
+{#if whole && findings.length > 0}<Findings {findings} {whole} {isBrief} lead={report.problems[0]} />{/if}

@@ -57,7 +57,7 @@
       {#each accounts as account, at (at)}<li>{account}</li>{/each}
     </ul>
   {/if}
-  <Problems {problems} />
+  <Problems {problems} isBrief />
   <p class="offers-row">
     {#if canPing(view) && liveAmong(problems).length === 0}
       <Button
