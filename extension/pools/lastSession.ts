@@ -38,17 +38,11 @@ export function registerLastSession({ sessions, workspaceState, log }: Services)
     );
   };
 
-  const offerToJoin = async (pool: KnownPool): Promise<void> => {
-    const notice = t`Your observer stopped when the window closed. Lanekeeper now observes ${sessions.stored.nameOf(pool)} as a guest.`;
-    if (await askInNotification(notice, t`Join Again…`))
-      await vscode.commands.executeCommand(COMMANDS.joinPool, { poolId: pool.id });
-  };
-
   const attach = async (pool: KnownPool): Promise<void> => {
     // A workspace's settings may have changed a pool's ranges since the user confirmed them.
     const trustedRanges = sessions.originOf(pool.id) === undefined ? pool.confirmedCidrs : [];
     await sessions.attach({ ...pool, confirmedCidrs: ranges[pool.id] ?? trustedRanges });
-    if (joined.includes(pool.id)) void offerToJoin(pool);
+    if (joined.includes(pool.id)) void offerToJoin(pool.id, sessions.stored.nameOf(pool));
   };
 
   const resume = async (pools: readonly KnownPool[], asks: boolean): Promise<void> => {
@@ -87,4 +81,10 @@ export function registerLastSession({ sessions, workspaceState, log }: Services)
       store();
     }),
   );
+}
+
+async function offerToJoin(poolId: string, cluster: string): Promise<void> {
+  const notice = t`Your observer stopped when the window closed. Lanekeeper now observes ${cluster} as a guest.`;
+  if (await askInNotification(notice, t`Join Again…`))
+    await vscode.commands.executeCommand(COMMANDS.joinPool, { poolId });
 }

@@ -74,19 +74,30 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     // VS Code passes the focused row to the button in the view's title, which always means a new pool.
     const isNew = about === undefined || "contextValue" in about || ["", ALL_POOLS].includes(about.poolId);
     if (isNew) return show(await askAndObserve());
-    return show(await observeAgain(namedId(about.poolId)), { mayCoverFile: true });
+
+    const isResumed = about.wasDetached === true && sessions.get(about.poolId) !== undefined;
+    return show(isResumed ? about.poolId : await observeAgain(namedId(about.poolId)), { mayCoverFile: true });
   });
-  // With `ranges`, the user has clicked a label that names them.
-  onCommand(INCLUDE_MEMBERS, ({ poolId, ranges }: PoolArgument & { readonly ranges?: readonly string[] }) => {
-    if (ranges === undefined) return confirmRanges(sessions, poolId);
-    const { leftOut = [] } = statuses.get(poolId) ?? {};
-    const offered = ranges.filter((range) => leftOut.includes(range));
-    return offered.length === 0 ? undefined : sessions.allow(poolId, offered);
-  });
+  onCommand(INCLUDE_MEMBERS, (about: RangesArgument) => includeMembers(services, about));
   onCommand(COMMANDS.addPool, async () => show(await askAndObserve()));
   onCommand(COMMANDS.checkPool, async (about?: PoolArgument) =>
     show(await askAndObserve(stoppedPool(about?.poolId))),
   );
+}
+
+interface RangesArgument extends PoolArgument {
+  /** Set if the user has clicked a label that names them. */
+  readonly ranges?: readonly string[];
+}
+
+async function includeMembers(
+  { sessions, statuses }: Services,
+  { poolId, ranges }: RangesArgument,
+): Promise<void> {
+  if (ranges === undefined) return confirmRanges(sessions, poolId);
+  const { leftOut = [] } = statuses.get(poolId) ?? {};
+  const offered = ranges.filter((range) => leftOut.includes(range));
+  if (offered.length > 0) await sessions.allow(poolId, offered);
 }
 
 /** The id of the main pool of this pool's cluster. Waits for the pool's first answer, which reveals the cluster. */

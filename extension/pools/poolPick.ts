@@ -16,6 +16,8 @@ export interface PoolArgument {
 
 /** For *Observe Pool…*: reaches the pool through a bastion, or adds a way into its cluster. */
 export interface ObserveArgument extends PoolArgument {
+  /** Its row said “not observed”. Just after a reload, it may have been resumed before the click arrives. */
+  readonly wasDetached?: boolean;
   readonly asksVia?: boolean;
   readonly adds?: Addition["way"];
 }

@@ -66,7 +66,7 @@ export function detachedRow(pool: KnownPool): TreeRow {
     icon: "detached",
     contextValue: "pool.detached",
     poolId: pool.id,
-    click: [COMMANDS.observePool, { poolId: pool.id }],
+    click: [COMMANDS.observePool, { poolId: pool.id, wasDetached: true }],
     tooltip: t`Click to observe ${pool.name} at ${seedText(pool)}.`,
   };
 }

@@ -64,7 +64,7 @@ export class MemberPool extends GuestPool {
     super({ ...options, bindIp: identity.address.ip, ownMember: identity.address });
     const { info, seed, confirmed } = options;
     // With one keyring for both, the guest follows a key rotation too.
-    const { keyring, label = "" } = options.security;
+    const { keyring, label } = options.security;
     this.identity = identity;
     this.seed = seed;
     this.contact = new MemberContact(this.observer.contact, identity.name);

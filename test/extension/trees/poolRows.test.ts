@@ -116,7 +116,10 @@ it("leaves members outside the allowed ranges to the dashboard", () => {
 });
 
 it("observes a pool on a click", () => {
-  expect(detachedRow(pool).click).toEqual(["lanekeeper.pool.observe", { poolId: pool.id }]);
+  expect(detachedRow(pool).click).toEqual([
+    "lanekeeper.pool.observe",
+    { poolId: pool.id, wasDetached: true },
+  ]);
 });
 
 it("counts in the badge each member that is down, and a merge once", () => {

@@ -1,6 +1,7 @@
 /** Which changes of a member make an event, and which happened before we heard of it. */
 import { expect, it, describe } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
+import { memoryOf } from "../../../../engine/observe/client/connection/poolMemory.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/tags.ts";
 import { type PoolInfo, memberRow, stateOf } from "../../../../engine/view/view.ts";
@@ -58,7 +59,9 @@ describe("members that only Serf remembers", () => {
 
   it("lists members that Serf still remembers and memberlist has forgotten, from the first answer on", () => {
     const info = { id: "p", name: "p", kind: "serf", poolType: "lan", environment: "unknown" } as const;
-    const observer = new Observer({ ...info, attach: "shadow", encrypted: false });
+    const observer = new Observer({ ...info, attach: "shadow", encrypted: false }, undefined, undefined, [
+      "gone",
+    ]);
     const [meta, versions] = [new Uint8Array(0), [1, 5, 2, 2, 5, 4] as const];
     const alive = {
       name: "a",
@@ -82,6 +85,7 @@ describe("members that only Serf remembers", () => {
         ({ name, state }) => `${name} ${state}`,
       );
       expect(states).toEqual(["a alive", "dead-1 failed", "dead-2 failed", "gone left"]);
+      expect(memoryOf(view, "10.1.0.1", []).observers).toEqual(["gone"]);
       expect(Array.from(view.reporters[0]?.states ?? [], stateOf)).toEqual([
         "alive",
         "failed",
