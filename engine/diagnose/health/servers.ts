@@ -136,7 +136,9 @@ export function whyNoLeader({ raft, tolerance, running, down, states }: Servers)
 
 export function serversIn(states: States): Servers[] {
   if (states.members.length === 0) return [withoutMembers("", states.raft, states)];
-  const byName = groupBy(states.members, clusterName);
+  // An observer has no datacenter, and would pass for a cluster without servers.
+  const agents = states.members.filter(({ agent }) => agent.isObserver !== true);
+  const byName = groupBy(agents, clusterName);
   const untagged = (byName.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
   const clusters = [...byName].filter(([, members]) => members.some(isPresent));
 

@@ -1,6 +1,7 @@
 /** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. */
 import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked } from "../../view/federation.ts";
+import { isObserver } from "../../view/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
 import { isTest, type FindingRow } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
@@ -144,8 +145,10 @@ export function rangesLeftOut({ pool, view }: Session, parts: readonly Session[]
   const count = views.reduce((sum, each) => sum + each.count, 0);
   const before = leftOut.get(pool);
   if (before?.count === count) return before.ranges;
-  const ips = views.flatMap(({ count, columns, strings }) =>
-    Array.from({ length: count }, (_, id) => strings[columns.ip[id] ?? 0] ?? ""),
+  const ips = views.flatMap((each) =>
+    [...Array(each.count).keys()]
+      .filter((id) => !isObserver(each, id))
+      .map((id) => each.strings[each.columns.ip[id] ?? 0] ?? ""),
   );
   const ranges = missingRanges(ips, pool.confirmedCidrs);
   leftOut.set(pool, { count, ranges });

@@ -1,7 +1,7 @@
 /** Turns pseudonyms, which all look alike, into `‹dc 1›` or `‹server 2›`. It gets only what is redacted already. */
 import { t } from "../../base/message.ts";
-import { isServer } from "../../view/datacenters.ts";
-import { memberDatacenter, memberName, type PoolView } from "../../view/view.ts";
+import { isServer, shownDatacenter } from "../../view/datacenters.ts";
+import { memberName, type PoolView } from "../../view/view.ts";
 
 const PSEUDONYM = /\bx[0-9a-f]{8}\b/g;
 
@@ -29,7 +29,7 @@ function nounsIn(views: readonly PoolView[]): Map<string, string> {
     for (let id = 0; id < view.count; id += 1) {
       const [node = ""] = memberName(view, id).split(".");
       nouns.set(node, isServer(view, id) ? t`server` : t`member`);
-      nouns.set(memberDatacenter(view, id), t`dc`);
+      nouns.set(shownDatacenter(view, id), t`dc`);
     }
   return nouns;
 }
