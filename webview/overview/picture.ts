@@ -98,11 +98,11 @@ export function pictureOf(whole: WholeCluster, report: Report): Picture {
   };
 }
 
-/** A side doesn't wear the trouble of the other's members. In a split, each only seems to have failed. */
+/** A box doesn't wear the names of another's members. In a split, each side only seems to have failed. */
 function isFlagOf({ by, view, ids }: Group, problem: Problem, whole: WholeCluster): boolean {
-  const { kind } = problem.subject;
-  if (kind === "sides" || kind === "link") return false;
-  if (kind !== "members" || by === "datacenter") return true;
+  const { subject } = problem;
+  if (subject.kind !== "members") return subject.kind !== "sides" && subject.kind !== "link";
+  if (by === "datacenter") return subject.datacenters.length <= 1;
 
   const rows = new Set(rowsNamedBy(problem, whole));
   return by !== "split" && ids.some((id) => rows.has(whole.rowOf({ view, id }) ?? -1));
