@@ -123,6 +123,8 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, security.url(TYPED));
     await enterSecret("Without an ACL token", security.readingToken);
+
+    workbench.setForMachine({ "workbench.hover.delay": 0 });
     const tooltip = workbench.page.locator(".monaco-hover", { hasText: `${security.url(TYPED)}: read from` });
     await workbench.until(tooltip, async () => {
       await workbench.page.mouse.move(0, 0);

@@ -31,6 +31,12 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
       if (ANIMATED.test(name)) frames.push(frame);
     });
 
+    await workbench.run("Lanekeeper: Set Key or Token…");
+    await workbench.notice("A test cluster doesn't need it").waitFor();
+    await workbench.run("Lanekeeper: Delete Test Cluster");
+    const leftOver = workbench.page.locator(".statusbar-item", { hasText: /Separating|alive/ });
+    await expect.poll(() => leftOver.allInnerTexts(), { timeout: PATIENCE_MS }).toEqual([]);
+
     if (look !== "dark") return;
     const pixels = frames.flatMap((frame) => UPNG.toRGBA8(UPNG.decode(new Uint8Array(frame).buffer)));
     const animated = UPNG.encode(

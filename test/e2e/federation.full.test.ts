@@ -2,7 +2,7 @@
 import { execFile, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -69,6 +69,22 @@ function observeOnce(...words: string[]): Promise<{ code: number; text: string }
 const isAsked = (name: string): boolean => agents.get(name)?.log().includes(`from=${HERE}`) === true;
 const foot = (text: string): Promise<void> => page.locator(".foot", { hasText: text }).waitFor();
 const topRows = () => workbench.page.locator('.monaco-list-row[aria-level="1"]', { hasText: "east" });
+
+/** Every text that these elements have from now on, however briefly. */
+async function textsOf(frame: Frame, selector: string): Promise<() => Promise<string[]>> {
+  const texts = await frame.evaluateHandle((wanted) => {
+    const seen = new Set<string>();
+    const note = () =>
+      seen.add([...document.querySelectorAll(wanted)].map((each) => each.textContent).join());
+    new MutationObserver(note).observe(document.body, {
+      subtree: true,
+      childList: true,
+      characterData: true,
+    });
+    return note();
+  }, selector);
+  return () => texts.evaluate((seen) => [...seen]);
+}
 
 async function clickMenu(title: string): Promise<void> {
   const item = workbench.page.locator(".context-view .action-label", { hasText: title });
@@ -150,8 +166,11 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     // Long enough to read each of the five servers once.
     await pause(26_000);
     expect(["east-s2", "west-s1", "north-s1"].filter(isAsked)).toEqual(["east-s2"]);
+    const boxes = await textsOf(page, ".group-title");
     await page.getByRole("button", { name: new RegExp(`^Contact Members in .*${WEST}.0/24`) }).click();
     await eventually("a request to west", () => Promise.resolve(isAsked("west-s1")));
+    await page.locator(".headline h2", { hasText: "east, north and west is healthy" }).waitFor();
+    expect(await boxes()).toEqual(["east,north,west"]);
   });
 
   it("takes the voters from an API of the same cluster, in the same row", async () => {
@@ -174,6 +193,8 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     expect(await axeFindings(page)).toEqual([]);
     await workbench.screenshot("federation-west-dead");
     await page.getByRole("button", { name: /^west-s1: .*failed/ }).click();
+    await page.locator(".selected .details", { hasText: "west-s1" }).waitFor();
+    await page.getByRole("tab", { name: "Members" }).click();
     await page.getByRole("row", { name: /west-s1.*failed/, selected: true }).waitFor();
     await page.locator(".details", { hasText: "west-s1" }).waitFor();
     await workbench.screenshot("federation-members");
@@ -220,6 +241,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
 
   it("is observed again after a reload, with its key, its ranges and its API", async () => {
     await workbench.reload();
+    const bar = await textsOf(workbench.page.mainFrame(), ".statusbar-item[id*=lanekeeper]");
     await topRows().filter({ hasText: "west unreachable" }).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
@@ -229,6 +251,8 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       await topRows().count(),
       await page.getByRole("button", { name: /^Contact Members in/ }).count(),
     ]).toEqual([1, 0]);
+    expect((await bar()).filter((text) => text.trim().endsWith("alive"))).toEqual([]);
+    await page.getByRole("button", { name: "Leader of east and north: passed" }).waitFor();
     await workbench.screenshot("federation-reloaded");
   });
 
@@ -269,6 +293,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     agents.set("east-c9", client);
     await page.getByRole("button", { name: /^east-c9: / }).waitFor();
 
+    const boxes = await textsOf(page, ".group-title");
     await topRows().filter({ hasText: "north and west" }).click({ button: "right" });
     await clickMenu("Join as Observer");
     await workbench.page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
@@ -278,7 +303,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     });
     await dialog.getByRole("button", { name: "Continue…" }).click();
     await workbench.page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
-    await workbench.quickInput.locator("input.input").first().fill("east LAN");
+    await workbench.quickInput.locator("input.input").first().fill("east, north and west");
     await workbench.answer();
     await page.getByText("joined as an observer").waitFor();
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
@@ -287,6 +312,59 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await foot("1 suspect");
     await workbench.screenshot("federation-joined");
     client.signal("SIGCONT");
-    await page.getByRole("button", { name: /^north-s1: / }).waitFor();
+    expect(await boxes()).toEqual(["east,north,west"]);
+  });
+
+  it("pings while joined, and saves a report that doesn't ask for a gossip address", async () => {
+    await page.getByRole("button", { name: /^east-s3: / }).click();
+    await page.getByRole("button", { name: "Ping", exact: true }).click();
+    await workbench.notice("east-s3 answered over TCP").waitFor();
+
+    await workbench.run("Lanekeeper: Save Incident Report…");
+    await workbench.choice("Redacted").click();
+    await workbench.page.locator(".tab", { hasText: "incident.md" }).waitFor();
+    const [saved = ""] = readdirSync(folder).filter((name) => name.startsWith("incident-"));
+    const text = readFileSync(path.join(folder, saved, "incident.md"), "utf8");
+    expect(text).toMatch(/not checked: run “Check Pool Health”.*‹dc \d› unreachable; ongoing/s);
+    expect(text).not.toMatch(/\b(east|north|west|quorum)\b/);
+  });
+
+  it("says after a reload that it is a guest again", async () => {
+    await workbench.run("View: Close All Editors");
+    await workbench.reload();
+    await workbench.notice("now observes east, north and west as a guest").waitFor();
+    await topRows().filter({ hasText: "west unreachable" }).click();
+    page = await workbench.webview(".drawing");
+    await page.getByRole("button", { name: "north-s1: leader" }).waitFor();
+  });
+
+  it("refuses to check a join without an address", async () => {
+    await workbench.run("Lanekeeper: Check Join…");
+    await workbench.quickInput.getByText("would join").waitFor();
+    await workbench.page.keyboard.press("Enter");
+    await workbench.quickInput.getByText("Enter an address.").waitFor();
+    await workbench.answer("Escape");
+  });
+
+  it("asks for the new key after a rotation, and calls no server down for it", async () => {
+    const next = randomBytes(32).toString("base64");
+    await start("west", WEST, 1, 0);
+    await page.getByRole("button", { name: /^west-s1: .*alive/ }).waitFor();
+    for (const step of [`-install=${next}`, `-use=${next}`, `-remove=${key}`])
+      await eventually("the keyring to change", async () =>
+        agents
+          .get("east-s1")
+          ?.command("keyring", step)
+          .catch(() => undefined),
+      );
+
+    await page.getByRole("group", { name: "north" }).getByText("1 server, 1 unknown").waitFor();
+    await workbench.screenshot("federation-old-key");
+    await page.getByRole("button", { name: "Set Gossip Key…" }).click();
+    await workbench.quickInput.locator('input[type="password"]').fill(next);
+    await workbench.answer();
+    await page.getByRole("button", { name: "north-s1: leader, alive" }).waitFor();
+    expect(await page.locator(".dot", { hasText: "observer" }).count()).toBe(0);
+    await workbench.screenshot("federation-new-key");
   });
 });

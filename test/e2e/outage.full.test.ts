@@ -176,7 +176,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     const preview = await workbench.webview(".rules pre");
     await workbench.screenshot("outage-1-rules");
     expect(await preview.locator(".rules").innerText()).toMatch(/federation.*8302/s);
-    await workbench.run("View: Close Editor");
+    await preview.getByRole("tab", { name: "Overview" }).click();
     page = await workbench.webview(".drawing");
   });
 

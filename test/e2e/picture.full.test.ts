@@ -101,6 +101,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await headline(page, "east is healthy");
     // Nothing is sent to another subnet until the user allows it.
     await page.getByRole("button", { name: `Contact Members in ${LOOPBACK}.2.0/24` }).click();
+    await headline(page, "east and west is healthy");
     await page.locator(".link-label.kind-well").waitFor();
     await look(page, "federation");
 
