@@ -112,7 +112,8 @@ export class FederatedPools<Own extends Session> {
 
   /** The pools that owe an answer: they are being asked for the first time, or answered an earlier watch. */
   awaitedBy(named: Own): PoolAddress[] {
-    const isKnown = ({ pool }: Wanted): boolean => this.sessions.memoryOf(pool.id) !== undefined;
+    const isKnown = ({ pool, addresses }: Wanted): boolean =>
+      addresses.length > 0 && this.sessions.memoryOf(pool.id) !== undefined;
     return this.withoutReader(named)
       .filter(({ tries, problem, wanted }) => tries > 0 && (problem === undefined || isKnown(wanted)))
       .map(({ wanted }) => wanted.pool);
