@@ -69,7 +69,7 @@ export function routePath(route: Route, boxes: ReadonlyMap<string | undefined, B
   return `M${x1} ${y1}${intoLane}${outOfLane}H${x2}`;
 }
 
-const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.19 };
+const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.5 };
 
 /** A member's button, with its name, and the mark in it. */
 export interface Seat {
@@ -80,14 +80,17 @@ export interface Seat {
 /** The free room to the left of a mark that has a name. */
 const LANE_PX = 10;
 
-/** An arc where no name is in its way, or else a way between the names. */
+/** The most direct way that crosses no name. */
 export function arrowPath(from: Seat, to: Seat): string {
   const { dot, glyph } = to;
   const hasName = dot.right - glyph.right > LANE_PX;
   const isNameBelow = dot.bottom - glyph.bottom > LANE_PX;
-  return !hasName || (isNameBelow && from.dot.top === dot.top)
-    ? arcPath(from.glyph, glyph)
-    : pathBetweenNames(from, to);
+  if (!hasName || (isNameBelow && from.dot.top === dot.top)) return arcPath(from.glyph, glyph);
+
+  const footOf = (box: Box): Box => ({ ...box, top: box.bottom });
+  if (isNameBelow && dot.top - from.dot.bottom > LANE_PX) return arcPath(footOf(from.dot), glyph, 0);
+  if (isNameBelow && from.dot.top - dot.bottom > LANE_PX) return arcPath(from.glyph, footOf(dot), 0);
+  return pathBetweenNames(from, to);
 }
 
 /** Along the edges of the buttons, and into the mark from its left. */
@@ -100,19 +103,23 @@ function pathBetweenNames(from: Seat, to: Seat): string {
 }
 
 /** It bends upwards, and ends with an arrowhead. */
-function arcPath(from: Box, to: Box): string {
+function arcPath(from: Box, to: Box, bendPx = ARROW.bendPxMax): string {
   const [x1, y1] = centerOf(from);
   const [x2, y2] = centerOf(to);
   const length = Math.hypot(x2 - x1, y2 - y1) || 1;
-  const bend = (x2 < x1 ? -1 : 1) * Math.min(ARROW.bendShareMax, ARROW.bendPxMax / length);
+  const bend = (x2 < x1 ? -1 : 1) * Math.min(ARROW.bendShareMax, bendPx / length);
   const viaX = (x1 + x2) / 2 + bend * (y2 - y1);
   const viaY = (y1 + y2) / 2 - bend * (x2 - x1);
-  const radius = (to.right - to.left) / 2 + ARROW.gapPx;
-  const towardsVia = (x: number, y: number, distance: number, turn = 0): string => {
+
+  const radiusOf = ({ top, bottom }: Box): number => (bottom - top) / 2 + ARROW.gapPx;
+  const towardsVia = (x: number, y: number, distance: number, turn = 0): [number, number] => {
     const angle = Math.atan2(viaY - y, viaX - x) + turn;
-    return `${x + distance * Math.cos(angle)} ${y + distance * Math.sin(angle)}`;
+    return [distance * Math.cos(angle), distance * Math.sin(angle)];
   };
-  const tip = towardsVia(x2, y2, radius);
-  const barb = (side: 1 | -1): string => towardsVia(x2, y2, radius + ARROW.headPx, side * ARROW.headRadians);
-  return `M${towardsVia(x1, y1, radius)}Q${viaX} ${viaY} ${tip}M${barb(-1)}L${tip}L${barb(1)}`;
+  const [startX, startY] = towardsVia(x1, y1, radiusOf(from));
+  const [tipX, tipY] = towardsVia(x2, y2, radiusOf(to));
+  const tip = `${x2 + tipX} ${y2 + tipY}`;
+  const barb = (side: 1 | -1): string =>
+    `M${tip}l${towardsVia(x2, y2, ARROW.headPx, side * ARROW.headRadians).join(" ")}`;
+  return `M${x1 + startX} ${y1 + startY}Q${viaX} ${viaY} ${tip}${barb(-1)}${barb(1)}`;
 }
