@@ -20,6 +20,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.federations": t`the names of federations`,
   "lanekeeper.attachedPools": t`the pools of the last session`,
   "lanekeeper.attachedRanges": t`the IP ranges of the last session`,
+  "lanekeeper.joinedPools": t`the pools that were joined`,
   "lanekeeper.poolMemories": t`remembered members`,
   "lanekeeper.quietPools": t`pools without notifications`,
   "lanekeeper.meantPools": t`which datacenters are one pool`,

@@ -3,9 +3,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterEach, expect, it } from "vitest";
+import { textOf } from "../../engine/base/message.ts";
+import { entryText } from "../../engine/view/incidents/story.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
+import { Stories } from "../../extension/pools/stories.ts";
 import { StoredState } from "../../extension/storedState.ts";
+import { reportOn } from "../engine/view/judged.ts";
 import { Editor, Memento, Secrets } from "../support/vscode/editor.ts";
+import { poolOf } from "../webview/overview/scenes.ts";
 import { listening, STORED, User } from "./user.ts";
 
 const POOL = "lan/127.93.1.1:7946";
@@ -14,6 +19,9 @@ const sample = JSON.parse(readFileSync(path.join(STORED, "vscode-workspace-state
   string,
   unknown
 >;
+const federation = JSON.parse(
+  readFileSync(path.join(STORED, "vscode-federation.json"), "utf8"),
+) as typeof sample;
 const workspace = { ...sample, "lanekeeper.quietPools": [POOL] };
 /** Without pools of a last session, so that no editor here can have a reason to ask the sample's address. */
 const unasked = { ...workspace, "lanekeeper.attachedPools": [] };
@@ -53,6 +61,28 @@ it("shows a cluster with two ways in as one row, and removes both with their sec
 
   await editor.run("lanekeeper.pool.remove");
   expect([await editor.rows("lanekeeper.pools"), await editor.secrets.get(token)]).toEqual([[], undefined]);
+});
+
+it("calls a federation by its name of before", async () => {
+  const editor = open(demo, { workspace: { ...unasked, ...federation } });
+  expect(await editor.rows("lanekeeper.pools")).toContain("dc1 and dc2: not observed · 127.93.1.1:7946");
+});
+
+it("goes on with the story of before, and ends its open incident", () => {
+  const stories = new Stories(new Memento(federation));
+  const servers = [
+    { cluster: "dc1", size: 3, running: 3, leader: "dc1-s3", mayFail: 1, areFollowersRead: true },
+  ];
+  const healthy = reportOn({ ...poolOf("lan", { dc1: "dc1-s1 dc1-s2 dc1-s3" }), servers });
+  for (let seconds = 1_200; seconds < 1_320; seconds += 5) stories.follow(POOL, [], healthy, seconds * 1_000);
+
+  expect(stories.entriesOf(POOL).map((entry) => textOf(entryText(entry)))).toEqual([
+    "Quorum lost in dc1; recovered after 3 min",
+    "dc1-s3 became the leader of dc1",
+    "Not watched for 10 min",
+    "Server down: dc1-s2; recovered within 4 min",
+    "Not watched for 3 min",
+  ]);
 });
 
 it("remembers which pools were observed last", async () => {
@@ -102,27 +132,30 @@ it("leaves secrets of a newer release alone, and says why the pool cannot be rea
   expect(await storage.get(`lanekeeper.token.${POOL}`)).toBeUndefined();
 });
 
-it.each(Object.entries({ ...workspace, ...global }))("keeps %s with a version", async (entry, value) => {
-  const said: string[] = [];
-  const memento = new Memento({ [entry]: value });
-  const state = new StoredState(memento, (message) => said.push(message));
-  expect(state.get(entry)).toEqual(value);
-  await state.update(entry, value);
-  // As it was before, so that release 0.1.0 can read it again.
-  expect(memento.get(entry)).toEqual(value);
-  expect(memento.get("lanekeeper.versions")).toEqual({ [entry]: 1 });
+it.each(Object.entries({ ...workspace, ...federation, ...global }))(
+  "keeps %s with a version",
+  async (entry, value) => {
+    const said: string[] = [];
+    const memento = new Memento({ [entry]: value });
+    const state = new StoredState(memento, (message) => said.push(message));
+    expect(state.get(entry)).toEqual(value);
+    await state.update(entry, value);
+    // As it was before, so that release 0.1.0 can read it again.
+    expect(memento.get(entry)).toEqual(value);
+    expect(memento.get("lanekeeper.versions")).toEqual({ [entry]: 1 });
 
-  const versions = { [entry]: 2 };
-  const newer = new Memento({ [entry]: "something new", "lanekeeper.versions": versions });
-  const kept = new StoredState(newer, (message) => said.push(message));
-  expect(said).toEqual([
-    expect.stringMatching(/^A newer version of Lanekeeper saved [a-z ]+\. Update the extension/),
-  ]);
-  expect(kept.get(entry, "nothing")).toBe("nothing");
-  await kept.update(entry, value);
-  expect(kept.get(entry)).toEqual(value);
-  expect([newer.get(entry), newer.get("lanekeeper.versions")]).toEqual(["something new", versions]);
-});
+    const versions = { [entry]: 2 };
+    const newer = new Memento({ [entry]: "something new", "lanekeeper.versions": versions });
+    const kept = new StoredState(newer, (message) => said.push(message));
+    expect(said).toEqual([
+      expect.stringMatching(/^A newer version of Lanekeeper saved [a-z ]+\. Update the extension/),
+    ]);
+    expect(kept.get(entry, "nothing")).toBe("nothing");
+    await kept.update(entry, value);
+    expect(kept.get(entry)).toEqual(value);
+    expect([newer.get(entry), newer.get("lanekeeper.versions")]).toEqual(["something new", versions]);
+  },
+);
 
 it("works beside what a newer release stored, and changes none of it", async () => {
   const entries = Object.keys(workspace);
