@@ -153,8 +153,9 @@ function byUrgency(a: Problem, b: Problem): number {
   );
 }
 
-/** A missing server or leader comes before any client. */
-function rankOfKind({ kind }: Problem): number {
+/** A missing server or leader comes before any client, and packet loss before the suspicions that it may cause. */
+function rankOfKind({ kind, finding }: Problem): number {
+  if (kind === "doubt" && finding?.kind === "packetLoss") return PROBLEM_KINDS.indexOf("failed");
   return PROBLEM_KINDS.indexOf(kind === "serverLeft" || kind === "election" ? "serverCrashed" : kind);
 }
 

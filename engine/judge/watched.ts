@@ -35,20 +35,15 @@ export function gatherWatched(cluster: WholeCluster): Gathered {
   const isExplained = (place: Place): boolean => cuts.some((cut) => explains(cut, place));
 
   const uncut = cluster.pools.filter(({ view }) => !cuts.some(({ wan }) => wan === view));
-  const splits = uncut.flatMap(splitOf);
-  const unexplained = uncut.filter(
-    ({ view, isStale }) =>
-      !isStale && ![...found, ...splits].some(({ pool, kind }) => pool === view && kind !== "doubt"),
-  );
   const gaps = cluster.pools.flatMap((pool) => gapsOf(pool, cluster));
   return {
     reasons: [
       ...found,
-      ...splits,
+      ...uncut.flatMap(splitOf),
       ...gaps,
       ...memberStates(cluster, isExplained),
       ...offWan(cluster, isExplained),
-      ...unexplained.flatMap((pool) => unsteadyIn(pool, cluster)),
+      ...uncut.flatMap((pool) => unsteadyIn(pool, cluster)),
     ],
     seen: seenInCluster(cluster),
   };
@@ -107,7 +102,13 @@ function hasLostOne(side: Reporter, other: Reporter): boolean {
 const REFUTED_SHARE_MAX = 0.02;
 
 /** A suspicion is refuted within a second. Between two of them, a pool that loses half its packets looks healthy. */
-function unsteadyIn({ view, nowMs }: ClusterPool, cluster: WholeCluster): Reason[] {
+function unsteadyIn(pool: ClusterPool, cluster: WholeCluster): Reason[] {
+  const { view, nowMs, isStale } = pool;
+  const hasCause = cluster.findings.some(
+    (each) => each.view === view && each.finding.certainty !== "possible",
+  );
+  if (isStale || hasCause || splitOf(pool).length > 0) return [];
+
   const refuted = refutedIds(view, nowMs);
   const ids = [
     ...(refuted.length > REFUTED_SHARE_MAX * view.count ? refuted : []),

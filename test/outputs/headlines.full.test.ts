@@ -14,6 +14,10 @@ const RESTLESS: Readonly<Record<string, number>> = {
   // Each of three crashes is told, before they count as flapping.
   "sfo-server-1 keeps crashing and restarting": 10,
   "sfo-client-1 keeps crashing and restarting": 10,
+  // The loss is named first, and the cut once members are declared failed.
+  "all packets from sfo to fra, ams, nyc and 1 more are lost": 4,
+  "all packets from sfo-server-1 to all members are lost": 4,
+  "all packets from sfo-client-1 to all members are lost": 4,
   // Until the member is declared failed, it looks as if only UDP were blocked.
   "sfo-server-1 advertises an unreachable address": 4,
   "sfo-client-1 advertises an unreachable address": 4,
@@ -22,6 +26,9 @@ const RESTLESS: Readonly<Record<string, number>> = {
 /** Gossip takes these in its stride. A datacenter's members all pause at once, so they don't miss each other. */
 const HARMLESS =
   /runs slow|arrive twice|out of order|over 400 bytes|client-1 leaves|^sfo is overloaded|^(20 % of the )?packets between sfo and/;
+
+/** It shows only when two members have picked that one for a push/pull, which can take many minutes. */
+const BY_CHANCE = /^TCP to/;
 
 const changesAfter = (fault: Fault): string[] => headlinesAfter({ fault }, DATACENTERS, WATCHED_S);
 
@@ -38,7 +45,7 @@ describe.each(["sfo", "sfo-server-1", "sfo-client-1"])("the headline after a fau
   it.each(faults)("settles on the right place when %s", (text, fault) => {
     const changes = changesAfter(fault);
     expect(changes.length, changes.join("\n")).toBeLessThanOrEqual(RESTLESS[text] ?? CHANGES_MAX);
-    if (HARMLESS.test(text)) return;
+    if (HARMLESS.test(text) || (BY_CHANCE.test(text) && changes.length === 0)) return;
 
     expect(changes.at(-1)).toContain(who);
     expect(changes.join("\n")).not.toMatch(/fra|ams|nyc|syd|quorum/);

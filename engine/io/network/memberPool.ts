@@ -47,12 +47,6 @@ export class MemberPool extends GuestPool {
   private readonly identity: JoinIdentity;
   private readonly seed: Address;
   private readonly contact: MemberContact;
-  /** An answer to the guest would end the silence too early, while the member's own table still accuses everybody. */
-  protected override show(event: GuestEvent): void {
-    if (this.hasWithdrawn || event.kind === "poolProblems" || !this.contact.isAway(wallMs()))
-      super.show(event);
-  }
-
   private ticking: NodeJS.Timeout | undefined;
   private reading: NodeJS.Timeout | undefined;
   private hasWithdrawn = false;
@@ -132,6 +126,12 @@ export class MemberPool extends GuestPool {
   private tick(): void {
     if (!this.hasWithdrawn && this.contact.tick(wallMs(), this.member.traffic.packetsIn)) this.read();
     this.notify();
+  }
+
+  /** An answer to the guest would end the silence too early, while the member's own table still accuses everybody. */
+  protected override show(event: GuestEvent): void {
+    if (this.hasWithdrawn || event.kind === "poolProblems" || !this.contact.isAway(wallMs()))
+      super.show(event);
   }
 
   private handleSerf(event: SerfEvent): void {
