@@ -132,7 +132,10 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     // On a busy machine it may have failed before it goes on.
     await workbench.until(log.getByText("memberRefuted web-3"), async () => {
       agents[2]?.signal("SIGSTOP");
-      await workbench.row("web-3 suspect").first().waitFor();
+      await workbench
+        .row(/web-3 (suspect|failed)/)
+        .first()
+        .waitFor();
       agents[2]?.signal("SIGCONT");
       await workbench.row("4 alive").first().waitFor();
     });
