@@ -43,9 +43,6 @@ export interface DashboardTarget extends Omit<PageTarget, "page"> {
   readonly keepsFocus?: boolean;
 }
 
-/** While a slow window has so many states of the cluster to catch up with, it gets no more. The next replaces them all. */
-const STATES_ON_THE_WAY_MAX = 6;
-
 export class DashboardPanel {
   /** `loading` until the page has asked for its first snapshot: anything pushed earlier would be lost. */
   private state: "loading" | "ready" | "closed" = "loading";
@@ -54,7 +51,6 @@ export class DashboardPanel {
   private result: ShownResult | undefined;
   private sentRemediation = "";
   private sentPools = "";
-  private readonly statesOnTheWay = new Set<Push>();
   private sentSession: PoolSession | undefined;
   private federation = new FederationFeed();
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
@@ -154,7 +150,6 @@ export class DashboardPanel {
 
     // The rest of the cluster comes first, or the page would judge this pool alone for a moment.
     this.sentPools = "";
-    this.statesOnTheWay.clear();
     this.sendRelated(new FederationFeed());
     this.sendPools();
 
@@ -218,7 +213,7 @@ export class DashboardPanel {
     if (this.recording !== undefined) return;
     const pools = this.services.statuses.list();
     this.showTitle(pools.find(({ id }) => id === this.poolId));
-    if (this.state !== "ready" || this.statesOnTheWay.size >= STATES_ON_THE_WAY_MAX) return;
+    if (this.state !== "ready") return;
     if (this.pastMs === undefined) this.sendRelated(this.federation);
     const text = JSON.stringify(pools);
     if (text === this.sentPools) return;
@@ -336,10 +331,7 @@ export class DashboardPanel {
   private push(push: Push): void {
     if (this.state === "closed" || !this.panel.visible) return;
     const posted = encodePush(push);
-    if (push.kind === "pools" || push.kind === "federation") this.statesOnTheWay.add(push);
-    void this.post({ kind: "push", push: posted, checksum: checksumOf(posted) }).finally(() =>
-      this.statesOnTheWay.delete(push),
-    );
+    void this.post({ kind: "push", push: posted, checksum: checksumOf(posted) });
   }
 
   private async post(message: FromExtension): Promise<void> {
