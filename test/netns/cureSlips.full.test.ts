@@ -247,7 +247,7 @@ describeScene(
     await clusters.settle();
     const user = new TiredUser(clusters);
     await user.operator.follow(clusters.observeCommand, 8, "Step 3");
-    const copy = /delete their disks\..*? on each of its clients: `(.*?)`/.exec(user.text)?.[1];
+    const copy = /delete their disks\..*? on all its clients: `(.*?)`/.exec(user.text)?.[1];
     expect(await user.on("b9", copy ?? "false")).toMatch(/^exit 0/);
     await user.operator.follow("lanekeeper unmix next unmix --done 3", 16);
     await clusters.systemctl("b9", "start");

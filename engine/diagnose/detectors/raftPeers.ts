@@ -39,7 +39,7 @@ export const sharedRaft: Detector = {
         certainty: isMerged ? "certain" : "likely",
         sentence: isMerged
           ? msg`One Raft cluster has servers of ${own.name} and of ${name}.`
-          : msg`Raft lists servers of ${own.name} and of ${name}, but whether they share it is not yet known.`,
+          : msg`Raft lists servers of ${own.name} and of ${name}. Whether they share it is not yet known.`,
         evidence: [msg`${raft.from}: ${listed(own.servers)} of ${own.name}, ${listed(servers)} of ${name}`],
         raft: isMerged ? "merged" : "undecided",
         members,

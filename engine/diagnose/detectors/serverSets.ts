@@ -245,7 +245,7 @@ const RAFT_STATES: Readonly<Record<RaftState, Sentence>> = {
   oneSide: msg`One side's Raft names only its own servers, but Raft was not read on all the others.`,
   strayPeer: msg`Their Raft clusters look separate, but one has a peer whose side is unknown.`,
   apart: msg`Their Raft clusters are separate, as of these lists.`,
-  undecided: msg`Raft lists servers of both, but whether they share it is not yet known.`,
+  undecided: msg`Raft lists servers of both. Whether they share it is not yet known.`,
   merged: msg`One Raft configuration names servers of both.`,
 };
 

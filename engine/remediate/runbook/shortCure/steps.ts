@@ -92,7 +92,7 @@ const copy: Step = {
   title: msg`Copy Raft, now`,
   instruction: (journal) =>
     joinMessages([
-      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Work as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, make another copy.`,
+      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Work as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, copy again.`,
       journal.case.poolKind === "nomad" ? msg`Also copy \`alloc\` on clients: the merge can delete it.` : "",
     ]),
   why: msg`The leader replaces the other side's data with its own. Raft keeps two snapshots, and takes a new one every few minutes.`,
@@ -135,7 +135,7 @@ const COPY_DISKS = 'cp -ax "${DATA_DIR:?}/alloc" "$DATA_DIR/alloc.copy-$(date +%
 function taskLossText(journal: Journal): Message | undefined {
   if (journal.case.poolKind !== "nomad" || journal.decision === undefined) return undefined;
   const { leaving } = decided(journal);
-  return msg`${leaving} will end allocations newer than its snapshot, and delete their disks. Copy them now, on each of its clients: \`${COPY_DISKS}\``;
+  return msg`${leaving} will end allocations newer than its snapshot, and delete their disks. Copy them now, on all its clients: \`${COPY_DISKS}\``;
 }
 
 /** Whether the leaving side may have writes that a new snapshot would keep. */
