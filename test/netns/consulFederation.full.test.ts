@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
-import { eventually, skip } from "../support/agents/agents.ts";
+import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Drive } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
@@ -84,14 +84,22 @@ describe.skipIf(isSkipped)("two federated datacenters that should not be", () =>
     const leaders = new Leaderless(consul);
     await drive.run("watch", 600_000);
     const longest = await leaders.end();
-    expect(drive.ran).toEqual(["isolate: cut gossip", "rollingRestart: forgetWan"]);
+    const canForceLeave = isConsulFrom(1, 11);
+    expect(drive.ran).toEqual([
+      "isolate: cut gossip",
+      ...(canForceLeave
+        ? ["forceLeave: forceLeave a", "forceLeave: forceLeave b"]
+        : ["rollingRestart: forgetWan"]),
+    ]);
     expect(Math.max(longest.dc1, longest.dc2)).toBeLessThan(15_000);
     await drive.run("end");
     for (const host of SERVERS) {
       const site = host.startsWith("a") ? "dc1" : "dc2";
-      expect([...(await consul.statuses(host, "-wan")).keys()].sort()).toEqual(
-        WAN_NAMES.filter((name) => name.endsWith(site)),
+      const statuses = await consul.statuses(host, "-wan");
+      const remaining = [...statuses.keys()].filter(
+        (name) => !canForceLeave || statuses.get(name) !== "left",
       );
+      expect(remaining.sort()).toEqual(WAN_NAMES.filter((name) => name.endsWith(site)));
       expect((await consul.consul(host, "catalog", "datacenters")).stdout.trim()).toBe(site);
     }
   });
