@@ -12,7 +12,7 @@ const PATIENCE_MS = 300_000;
  * In each round, the agent is paused until it has failed, and then runs until everybody lists everybody as alive.
  * Returns the members that anybody declared failed.
  */
-export async function flap(pool: MergedPool, rounds: number): Promise<string[]> {
+export async function flap(pool: MergedPool, atLeastMs = 0): Promise<string[]> {
   const first = await pool.agent(1);
   const agents = [first, ...(await Promise.all(range(2, AGENTS).map((index) => pool.agent(index))))];
   const failed = new Set<string>();
@@ -35,7 +35,8 @@ export async function flap(pool: MergedPool, rounds: number): Promise<string[]> 
     );
   await untilWhole();
   const flapping = pool.theirs("a10");
-  for (let round = 0; round < rounds; round += 1) {
+  const endMs = Date.now() + atLeastMs;
+  do {
     flapping.signal("SIGSTOP");
     await eventually(
       "a10 to fail",
@@ -45,7 +46,7 @@ export async function flap(pool: MergedPool, rounds: number): Promise<string[]> 
     flapping.signal("SIGCONT");
     await pause(6_000);
     await untilWhole();
-  }
+  } while (Date.now() < endMs);
   for (const agent of agents) for (const name of failedSince(agent)) failed.add(name);
   return [...failed].sort();
 }

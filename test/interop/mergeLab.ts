@@ -38,8 +38,8 @@ export class Lab {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.watches.map(({ pool }) => pool.detach()));
-    await Promise.all(this.agents.map((agent) => agent.stop()));
+    await Promise.all(this.watches.splice(0).map(({ pool }) => pool.detach()));
+    await Promise.all(this.agents.splice(0).map((agent) => agent.stop()));
   }
 }
 

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { BEGINNING_MS } from "../../engine/diagnose/evidence/arrivals.ts";
 import { findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
@@ -11,16 +11,15 @@ import { lists } from "./mergeLab.ts";
 
 const lab = new MeetingLab();
 const folder = mkdtempSync(path.join(tmpdir(), "lk-origins-"));
-afterAll(async () => {
-  await lab.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const lacksSerf = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const lacksNomad = skip("interop", findAgent("nomad") !== undefined, "nomad is not here");
 const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 
 describe.skipIf(lacksSerf)("in a pool of Serf agents without tags", () => {
+  afterAll(() => lab.stop());
+
   it.concurrent("a pool that its own member joined is certain", async () => {
     const [own, others] = await Promise.all([lab.serfPool("1.0", "a", 4), lab.serfPool("1.1", "b", 3)]);
     const watch = await lab.watchFor(20_000, `${LOOPBACK}.1`, 7946);
@@ -67,6 +66,8 @@ describe.skipIf(lacksSerf)("in a pool of Serf agents without tags", () => {
 });
 
 describe.skipIf(lacksNomad)("in a Nomad region", () => {
+  afterAll(() => lab.stop());
+
   it.concurrent("another cluster of the same region is certain", async () => {
     const [own, others] = await Promise.all([
       lab.nomadCluster("9.0", "global", ["p1", "p2"]),
@@ -91,7 +92,10 @@ describe.skipIf(lacksNomad)("in a Nomad region", () => {
 });
 
 describe.skipIf(lacksConsul)("in a Consul datacenter", () => {
-  it.concurrent("another cluster of the same name in the same subnet is certain", async () => {
+  // Together, these scenes would run 21 agents, and starve them on a busy machine.
+  afterEach(() => lab.stop());
+
+  it("another cluster of the same name in the same subnet is certain", async () => {
     const [own, others] = await Promise.all([
       lab.consulCluster("6.0", "v", 3, 1),
       lab.consulCluster("6.1", "w", 3, 1),
@@ -101,7 +105,7 @@ describe.skipIf(lacksConsul)("in a Consul datacenter", () => {
     await expectMerge(watch, others);
   });
 
-  it.concurrent("clients that find each other before they find a server are none", async () => {
+  it("clients that find each other before they find a server are none", async () => {
     const [own, clients] = await Promise.all([
       lab.consulCluster("11.0", "s", 1, 2),
       lab.consulCluster("11.1", "c", 0, 3),
@@ -111,7 +115,7 @@ describe.skipIf(lacksConsul)("in a Consul datacenter", () => {
     await expectQuiet(watch, 45_000);
   });
 
-  it.concurrent("new servers in another subnet that take over from the old ones are none", async () => {
+  it("new servers in another subnet that take over from the old ones are none", async () => {
     const own = await lab.consulCluster("7.0", "blue", 3, 1);
     const watch = await lab.watchFor(20_000, `${LOOPBACK}.7`, 8301, [`${LOOPBACK}.8.0/24`]);
     const green: RunningAgent[] = [];

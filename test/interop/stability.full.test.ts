@@ -14,5 +14,5 @@ afterAll(() => pool.stop());
 runAheadOfOtherWork();
 
 it.skipIf(isSkipped)("a mixed pool of 50 stays stable for ten minutes", { timeout: 1_200_000 }, async () => {
-  expect(await flap(pool, 43)).toEqual(["a10"]);
+  expect(await flap(pool, 600_000)).toEqual(["a10"]);
 });

@@ -25,6 +25,6 @@ it.skipIf(isSkipped)(
   "among 10 agents and 40 members of ours, only the one that flaps is declared failed",
   { timeout: 600_000 },
   async () => {
-    expect(await flap(pool, 1)).toEqual(["a10"]);
+    expect(await flap(pool)).toEqual(["a10"]);
   },
 );

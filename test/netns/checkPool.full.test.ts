@@ -53,6 +53,18 @@ async function check(
 }
 
 describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 300_000 }, () => {
+  // Gossip keeps the addresses of failed members for only 30 s, so this runs before the others take the CPU.
+  it("finds a split by asking the members that are listed as failed", { concurrent: false }, async () => {
+    const pool = await startPool();
+    const [near, far] = [HOSTS.slice(0, 3), HOSTS.slice(3)];
+    const from = (hosts: string[]): string =>
+      `ip saddr { ${hosts.map((host) => pool.lab.ip(host)).join(", ")} }`;
+    await Promise.all(HOSTS.map((host) => pool.lab.drop(host, from(near.includes(host) ? far : near))));
+    await pool.everywhere(HOSTS, "two halves", (host) => pool.alive(host, near.includes(host) ? near : far));
+    const checked = await check(pool, ["a1"]);
+    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["split"] });
+  });
+
   it("calls a healthy pool healthy, and leaves no member and no error behind", async () => {
     const pool = await startPool();
     const checked = await check(pool, ["a1"]);
@@ -75,17 +87,6 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     await pool.lab.drop("a3", "udp length > 400");
     const checked = await check(pool, ["a1"]);
     expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["largePacketsDropped a3"] });
-  });
-
-  it("finds a split by asking the members that are listed as failed", async () => {
-    const pool = await startPool();
-    const [near, far] = [HOSTS.slice(0, 3), HOSTS.slice(3)];
-    const from = (hosts: string[]): string =>
-      `ip saddr { ${hosts.map((host) => pool.lab.ip(host)).join(", ")} }`;
-    await Promise.all(HOSTS.map((host) => pool.lab.drop(host, from(near.includes(host) ? far : near))));
-    await pool.everywhere(HOSTS, "two halves", (host) => pool.alive(host, near.includes(host) ? near : far));
-    const checked = await check(pool, ["a1"]);
-    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["split"] });
   });
 
   it("finds the member that missed a new key", async () => {

@@ -66,6 +66,8 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
     it.each([false, true])("has a frozen side, and is cut in panic (ACLs: %s)", async (hasAcls) => {
       const clusters = await startMerged("lkdf", { ...FROZEN, hasAcls });
       await untilVoters(clusters, 6);
+      // Raft takes no snapshot until a write has followed the last promotion.
+      await eventually("a write", () => clusters.put("b", "b1", "promoted"));
       await setLink(clusters, "blocked");
       for (const site of SITES) await expect.poll(() => clusters.leader(site), PATIENCE).toBeUndefined();
 

@@ -336,10 +336,9 @@ export class MergedClusters {
       : ["-XPUT", "-d", site, `${this.url}/kv/${key}`];
   }
 
-  async put(site: Site, host: string, key: string): Promise<boolean> {
-    return (
-      (await this.lab.exec(host, "curl", [...this.curlWords(site), ...this.writeWords(site, key)])).code === 0
-    );
+  async put(site: Site, host: string, key: string, ...flags: string[]): Promise<boolean> {
+    const words = [...this.curlWords(site), ...flags, ...this.writeWords(site, key)];
+    return (await this.lab.exec(host, "curl", words)).code === 0;
   }
 
   private securityOf(site: Site): Security {
@@ -371,9 +370,14 @@ export class MergedClusters {
       () => `a write: ${this.lab.log(host).slice(-900)}`,
       () => this.put(site, host, "app/db_url"),
     );
-    await eventually("old keys", () => this.put(site, host, `${site}/old/[1-${this.scene.keys[site]}].`));
+
+    // Raft commits parallel writes together. One by one, thousands would take many minutes.
+    const count = this.scene.keys[site];
+    const flags = count > 1_000 ? ["--parallel"] : [];
+    await eventually("old keys", () => this.put(site, host, `${site}/old/[1-${count}].`, ...flags));
+
     if (!this.scene.aged.includes(site)) return;
-    if (this.scene.keys[site] < AGED_BY_DEFAULT) return this.takeSnapshots(site, site);
+    if (count < AGED_BY_DEFAULT) return this.takeSnapshots(site, site);
     for (const server of this.servers(site))
       await eventually(`a snapshot on ${server}`, () =>
         Promise.resolve(/snapshot complete up to/.test(this.lab.log(server))),
