@@ -4,6 +4,8 @@
  */
 export {
   joinMessages,
+  listed,
+  msg,
   setBundle,
   getBundle,
   t,

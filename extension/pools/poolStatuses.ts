@@ -3,7 +3,7 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
-import { msg } from "../../engine/base/message.ts";
+import { msg } from "../../webview/l10n.ts";
 import {
   byToneAndName,
   ClusterWatch,

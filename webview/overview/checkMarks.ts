@@ -1,12 +1,11 @@
 /** The marks of a report's headline and checks, and the buttons beside them. Pure. */
-import { listed } from "../../engine/base/message.ts";
 import { NAMED_MAX } from "../../engine/view/poolStatus.ts";
 import { CHECK_TITLES, type CheckRow, type Report } from "../../engine/view/report/report.ts";
 import { ownServers } from "../../engine/view/seen.ts";
 import { isLeaderRead } from "../../engine/view/servers.ts";
 import { isTest } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
-import { t, textOf } from "../l10n.ts";
+import { listed, t, textOf } from "../l10n.ts";
 import { canPing } from "./findingActions.ts";
 import { TONE_KINDS, type LinkKind } from "./links.ts";
 
