@@ -43,7 +43,8 @@ interface IncidentEntry {
   readonly kind: "incident";
   readonly incident: string;
   readonly isOutage: boolean;
-  readonly isPossibleCut?: boolean;
+  /** A possible cut or failed requests, which is how a dead datacenter begins. */
+  readonly isFirstSign?: boolean;
   readonly label: Message;
   readonly sentence: Message;
   readonly state: "lasting" | "unread" | "recovering" | "over";
@@ -124,7 +125,7 @@ function isPossibleCut({ finding, subject, status }: Problem): boolean {
 
 /** Then the outage takes over its entry and its start. */
 function wasFirstSign(entry: StoryEntry, { open }: Tracking, report: Report, nowMs: number): boolean {
-  if (entry.kind !== "incident" || !entry.isPossibleCut || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
+  if (entry.kind !== "incident" || !entry.isFirstSign || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
   return open.some(
     (each) => each.id === entry.incident && each.symptoms.some(isOutage) && problemOf(each, report),
   );
@@ -151,7 +152,8 @@ function begun(
       kind: "incident",
       incident: incident.id,
       isOutage: isDown,
-      isPossibleCut: isPossibleCut(problem),
+      isFirstSign:
+        !isDown && (isPossibleCut(problem) || incident.symptoms.every(({ kind }) => kind === "gap")),
       label,
       sentence,
       state: "lasting",

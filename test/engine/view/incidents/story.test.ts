@@ -85,6 +85,16 @@ it("tells a dead datacenter once: from its first sign, and by its cause", () => 
   ]);
 });
 
+it("tells an outage once, also if failed requests were its first sign", () => {
+  const window = new Window();
+  window.see(ledBy("fra-s1"), 10);
+  window.see(ledBy("fra-s1", { failure: "It timed out." }), 60);
+  const subject = { kind: "link", between: ["ams", "fra"] } as const;
+  expect(window.see(withFinding(FRA, "forwardingFails", /none/, { subject }), 60)).toEqual([
+    "fra unreachable from ams; ongoing",
+  ]);
+});
+
 it("sees no election in another spelling of the leader", () => {
   const window = new Window();
   expect(["10.1.0.0:8300", "fra-s1.fra", "fra-s1"].flatMap((name) => window.see(ledBy(name), 10))).toEqual(
