@@ -15,7 +15,6 @@ const RESTLESS: Readonly<Record<string, number>> = {
   "sfo-server-1 keeps crashing and restarting": 10,
   "sfo-client-1 keeps crashing and restarting": 10,
   // The loss is named first, and the cut once members are declared failed.
-  "all packets from sfo to fra, ams, nyc and 1 more are lost": 4,
   "all packets from sfo-server-1 to all members are lost": 4,
   "all packets from sfo-client-1 to all members are lost": 4,
   // Until the member is declared failed, it looks as if only UDP were blocked.

@@ -32,3 +32,12 @@ it("is healthy again only some time after a suspicion was refuted", () => {
     "ams, fra and sfo are healthy",
   ]);
 });
+
+it.each<Fault>([
+  { kind: "partition", from: targets, to: ["all"], isOneWay: false },
+  { kind: "duplicateName", targets: ["sfo-client-1"] },
+])("ends as healthy once $kind is undone, and blames no port", (fault) => {
+  const headlines = headlinesAfter({ fault, forMs: 120_000 }, DATACENTERS, 300);
+  expect(headlines.at(-1)).toBe("ams, fra and sfo are healthy");
+  expect(headlines.join()).not.toContain("blocked");
+});

@@ -51,6 +51,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   private readonly stale = new Set<RunningNode>();
   /** Each with the function that cancels its timeout. */
   private readonly paused = new Map<RunningNode, () => void>();
+  private undoneAtMs = -Infinity;
   private isReadPlanned = false;
   /** Undefined while the pool is at rest. */
   private changedAtMs: number | undefined;
@@ -115,6 +116,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   }
 
   private fellSilent(member: RunningNode, why: string): void {
+    this.observer.findings.forget(reporterOf(member));
     const message = `${member.node.name} ${why}.`;
     this.observer.reporterFailed(this.runtime.wallMs, reporterOf(member), {
       kind: "unreachable",
@@ -159,7 +161,10 @@ export class ClusterPool extends FedPool implements PoolSource {
   noteFault(note: FaultNote): void {
     const atMs = this.runtime.wallMs;
     this.observer.viewBuilder.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
-    if (note.sequel === "undone") this.observer.forgetSymptoms();
+    if (note.sequel === "undone") {
+      this.observer.forgetSymptoms();
+      this.undoneAtMs = this.runtime.now;
+    }
     this.notify();
   }
 
@@ -233,6 +238,12 @@ export class ClusterPool extends FedPool implements PoolSource {
       return this.pings.get(`${member.node.name}\0${name}`)?.(answer);
     }
 
+    // A connection from before a fault was undone times out long after it.
+    if (
+      event.kind === "pushPullFailed" &&
+      this.runtime.now - this.undoneAtMs <= member.node.options.config.swim.tcpTimeoutMs
+    )
+      return;
     for (const complaint of complaintsIn(event, member.node.name, this.nameAt)) {
       this.observer.findings.signals.recordComplaint(this.runtime.wallMs, complaint);
       this.changed(member);
