@@ -86,7 +86,7 @@ export function headlineOf(
 
 /** sfo has stopped answering us. That its servers are then suspected and fail, one by one, is no news. */
 function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
-  const [name, other] = new Set(problems.flatMap(unansweredDatacenter));
+  const [name, other] = new Set(problems.flatMap((each) => unansweredDatacenter(each, seen)));
   if (name === undefined || other !== undefined || seen.clusters.length + seen.remote.length < 2)
     return undefined;
 
@@ -100,8 +100,9 @@ function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): M
     : undefined;
 }
 
-function unansweredDatacenter({ kind, subject, check }: Problem): string[] {
-  if (kind === "gap" && check === "wan" && subject.kind === "datacenter") return [subject.name];
+function unansweredDatacenter({ kind, subject, check }: Problem, { clusters }: Seen): string[] {
+  const isOneOfSeveral = check === "wan" || (check === "leader" && clusters.length > 1);
+  if (kind === "gap" && isOneOfSeveral && subject.kind === "datacenter") return [subject.name];
   return kind === "unheard" && check === "members" && subject.kind === "source" && subject.datacenter
     ? [subject.datacenter]
     : [];
@@ -155,12 +156,23 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       status: "ok",
       headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
     };
+  if (hasUntriedLinks(rows, seen))
+    return {
+      status: "ok",
+      headline: msg`${place} ${count}{is|are} healthy; not all links between datacenters were pinged`,
+    };
   if (seen.isOnePartition === true)
     return { status: "ok", headline: msg`This partition of ${place} is healthy` };
 
   const headline =
     seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
   return { status: "ok", headline };
+}
+
+/** A cut between two of three datacenters shows in no list, because the third passes their gossip on. */
+function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Seen): boolean {
+  if (clusters.length < 3 || !rows.some(({ check }) => check === "wan")) return false;
+  return links === undefined || links.passing < links.all;
 }
 
 function withAllElse(headline: Message, rows: readonly CheckRow[], seen: Seen): Message {

@@ -96,11 +96,14 @@ function isOverruled(found: PoolFinding, cluster: WholeCluster): boolean {
   if (lanThatCounts(found, cluster) !== undefined) return true;
   if (finding.members.length === 0) return cluster.isOutdated(view);
 
-  // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
-  const lost = view.findings.flatMap(({ kind, certainty, members }) =>
-    kind === "wanUnreachable" && certainty !== "possible" ? members : [],
-  );
-  return finding.members.every((id) => isKnownBetter(id) || (countsServers(finding) && lost.includes(id)));
+  // The WAN pool marks the servers of an unreachable datacenter as failed one by one, and an API's list lags behind a guest's.
+  const lost = cluster.findings
+    .filter((each) => each.view.info.poolType === view.info.poolType)
+    .flatMap(({ shown: { kind, certainty, members } }) =>
+      kind === "wanUnreachable" && certainty !== "possible" ? members : [],
+    );
+  const isLost = (id: MemberId): boolean => lost.includes(cluster.rowOf({ view, id }) ?? -1);
+  return finding.members.every((id) => isKnownBetter(id) || (countsServers(finding) && isLost(id)));
 }
 
 /**

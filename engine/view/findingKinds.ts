@@ -314,7 +314,7 @@ export const KINDS = {
     isOutage: true,
     when: [
       { scope: "datacenter", step: "checkRoute" },
-      { scope: "paths", step: "checkLink" },
+      { scope: "paths", step: "checkWanLink" },
       ...MISSING_SERVERS,
     ],
     step: "openWanPort",

@@ -78,13 +78,16 @@ export function lossBetweenMembers(tally: Tally): Found[] {
 /** Fewer missed pings may have one datacenter in common by chance. */
 const MISSES_MIN = 10;
 
-/** Pings to and from several servers of sfo get lost, but every suspicion is refuted, so it isn't cut off. */
+/** Pings to and from several servers of sfo get lost. */
 export function lossOverWan(tally: Tally): Found[] {
   if (!spansDatacenters(tally.pool) || wanCuts(tally).length > 0) return [];
-  if (tally.all("rise").length < 2 || tally.all("failed").length > 0) return [];
+
+  // Behind a cut, no missed ping is saved over TCP. Where UDP is blocked, all are.
+  const missed = pingsOn(linksOf(tally)).filter(isUnanswered);
+  const saved = tally.all("tcpOnly").length;
+  if (saved === 0 || saved > 0.75 * missed.length) return [];
 
   const homeOf = (member: string): string => tally.named([member]).map(clusterName).join();
-  const missed = pingsOn(linksOf(tally)).filter(isUnanswered);
   const across = missed.map(({ from, to }) => ({ from: homeOf(from), to: homeOf(to) }));
   const [culprit] = assignBlame(across, sendersOf(across).length).culprits;
   if (culprit === undefined || culprit.accused.length === 0 || culprit.accusers.length === 0) return [];

@@ -1,5 +1,6 @@
 /** A member that runs, but has lost all others. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
 import { clusterName, isPresent } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutSides } from "../evidence/subjects.ts";
@@ -55,6 +56,16 @@ export function excluded(tally: Tally): Found[] {
   if (members.length === 1) return [found];
 
   const names = tally.names(members);
+  if (tally.pool.poolType === "wan" && hasWanPool(tally.pool.kind))
+    return [
+      {
+        ...found,
+        kind: "wanUnreachable",
+        members,
+        sentence: msg`${names} run, but are out of reach over the WAN.`,
+      },
+    ];
+
   const sentence = msg`The pool is split: ${names} run, but are cut off from the other members.`;
   return [
     {

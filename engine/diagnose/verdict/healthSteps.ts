@@ -222,8 +222,10 @@ export const HEALTH_STEPS = {
     msg`Correct ${setting(program, "advertise", port)} of ${who}. If it is right, open ${gossipPort(port)} for TCP and UDP.`,
   openWanPort: ({ who = "", port }) =>
     msg`If ${who} runs, open ${gossipPort(port)} for TCP and UDP to it from all servers, or correct its WAN advertise address.`,
-  checkRoute: ({ host = "", port }) =>
-    msg`Check the route to ${host}, and that ${gossipPort(port)} is open for TCP and UDP between all servers, in both directions.`,
+  checkRoute: (situation) =>
+    msg`Check the route to ${situation.host ?? ""}. All servers need, in both directions, ${wanPorts(situation)}.`,
+  checkWanLink: (situation) =>
+    msg`Check routes and firewall rules between ${situation.who ?? ""} and ${situation.others ?? ""}, in both directions: ${wanPorts(situation)}.`,
   openUdp: (situation) =>
     openUdp(situation, msg`in firewalls, security groups, network ACLs, and Docker's published ports`),
   checkUdpAtBothEnds: ({ port }) =>
@@ -250,3 +252,9 @@ export const HEALTH_STEPS = {
   ],
   checkThisMachine: msg`Check the firewall, VPN and routes between this machine and the pool.`,
 } as const satisfies Readonly<Record<string, StepWords>>;
+
+/** With only gossip open again, a link between two other datacenters would look healthy from here. */
+function wanPorts({ port, program }: Situation): Message {
+  const rpcPort = String(raftProductOf(poolKindOf(program)).raft.port);
+  return msg`${gossipPort(port)} for TCP and UDP, and the RPC port (${rpcPort})`;
+}

@@ -270,3 +270,12 @@ it("doesn't give the typed address to a command about another datacenter", () =>
   );
   expect(commands).toEqual(["recover URL_OF_A_SERVER_IN_west", "recover TYPED"]);
 });
+
+it("lets no second list of the WAN pool count the servers of a datacenter that is known to be down", () => {
+  const subject = { kind: "datacenter", name: "west" } as const;
+  const lagging = withFinding({ ...WAN, info: { ...WAN.info, id: "api" } }, "quorumLost", /west-s1/, {
+    subject,
+  });
+  const report = reportOn(EAST, lagging, withFinding(WAN, "wanUnreachable", /west/, { subject }));
+  expect(findingsIn(report).map(({ kind }) => kind)).toEqual(["wanUnreachable"]);
+});
