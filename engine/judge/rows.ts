@@ -54,8 +54,14 @@ function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]
 function rowOf(check: Check, own: Facts, problems: readonly Problem[]): CheckRow {
   const status = worstMark([own, ...problems].map((each) => each.status));
   // The members' own facts name those that are down.
+  const down = new Set(
+    problems.flatMap(({ kind, names }) => (kind === "failed" || kind === "suspect" ? names : [])),
+  );
   const isCounted = ({ kind, names }: Problem): boolean =>
-    check === "members" && names.length > 0 && (kind === "failed" || kind === "suspect");
+    check === "members" &&
+    ["failed", "suspect", "unsteady"].includes(kind) &&
+    names.length > 0 &&
+    names.every((name) => down.has(name));
   const [first, ...others] = problems.filter((problem) => !isCounted(problem));
   if (first === undefined) return { check, status, facts: own.facts, ownFacts: own.facts, problems };
 

@@ -18,7 +18,7 @@ const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: strin
     name: "suspected",
   },
   { says: "Watch the arrows go", row: /^demo15 alive/, name: "refuting" },
-  { says: "refuted the suspicion", shows: "are healthy" },
+  { says: "refuted the suspicion", shows: "15 alive · 0 suspect · 0 failed" },
   {
     says: "get the command",
     shows: "west-client-3 of west has failed",
