@@ -22,14 +22,14 @@ import picomatch from "picomatch";
 
 const EDITOR_ONLY = [
   "dist/{extension.cjs,tools.mjs,{pool,cluster,lint,recording}Worker.mjs}",
-  "extension/{types.d.ts,media/{icon,demo}.png,media/*.svg}",
+  "extension/{types.d.ts,media/{icon,demo,federation}.png,media/*.svg}",
   "extension/l10n/*",
   "syntaxes/*",
   "package.nls*.json",
 ];
 
-/** The README's animation of VS Code, which is larger than the manual's text. */
-const DEMO_PICTURE = /^!\[.*\]\(extension\/media\/demo\.png\)\s+/m;
+/** The README's pictures of VS Code, which are larger than the manual's text. */
+const PICTURES = /^!\[.*\]\(extension\/media\/\w+\.png\)\s+/gm;
 
 /** Packs into the folder and returns the tarball's path. */
 export function packCli(folder) {
@@ -50,7 +50,7 @@ export function packCli(folder) {
   const stage = mkdtempSync(path.join(tmpdir(), "lk-pack-"));
   try {
     for (const pattern of files) copyMatches(pattern, stage);
-    writeFileSync(path.join(stage, "README.md"), readFileSync("README.md", "utf8").replace(DEMO_PICTURE, ""));
+    writeFileSync(path.join(stage, "README.md"), readFileSync("README.md", "utf8").replace(PICTURES, ""));
     writeFileSync(path.join(stage, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
 
     mkdirSync(folder, { recursive: true });
