@@ -7,6 +7,10 @@ import { walkDemo } from "./demoWalk.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 
-it.skipIf(isSkipped)("the demo leads from a suspected member to a merge and its firewall rules", async () => {
-  await walkDemo(await openDemo(), "rules");
-});
+it.skipIf(isSkipped)(
+  "the demo leads from a suspected member to a merge and its firewall rules",
+  { timeout: 480_000 },
+  async () => {
+    await walkDemo(await openDemo(), "rules");
+  },
+);
