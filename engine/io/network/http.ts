@@ -63,7 +63,7 @@ export class HttpClient {
   /** For the view's traffic line. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
   readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
   /** The error says what is wrong with the variable that names the proxy. */
-  private readonly agent: Result<Agent, string>;
+  private readonly agent: Result<Promise<Agent>, string>;
   /** HOST:PORT of the proxy that the environment names for this address. */
   private readonly proxy: string | undefined;
   private readonly isTls: boolean;
@@ -83,7 +83,10 @@ export class HttpClient {
     this.isTls = base.protocol === "https:";
     // No request waits for a connection: behind others that hang, it would time out too.
     const kept = { keepAlive: true, maxFreeSockets: SOCKETS_MAX, signal: this.ended.signal };
-    this.agent = tunnel === undefined ? agentFor(base, kept) : ok(agentThrough(tunnel, this.isTls, kept));
+    this.agent =
+      tunnel === undefined
+        ? agentFor(base, kept)
+        : ok(Promise.resolve(agentThrough(tunnel, this.isTls, kept)));
     const proxy = tunnel === undefined ? proxyFor(base) : undefined;
     this.proxy = proxy?.ok === true ? proxy.value?.host : undefined;
   }
@@ -106,18 +109,19 @@ export class HttpClient {
   }
 
   /** Requests `path`, which is appended to the path of the base URL. */
-  get(
+  async get(
     path: string,
     headers: OutgoingHttpHeaders,
     timeoutMs = this.limits.timeoutMs,
   ): Promise<Result<HttpAnswer, HostError>> {
-    const { agent, proxy } = this;
-    if (this.ended.signal.aborted)
-      return Promise.resolve(fail({ kind: "closed", message: msg`the connection was closed` }));
-    if (!agent.ok) {
-      const problem = { kind: "refused", message: agent.error, advice: "" } as const;
-      return Promise.resolve(fail({ kind: "failed", message: agent.error, problem }));
+    if (!this.agent.ok) {
+      const message = this.agent.error;
+      return fail({ kind: "failed", message, problem: { kind: "refused", message, advice: "" } });
     }
+
+    const { proxy } = this;
+    const agent = await this.agent.value;
+    if (this.ended.signal.aborted) return fail({ kind: "closed", message: msg`the connection was closed` });
 
     return new Promise((resolve) => {
       let isOver = false;
@@ -129,7 +133,7 @@ export class HttpClient {
         resolve(result);
       };
 
-      const request = this.request(agent.value, path, headers, (response) => this.collect(response, end));
+      const request = this.request(agent, path, headers, (response) => this.collect(response, end));
       const timer = setTimeout(
         () => end(fail({ kind: "timeout", message: msg`no whole answer in ${timeoutMs / 1_000} s` })),
         timeoutMs,
@@ -157,7 +161,7 @@ export class HttpClient {
   /** Closes all connections. */
   end(): void {
     this.ended.abort();
-    if (this.agent.ok) this.agent.value.destroy();
+    if (this.agent.ok) void this.agent.value.then((agent) => agent.destroy());
   }
 
   private request(

@@ -5,8 +5,6 @@
 import { Agent, type AgentOptions } from "node:http";
 import { Agent as TlsAgent } from "node:https";
 import { unescape } from "node:querystring";
-import { HttpProxyAgent } from "http-proxy-agent";
-import { HttpsProxyAgent } from "https-proxy-agent";
 import { cidrContains, isLoopback, networkBase, parseHostPort, parseIp } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -25,17 +23,21 @@ export function agentFor(
   url: URL,
   options: AgentOptions = {},
   environment: Environment = process.env,
-): Result<Agent, string> {
+): Result<Promise<Agent>, string> {
   const proxy = proxyFor(url, environment);
-  if (!proxy.ok) return proxy;
-  const isTls = url.protocol === "https:";
+  return proxy.ok ? ok(newAgent(proxy.value, url.protocol === "https:", options)) : proxy;
+}
+
+async function newAgent(proxy: URL | undefined, isTls: boolean, options: AgentOptions): Promise<Agent> {
   // Drop the signal: if it is already aborted, Node's agents fail the socket before it has an error listener.
   const direct = { ...options, signal: undefined };
-  if (proxy.value === undefined) return ok(isTls ? new TlsAgent(direct) : new Agent(direct));
-  if (proxy.value.protocol.startsWith("socks")) return ok(agentThrough(socksOf(proxy.value), isTls, options));
+  if (proxy === undefined) return isTls ? new TlsAgent(direct) : new Agent(direct);
+  if (proxy.protocol.startsWith("socks")) return agentThrough(socksOf(proxy), isTls, options);
 
-  const toProxy = { ...options, ...VERIFIED };
-  return ok(isTls ? new HttpsProxyAgent(proxy.value, toProxy) : new HttpProxyAgent(proxy.value, toProxy));
+  const ProxyAgent = isTls
+    ? (await import("https-proxy-agent")).HttpsProxyAgent
+    : (await import("http-proxy-agent")).HttpProxyAgent;
+  return new ProxyAgent(proxy, { ...options, ...VERIFIED });
 }
 
 /** Undefined if `url` is asked directly. The result may have a password: show only its `host`. */

@@ -13,7 +13,7 @@ const ANSWER_BYTES_MAX = 8 * 1_048_576;
 
 export interface Webhook {
   readonly url: URL;
-  readonly agent: Agent;
+  readonly agent: Promise<Agent>;
 }
 
 export interface WebhookFailure {
@@ -46,7 +46,7 @@ export function getJson(
 }
 
 /** Makes one attempt, and follows no redirect. A login in the URL is sent as basic authentication. */
-function ask<Value>(
+async function ask<Value>(
   { url, agent }: Webhook,
   body: string | undefined,
   read: (answer: IncomingMessage) => Promise<Value>,
@@ -58,7 +58,7 @@ function ask<Value>(
     "content-type": "application/json",
     ...(hasLogin && { authorization: `Basic ${login}` }),
   };
-  const options = { method: body === undefined ? "GET" : "POST", agent, headers, ...VERIFIED };
+  const options = { method: body === undefined ? "GET" : "POST", agent: await agent, headers, ...VERIFIED };
   const target = `${url.origin}${url.pathname}${url.search}`;
 
   return new Promise((resolve) => {

@@ -16,6 +16,7 @@ import {
   isWanSelf,
   type Member,
 } from "../../../diagnose/evidence/member.ts";
+import { compareNames } from "../../../view/nameOrder.ts";
 import { rpcAddressOf } from "../../../diagnose/evidence/raft.ts";
 import { decodeStatus, encodeStatusCalls, RPC_START } from "../../../protocol/products/statusCalls.ts";
 import { Endpoint, type GuestTransport } from "../guest/guestTransport.ts";
@@ -150,7 +151,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
     const latest = new Map(this.reports.map((report) => [report.reporter, report]));
     this.reports = [];
     this.onRound(
-      [...latest.values()].sort((a, b) => a.reporter.localeCompare(b.reporter)),
+      [...latest.values()].sort((a, b) => compareNames(a.reporter, b.reporter)),
       now,
     );
   }
