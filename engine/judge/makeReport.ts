@@ -3,15 +3,15 @@
  *
  * A report without problems needs proof: a source names all that it couldn't see or explain, and any of that is one.
  */
-import { msg } from "../base/message.ts";
+import { msg, type Message } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
-import { isWanOff } from "../view/federation.ts";
+import { hasWanNames, isWanOff } from "../view/federation.ts";
 import type { EarlierPings, Examined, Gap, Hints } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
 import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
-import { isTest, type PoolProblem } from "../view/view.ts";
+import { isTest, type PoolProblem, type PoolView } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { headlineOf } from "./headline.ts";
@@ -42,7 +42,7 @@ export interface Readings {
 export function makeReport(readings: Readings, given: Hints = {}): Report {
   const { cluster, pings, gaps = [] } = readings;
   const hints =
-    cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: msg`no server has a WAN port` } : given;
+    cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: whyNoWan(cluster.own) } : given;
   const { reasons, seen } = withServers(withLinks(gather(readings), readings.links));
   const current = { reasons: [...reasons, ...gaps], seen };
   const all = pings === undefined ? current : withEarlierPings(current, pings);
@@ -95,4 +95,10 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     seen,
     shares: new Map(),
   };
+}
+
+function whyNoWan(view: PoolView): Message {
+  return hasWanNames(view)
+    ? msg`this is the WAN pool, read as a LAN pool; start from a server's LAN address`
+    : msg`no server has a WAN port`;
 }

@@ -73,3 +73,7 @@ export function isWanOff(view: PoolView): boolean {
   const servers = view.info.poolType === "lan" ? serversOf(view) : [];
   return servers.length > 0 && servers.every(({ tags }) => tags["wan_join_port"] === undefined);
 }
+
+export function hasWanNames(view: PoolView): boolean {
+  return serversOf(view).every(({ name, datacenter }) => name.endsWith(`.${datacenter}`));
+}

@@ -145,7 +145,7 @@ export function mayHide({ product, members }: Pick<Pool, "product" | "members">)
 }
 
 /** A WAN pool has no clients, and a LAN pool never has only WAN names. Otherwise the command decides. */
-function poolTypeOf({ poolType }: MemberList, present: readonly Member[]): PoolType {
+export function poolTypeOf({ poolType }: Pick<MemberList, "poolType">, present: readonly Member[]): PoolType {
   const wanNameCount = present.filter(isWanSelf).length;
   const consulCount = present.filter(({ agent }) => agent.product === "consul").length;
   const lanNameCount = consulCount - wanNameCount;

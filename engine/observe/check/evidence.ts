@@ -10,7 +10,7 @@ import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
 export function evidenceOf(results: Results): Evidence {
-  const { kind, target, unsettledLists } = results;
+  const { kind, unsettledLists } = results;
   // In a healthy pool all lists agree, and one stands for them.
   const distinct = [...groupBy(results.lists, contentOf).values()].flatMap(
     (alike) => alike.find(({ isSettled }) => isSettled) ?? alike.slice(0, 1),
@@ -23,7 +23,7 @@ export function evidenceOf(results: Results): Evidence {
     lists: distinct.map(({ from, reporter, members, rings }) => ({
       from,
       reporter: distinct.length > 1 ? reporter : "",
-      poolType: target.poolType,
+      poolType: results.poolType,
       isPartial: unsettledLists.some((list) => list.from === from),
       isLoose: false,
       ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
@@ -45,12 +45,12 @@ function contentOf({ members }: MemberList): string {
 function signalsOf(results: Results): PoolSignals {
   const { kind, target, lists, exchanges } = results;
   const members = [...results.members, ...results.left].map((member) =>
-    placedByName(member, kind, target.poolType),
+    placedByName(member, kind, results.poolType),
   );
 
   return {
     kind,
-    poolType: target.poolType,
+    poolType: results.poolType,
     members,
     signals: [
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),

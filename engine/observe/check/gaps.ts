@@ -148,7 +148,7 @@ export function unexplained(
 }
 
 function missedPings(results: Results, answering: readonly Peer[], pairs: readonly CheckedPair[]): Gap[] {
-  const pool = { kind: results.kind, poolType: results.target.poolType };
+  const pool = { kind: results.kind, poolType: results.poolType };
   if (mayHaveGateways(pool) && !answering.some((peer) => results.answersUdp(peer)))
     return about(
       answering,

@@ -36,7 +36,7 @@ export function* planCheck(
   random: Random,
 ): Steps<void> {
   let results = yield seeds.map((to) => ({ kind: "list", to }));
-  if (results.target.poolType === "wan") results = yield* tryLinks(results, trials);
+  if (results.poolType === "wan") results = yield* tryLinks(results, trials);
   if (results.target.onlyLinks !== undefined) return;
 
   const { isTcpOnly } = PRODUCTS[results.kind];

@@ -1,7 +1,10 @@
 /** What a check has learned so far. It decides the next requests, and in the end becomes the report. */
 import type { Address } from "../../base/address.ts";
 import { addTo } from "../../base/collections.ts";
+import { hasWanPool } from "../../base/products.ts";
 import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
+import { poolTypeOf } from "../../diagnose/verdict/pools.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
@@ -58,6 +61,8 @@ export class Results {
   readonly members: readonly KnownMember[];
   readonly left: readonly KnownMember[];
   readonly kind: PoolKind;
+  /** The lists show a WAN pool even if the user hasn't said that it is one. */
+  readonly poolType: PoolType;
   private readonly probeTimeoutMs: number;
   private readonly byAddress = new Map<string, Exchange[]>();
 
@@ -81,7 +86,9 @@ export class Results {
     this.members = listed.filter(({ state }) => state !== "left");
     this.left = listed.filter(({ state }) => state === "left");
     this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");
-    this.probeTimeoutMs = timingsOf({ kind: this.kind, poolType: target.poolType }, 1).probeTimeoutMs;
+    const mayBeWan = target.poolType === "lan" && hasWanPool(this.kind);
+    this.poolType = mayBeWan ? poolTypeOf(target, listed.filter(isPresent)) : target.poolType;
+    this.probeTimeoutMs = timingsOf(this, 1).probeTimeoutMs;
   }
 
   /** Empty until a member has answered at its advertised address, because the seed may be the local end of a tunnel. */

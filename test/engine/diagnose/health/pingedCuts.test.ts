@@ -9,6 +9,7 @@ import { validCidrs } from "../../../../engine/observe/client/connection/ranges.
 import type { World } from "../../../../engine/simulate/world/world.ts";
 import type { Fault } from "../../../../engine/view/cluster.ts";
 import type { Report } from "../../../../engine/view/report/report.ts";
+import type { PoolType } from "../../../../engine/view/view.ts";
 import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
 import { WatchedFederation } from "../../../simulation/watchedFederation.ts";
 import { sampleOf } from "../../../support/longRun.ts";
@@ -17,11 +18,15 @@ const LINK = "wanUnreachable possible link ams,nyc";
 const WARNING = { check: "wan", status: "warning", subject: { kind: "link", between: ["ams", "nyc"] } };
 const targets = ["nyc-server-1"];
 
-function check({ cluster, runtime }: WatchedFederation, isPortNamed: boolean): PingRun {
+function check(
+  { cluster, runtime }: WatchedFederation,
+  isPortNamed: boolean,
+  poolType: PoolType = "wan",
+): PingRun {
   const machine = new PoolCheck(
     {
       seeds: [cluster.agent("fra-server-1")?.nodes.get("wan")?.node.address ?? []].flat(),
-      poolType: "wan",
+      poolType,
       onlyLinks: isPortNamed ? undefined : { spentMs: 0 },
       security: { label: "" },
       confirmed: validCidrs(["127.0.0.0/8"]),
@@ -50,6 +55,20 @@ function wanRow({ rows }: Report): string {
 function hideNyc(federation: WatchedFederation): void {
   federation.runtime.network.partition(["guest", "checker"], federation.hostsOf("nyc"));
 }
+
+it("a check tries the links even if it wasn't told that the address is a WAN pool's", () => {
+  const run = check(new WatchedFederation(1, 1), true, "lan");
+  expect(wanRow(makeReport(run))).toContain("UDP pings pass on 3 of 3 links");
+});
+
+it("a watch that takes the WAN pool for a LAN pool says so", () => {
+  const { observer, nowMs } = new WatchedFederation(1, 1).guest;
+  const wan = observer.viewBuilder.snapshot(nowMs);
+  const view = { ...wan, info: { ...wan.info, poolType: "lan" as const } };
+  expect(wanRow(makeReport({ cluster: new WholeCluster({ view, nowMs }) }))).toContain(
+    "this is the WAN pool",
+  );
+});
 
 describe.each(sampleOf([3, 1]))("with %i servers in each datacenter", (servers) => {
   it("the WAN row says that pings pass", () => {
