@@ -9,6 +9,7 @@ it.each<[string, Fault]>([
   ["Server sfo-server-1 of sfo is down", { kind: "pause", targets }],
   ["UDP is blocked at sfo-server-1 in sfo", { kind: "blockUdp", targets }],
   ["Gossip key missing in sfo: sfo-server-1", { kind: "wrongKey", targets }],
+  ["One name, two agents in sfo: sfo-server-1", { kind: "duplicateName", targets }],
   ["Pools not joined in sfo", { kind: "separate", targets: ["sfo-client-1", "sfo-client-2"] }],
   ["sfo is down, or cut off from the other datacenters.", { kind: "kill", targets: ["sfo"] }],
   [

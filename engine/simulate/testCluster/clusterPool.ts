@@ -249,6 +249,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       this.changed(member);
     }
 
+    if (event.kind === "addressConflict") return this.handleConflict(event.existing.name, event.other);
     if (event.kind === "memberRefuted" || event.kind === "memberReaped") return this.readSoon(member);
     if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
     this.changed(member);
@@ -257,6 +258,17 @@ export class ClusterPool extends FedPool implements PoolSource {
     const incarnation = member.node.swim.member(node)?.incarnation ?? 0;
     const by = member.node.name;
     this.observer.handleGossip(this.runtime.wallMs, by, { kind: "suspect", node, from, incarnation });
+  }
+
+  private handleConflict(name: string, other: Address): void {
+    const { viewBuilder, findings } = this.observer;
+    const id = viewBuilder.table.find(name);
+    if (id === undefined || viewBuilder.isAt(id, other)) return;
+
+    const agents = this.running.filter(({ node }) => node.name === name);
+    if (agents.length < 2) return;
+    findings.claims.handleSecondAgent(id, formatAddress(other), this.runtime.wallMs);
+    for (const agent of agents) this.changed(agent);
   }
 
   private isFirst(member: RunningNode): boolean {

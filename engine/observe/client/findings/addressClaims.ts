@@ -8,6 +8,8 @@ interface Claim {
   readonly address: string;
   readonly sinceMs: number;
   lastMs: number;
+  /** Agents are known to run at both addresses, so the member hasn't just moved. */
+  readonly isProven?: true;
 }
 
 const CLAIMS_MAX = 1_000;
@@ -31,6 +33,13 @@ export class Claims {
     else if (this.byMember.size < CLAIMS_MAX) {
       this.byMember.set(id, new Map([[reporter, { address: listed, sinceMs: nowMs, lastMs: nowMs }]]));
     }
+  }
+
+  /** A second agent runs under the member's name at `address`. That counts until it is forgotten as a reporter. */
+  handleSecondAgent(id: MemberId, address: string, nowMs: number): void {
+    const byReporter = this.byMember.get(id) ?? new Map<string, Claim>();
+    const sinceMs = byReporter.get(address)?.sinceMs ?? nowMs;
+    this.byMember.set(id, byReporter.set(address, { address, sinceMs, lastMs: nowMs, isProven: true }));
   }
 
   /** Forgets a reporter's claims. Returns whether it had any. */
@@ -60,7 +69,7 @@ export class Claims {
     const claims: NameClaim[] = [];
     for (const [id, byReporter] of this.byMember) {
       const lasting = [...byReporter].filter(
-        ([, { sinceMs, lastMs }]) => lastMs - sinceMs >= DISAGREEMENT_MS,
+        ([, { sinceMs, lastMs, isProven }]) => isProven === true || lastMs - sinceMs >= DISAGREEMENT_MS,
       );
       const [first] = lasting;
       if (first === undefined) continue;
