@@ -78,7 +78,9 @@ export function datacenterLine(group: MemberGroup): string {
 export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" | "spare", string> {
   const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
-  if (servers.length === 0) return { counts: headCount(group, "member").join(", "), leader: "", spare: "" };
+  const haveAllLeft = ids.every((id) => hasLeft(stateOf(states[id])) && !isMissed(view, id));
+  if (servers.length === 0 || haveAllLeft)
+    return { counts: headCount(group, "member").join(", "), leader: "", spare: "" };
   const clients = ids.filter((id) => !isServer(view, id) && !isObserver(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
   // A summary counts only voters. If it has more running than we see, it goes beyond this side or is out of date.

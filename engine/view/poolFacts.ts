@@ -157,6 +157,15 @@ export function opposingReporters(
   return undefined;
 }
 
+/** Two members whose lists have no member in common: one of each of two pools that never joined. */
+export function unjoinedReporters(reporters: readonly Reporter[]): readonly [Reporter, Reporter] | undefined {
+  const [one, ...others] = reporters.filter(
+    ({ problem, member }) => problem === undefined && member !== undefined,
+  );
+  const other = one && others.find(({ states }) => states.every((code, id) => !code || !one.states[id]));
+  return one && other && [one, other];
+}
+
 /** The view's problems, keeping only one of those that say a member is down. */
 export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
   const keyOf = (problem: PoolProblem) =>

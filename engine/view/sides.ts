@@ -3,7 +3,7 @@ import { t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { groupNames, nameSides } from "./groupNames.ts";
 import { isActive } from "./memberStates.ts";
-import { opposingReporters } from "./poolFacts.ts";
+import { opposingReporters, unjoinedReporters } from "./poolFacts.ts";
 import { memberDatacenter, memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
 
 export interface ShownSide {
@@ -77,7 +77,8 @@ function titlesOf(view: PoolView, sides: readonly (readonly MemberId[])[]): read
 }
 
 function halvesOf(view: PoolView): ShownSide[] {
-  const reporters = opposingReporters(view, view.atMs);
+  const isUnjoined = view.findings.some(({ kind }) => kind === "notJoined");
+  const reporters = isUnjoined ? unjoinedReporters(view.reporters) : opposingReporters(view, view.atMs);
   if (reporters === undefined) return [];
   const halves = reporters.map(({ states }, index) => {
     const other = reporters[1 - index]?.states ?? [];

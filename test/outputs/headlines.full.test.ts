@@ -60,3 +60,10 @@ it("blames only the datacenter that is cut off, first as a suspicion and then as
     "sfo is cut off from the other datacenters.",
   ]);
 });
+
+it.each([2, 3, 4, 5])("blames no single server of a datacenter that can only receive (seed %i)", (seed) => {
+  const fault: Fault = { kind: "partition", from: ["sfo"], to: ["fra", "ams", "nyc", "syd"], isOneWay: true };
+  const [, ...verdicts] = headlinesAfter({ fault }, DATACENTERS, WATCHED_S, seed);
+  expect(verdicts.at(-1)).toBe("sfo is cut off from the other datacenters.");
+  for (const verdict of verdicts) expect(verdict).toMatch(/^sfo (may be|is) cut off/);
+});

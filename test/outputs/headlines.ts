@@ -13,8 +13,9 @@ export function headlinesAfter(
   request: FaultRequest,
   datacenters: ClusterSpec["datacenters"],
   watchedS: number,
+  seed = 1,
 ): string[] {
-  const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed: 1 });
+  const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed });
   const pools = [...cluster.pools.values()];
   const headlineAt = (seconds: number): string => {
     // As the editor's worker does.

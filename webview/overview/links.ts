@@ -118,8 +118,8 @@ export function sidesOf({ from, to }: Link): RulesSubject {
 }
 
 function splitLink(from: Group, to: Group, report: Report): Described {
-  const splits = shareOf(report, to.view).problems.filter(
-    ({ kind, finding }) => (finding?.kind ?? kind) === "split",
+  const splits = shareOf(report, to.view).problems.filter(({ kind, finding }) =>
+    ["split", "notJoined"].includes(finding?.kind ?? kind),
   );
   const [worst] = splits;
   if (worst === undefined) return plainLink(from, to);
@@ -127,8 +127,9 @@ function splitLink(from: Group, to: Group, report: Report): Described {
     from,
     to,
     kind: TONE_KINDS[worst.tone],
-    label: t`split`,
-    detail: t`each lists the other as failed`,
+    ...(worst.finding?.kind === "notJoined"
+      ? { label: t`not joined`, detail: t`neither lists the other` }
+      : { label: t`split`, detail: t`each lists the other as failed` }),
     problems: splits,
     finding: splits.find(({ live }) => live !== undefined)?.live?.finding,
   };
@@ -214,7 +215,8 @@ function isMissing({ view, ids, datacenter }: Group, whole: WholeCluster, report
   return !ids.some((id) => lists.every((states) => stateOf(states[id]) === "alive"));
 }
 
-function wanWords({ subject, status }: Problem): Pick<Link, "label" | "detail"> {
+function wanWords({ subject, status, finding }: Problem): Pick<Link, "label" | "detail"> {
+  if (finding?.kind === "packetLoss") return { label: t`packet loss`, detail: placesOf(subject).join(" ↔ ") };
   if (subject.kind === "sides") return { label: t`split`, detail: "" };
   return {
     label: status === "error" ? t`unreachable` : t`unreachable?`,

@@ -155,11 +155,22 @@ function accusation(tally: Tally, by: Site, of: Site): Accusation | undefined {
   const missed = of.servers.filter(
     ({ name }) => misses.has(name) || (isUnheard && silentSinceMs(tally, name) !== undefined),
   );
-  // A server that its own datacenter misses too has a trouble of its own.
-  const servers = missed.filter(({ name }) => of.misses?.has(name) !== true && !tally.wasStopped(name));
+  const servers = missed.filter(({ name }) => !hasOwnTrouble(tally, name, of, by));
   const hasAnyFailed = [...missed, ...by.servers].some(({ state }) => state === "failed");
   const isComplete = missed.length === of.servers.length && hasAnyFailed;
   return servers.length === 0 ? undefined : { by, of, servers, isComplete };
+}
+
+/** A server that its own datacenter misses too isn't just behind a cut. */
+function hasOwnTrouble(tally: Tally, server: string, home: Site, accuser: Site): boolean {
+  if (tally.wasStopped(server)) return true;
+  if (home.misses?.has(server) !== true) return false;
+
+  // If sfo can only receive, it takes over the suspicions about its servers, while its own reach nobody.
+  const unshared = [...home.misses].filter(
+    (name) => !accuser.misses?.has(name) && !namesIn(home).includes(name),
+  );
+  return unshared.length < 2 || !currentDoubts(tally).some(({ reporter }) => reporter === server);
 }
 
 /** Those that were read come first, in that order. Nomad's datacenters are zones of one cluster, so its regions count. */
@@ -171,8 +182,9 @@ const sitesOf = memoize((tally: Tally): readonly Site[] => {
   const byName = groupBy(listed, clusterName);
   if (byName.size < 2) return [];
 
-  const answering = doubtsIn(tally).filter(({ reporter }) => !missedLastProbe(tally, reporter));
-  const read = groupBy(answering, ({ reporter }) => tally.named([reporter]).map(clusterName).join());
+  const read = groupBy(currentDoubts(tally), ({ reporter }) =>
+    tally.named([reporter]).map(clusterName).join(),
+  );
   return [...new Set([...read.keys(), ...byName.keys()])].flatMap((name) => {
     const servers = byName.get(name);
     if (servers === undefined) return [];
@@ -180,6 +192,10 @@ const sitesOf = memoize((tally: Tally): readonly Site[] => {
     return { name, servers, misses: lists && missedByMost(lists) };
   });
 });
+
+const currentDoubts = memoize((tally: Tally) =>
+  doubtsIn(tally).filter(({ reporter }) => !missedLastProbe(tally, reporter)),
+);
 
 /** A list of an unknown server speaks for all that are alive in it. */
 function doubtsIn(tally: Tally): readonly Omit<Doubts, "kind">[] {

@@ -50,11 +50,12 @@ export function problemsOfWan(report: Report, wan: PoolView, { pools }: WholeClu
 }
 
 /** The findings about a datacenter that concern all its links. */
-const CUTS = ["wanUnreachable", "forwardingFails"];
+const ON_LINKS = ["wanUnreachable", "forwardingFails", "packetLoss"];
 
 /** Whether the problem lies between two datacenters, rather than within one of them. */
 export function isOnLink({ subject, finding, check }: Problem, ends: readonly [string, string]): boolean {
-  if (subject.kind === "datacenter") return CUTS.includes(finding?.kind ?? "") && ends.includes(subject.name);
+  if (subject.kind === "datacenter")
+    return ON_LINKS.includes(finding?.kind ?? "") && ends.includes(subject.name);
   return (
     subject.kind !== "members" && check !== "merges" && ends.every((end) => placesOf(subject).includes(end))
   );

@@ -11,6 +11,7 @@ import { textOf } from "../../../webview/l10n.ts";
 import { pageHints } from "../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
+import { startCluster } from "../../outputs/testCluster.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
 import { wholeOf } from "../../engine/view/judged.ts";
@@ -37,7 +38,22 @@ function read(...pools: Parameters<typeof wholeOf>) {
 const EAST = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
 
+it("draws pools that never joined as two boxes", () => {
+  const datacenters = [{ name: "east", servers: 3, clients: 2 }];
+  const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed: 1 });
+  cluster.inject({ fault: { kind: "separate", targets: ["east-client-1", "east-client-2"] } });
+  runtime.run(40_000);
+
+  const [pool] = cluster.pools.values();
+  expect(pool && read(pool.snapshot()).links).toEqual([expect.stringContaining("neither lists the other")]);
+});
+
 describe("a federation", () => {
+  it("marks the links of a datacenter that loses packets", () => {
+    const wan = withFinding(WAN, "packetLoss", /west/, { subject: { kind: "datacenter", name: "west" } });
+    expect(read(EAST, wan).picture.links).toMatchObject([{ label: "packet loss" }]);
+  });
+
   it("is one picture of its LAN and WAN pools, in which each server appears once", () => {
     for (const pools of [
       [EAST, WAN],

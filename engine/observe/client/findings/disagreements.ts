@@ -2,9 +2,16 @@
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { Doubts, Listing, Signal } from "../../../diagnose/evidence/signals.ts";
 import { isDown, isGone } from "../../../view/memberStates.ts";
-import { opposingReporters } from "../../../view/poolFacts.ts";
+import { opposingReporters, unjoinedReporters } from "../../../view/poolFacts.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
-import { isTest, stateOf, type MemberState, type PoolInfo, type Reporter } from "../../../view/view.ts";
+import {
+  isTest,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolInfo,
+  type Reporter,
+} from "../../../view/view.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** Only the latest answers are compared with each other. */
@@ -22,6 +29,8 @@ export class Disagreements {
   /** Since when two members of a test cluster's pool have not known each other. */
   private apartSinceMs: number | undefined;
   private beganAtMs: number | undefined;
+  /** By member: its latest refutation, and since when some list has lacked it. */
+  private readonly refutations = new Map<MemberId, { incarnation: number; sinceMs: number }>();
 
   constructor(private readonly viewBuilder: ViewBuilder) {}
 
@@ -42,7 +51,7 @@ export class Disagreements {
     return [...lists, ...this.excluded(latest, nowMs)];
   }
 
-  doubts(): Doubts[] {
+  doubts(nowMs: number): Doubts[] {
     const { table } = this.viewBuilder;
     return this.viewBuilder
       .get("reporters")
@@ -52,13 +61,23 @@ export class Disagreements {
         // An answer may be older than the member's refutation.
         const isRefuted = (id: number): boolean =>
           stateOf(table.columns.state[id]) === "alive" &&
-          answeredAtMs < (table.columns.stateSinceMs[id] || Infinity) + REFUTED_WITHIN_MS &&
-          (incarnations[id] ?? 0) < this.viewBuilder.incarnation(id);
+          (incarnations[id] ?? 0) < this.viewBuilder.incarnation(id) &&
+          answeredAtMs < this.refutedAtMs(id, nowMs) + REFUTED_WITHIN_MS;
         const missed = [...states].flatMap((code, id) =>
           isDown(stateOf(code)) && !isRefuted(id) ? table.name(id) : [],
         );
         return { kind: "doubts", reporter: table.name(member), missed };
       });
+  }
+
+  /** The table has no time for it if the refutation was read before the suspicion. */
+  private refutedAtMs(id: MemberId, nowMs: number): number {
+    const incarnation = this.viewBuilder.incarnation(id);
+    const known = this.refutations.get(id);
+    if (known?.incarnation === incarnation) return known.sinceMs;
+
+    this.refutations.set(id, { incarnation, sinceMs: nowMs });
+    return nowMs;
   }
 
   /** Signals for pods whose lists differ. A difference that appears during observation must last `SETTLED_MS`. */
@@ -74,13 +93,13 @@ export class Disagreements {
   }
 
   /** Only of a test cluster is it known that all reporters are meant to be one pool. */
-  private neverJoined([one, ...others]: readonly Reporter[], nowMs: number): Signal[] | undefined {
-    if (one === undefined || !isTest({ info: this.viewBuilder.get("info") })) return undefined;
+  private neverJoined(reporters: readonly Reporter[], nowMs: number): Signal[] | undefined {
+    if (!isTest({ info: this.viewBuilder.get("info") })) return undefined;
 
-    const other = others.find(({ states }) => states.every((code, id) => !code || !one.states[id]));
-    this.apartSinceMs = other && (this.apartSinceMs ?? nowMs);
-    if (other === undefined || nowMs - (this.apartSinceMs ?? nowMs) < SETTLED_MS) return undefined;
-    return [this.listOf(one), this.listOf(other), { kind: "onePool" }];
+    const sides = unjoinedReporters(reporters);
+    this.apartSinceMs = sides && (this.apartSinceMs ?? nowMs);
+    if (sides === undefined || nowMs - (this.apartSinceMs ?? nowMs) < SETTLED_MS) return undefined;
+    return [...sides.map((side) => this.listOf(side)), { kind: "onePool" }];
   }
 
   private excluded(reporters: readonly Reporter[], nowMs: number): Signal[] {

@@ -165,7 +165,7 @@ export class LiveSignals {
       ...this.alwaysSuspected(nowMs, listed),
       ...this.coordinates.still().map((member): Signal => ({ kind: "stillCoordinate", member })),
       ...this.disagreements.signals(nowMs),
-      ...(isWide ? this.disagreements.doubts() : []),
+      ...(isWide ? this.disagreements.doubts(nowMs) : []),
       ...this.trials,
     ];
 
