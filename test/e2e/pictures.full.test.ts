@@ -22,21 +22,25 @@ const folder = path.join(place, "agents");
 let cluster: ChildProcess;
 let workbench: Workbench;
 
-beforeAll(async () => {
-  if (isSkipped) return;
-  cpSync("test/fixtures/workspace", folder, { recursive: true });
-  const range = `${LOOPBACK}.0.0/16`;
-  const words = ["cluster", "start", "--name", NAME, "--product", "serf", "--range", range];
-  cluster = spawn("node", [CLI, ...words, "--dc", "dc1=0+9,dc2=0+6"], { stdio: "ignore" });
+async function openEditor(workspace: string): Promise<void> {
   const settings = {
     "editor.minimap.enabled": false,
     "window.commandCenter": false,
     "workbench.layoutControl.enabled": false,
     "lanekeeper.notifications.mixing": "badge",
   };
-  workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
+  workbench = await Workbench.open({ folder: workspace, extension: path.resolve("."), settings });
   await workbench.page.setViewportSize({ width: 1240, height: 780 });
   await workbench.showViews();
+}
+
+beforeAll(async () => {
+  if (isSkipped) return;
+  cpSync("test/fixtures/workspace", folder, { recursive: true });
+  const range = `${LOOPBACK}.0.0/16`;
+  const words = ["cluster", "start", "--name", NAME, "--product", "serf", "--range", range];
+  cluster = spawn("node", [CLI, ...words, "--dc", "dc1=0+9,dc2=0+6"], { stdio: "ignore" });
+  await openEditor(folder);
 });
 
 afterAll(async () => {
@@ -81,8 +85,8 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
   });
 
   it("of a federation with a broken link", async () => {
-    await workbench.run("Lanekeeper: Detach from Pool");
-    await workbench.run("View: Close All Editors");
+    await workbench.close();
+    await openEditor(mkdtempSync(path.join(place, "empty-")));
     await workbench.run("Lanekeeper: Start Test Cluster…");
     await workbench.choice("Custom…").click();
     await workbench.quickInput.getByText("NAME=SERVERS+CLIENTS").waitFor();
