@@ -12,7 +12,6 @@ import type { Report } from "../../../../engine/view/report/report.ts";
 import type { PoolType } from "../../../../engine/view/view.ts";
 import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
 import { WatchedFederation } from "../../../simulation/watchedFederation.ts";
-import { sampleOf } from "../../../support/longRun.ts";
 
 const LINK = "wanUnreachable possible link ams,nyc";
 const WARNING = { check: "wan", status: "warning", subject: { kind: "link", between: ["ams", "nyc"] } };
@@ -70,7 +69,7 @@ it("a watch that takes the WAN pool for a LAN pool says so", () => {
   );
 });
 
-describe.each(sampleOf([3, 1]))("with %i servers in each datacenter", (servers) => {
+describe.each([3, 1])("with %i servers in each datacenter", (servers) => {
   it("the WAN row says that pings pass", () => {
     const federation = new WatchedFederation(1, servers);
     const proof = /^ok: .*UDP pings pass on 3 of 3 links/;

@@ -6,7 +6,6 @@ import type { Fault } from "../../../../engine/view/cluster.ts";
 import { datacentersIn } from "../../../../engine/view/subject.ts";
 import type { FindingRow } from "../../../../engine/view/view.ts";
 import { GuestInPool } from "../../../simulation/guestInPool.ts";
-import { sampleOf } from "../../../support/longRun.ts";
 import { specOf } from "../../simulate/testCluster/clusters.ts";
 
 const NAMES = ["fra", "sfo", "ams", "nyc", "sin"];
@@ -83,8 +82,8 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   return readers.map(({ name, changes }) => ({ name, changes: changes.slice(1) }));
 }
 
-describe.each(sampleOf([1, 2]))("with seed %i", (seed) => {
-  describe.each(sampleOf([3, 2, 4, 5]))("and %i datacenters", (count) => {
+describe.each([1, 2])("with seed %i", (seed) => {
+  describe.each([3, 2, 4, 5])("and %i datacenters", (count) => {
     const others = NAMES.slice(0, count).filter((name) => name !== "sfo");
 
     it.each([
