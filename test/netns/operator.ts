@@ -17,6 +17,8 @@ export interface Typed extends Outcome {
 const SETTLE_MS = 5_000;
 /** Each try of `leave` waits 30 s, and Nomad may need a minute to see that a server has stopped. */
 const DROPS_MAX = 3;
+/** Autopilot gives a server its vote only after it has been healthy for a while. */
+const NOT_YET_VOTING = /STOP +Not voting in .* Check again in a minute/;
 
 export class Operator {
   /** Lanekeeper's commands, in order. */
@@ -42,9 +44,15 @@ export class Operator {
 
   /** Runs the command, and all that it leads to, until the runbook is done, or shows the step `until`. */
   async follow(first: string, commandsMax: number, until?: string): Promise<void> {
+    let hasWaited = false;
     for (let command = first; ;) {
       const { stdout } = await this.type(command);
-      if (/^ {2}STOP /m.test(stdout)) throw new Error(`the runbook stopped:\n${stdout}`);
+      if (/^ {2}STOP /m.test(stdout)) {
+        if (hasWaited || !NOT_YET_VOTING.test(stdout)) throw new Error(`the runbook stopped:\n${stdout}`);
+        hasWaited = true;
+        await pause(60_000);
+      }
+
       await this.read(stdout);
       if (until !== undefined && stdout.startsWith(until)) return;
       for (const section of stdout.split("\n\n")) {
