@@ -76,7 +76,7 @@ export type * from "./view/cluster.ts";
 export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/sameCluster.ts";
-export { testClusterOf, type ObservedCluster } from "./observe/cluster/clusterFinder.ts";
+export { namedIn, testClusterOf, type ObservedCluster } from "./observe/cluster/clusterFinder.ts";
 export { ClusterWatch } from "./observe/cluster/clusterWatch.ts";
 export {
   isNamed,

@@ -3,6 +3,7 @@
  * updates.
  */
 import * as vscode from "vscode";
+import { namedId } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf } from "../../webview/protocol.ts";
 import { PANEL_TYPE } from "../contributions.ts";
@@ -36,6 +37,7 @@ export class Dashboards implements vscode.Disposable {
       ),
       sessions.onListChange(() => panels.forEach((panel) => panel.sendSnapshot())),
       statuses.onChange(() => panels.forEach((panel) => panel.sendPools())),
+      statuses.onChange(() => this.leaveUnansweredPool()),
       remediations.onChange(() => panels.forEach((panel) => panel.sendRemediation())),
       clusters.onChange(() => panels.forEach((panel) => panel.sendCluster())),
       onSettingsChange(() => panels.forEach((panel) => panel.sendSettings())),
@@ -86,6 +88,13 @@ export class Dashboards implements vscode.Disposable {
 
   dispose(): void {
     this.listening.dispose();
+  }
+
+  /** The datacenter that the user named is down after a reload. The others show that better than its error does. */
+  private leaveUnansweredPool(): void {
+    const { poolId = "" } = this.inFront ?? {};
+    const mainId = this.services.statuses.get(poolId)?.partOf;
+    if (mainId !== undefined && namedId(mainId) === poolId) void this.open(poolId, { keepsFocus: true });
   }
 
   private of(poolId: string): DashboardPanel[] {

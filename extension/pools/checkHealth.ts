@@ -1,5 +1,5 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
-import { byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
+import { namedId, byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PageBlock, PingResult } from "../../engine/view/checkResult.ts";
 import { listed } from "../../engine/view/formatting.ts";
@@ -33,7 +33,10 @@ export function registerCheckHealth(services: Services): void {
         ? sessions.waysOf(chosen.id)
         : [cluster.main, ...cluster.parts].map(({ pool }) => pool);
     const gossip = all.filter(({ api }) => api === undefined);
-    const isPart = cluster !== undefined && gossip.slice(1).includes(chosen);
+    const isPart =
+      cluster !== undefined &&
+      chosen.id !== namedId(cluster.main.pool.id) &&
+      gossip.slice(1).includes(chosen);
     const wanted = isPart
       ? [chosen]
       : gossip.filter((pool, at) => at === 0 || isInRange(sessions.get(pool.id)));

@@ -1,6 +1,6 @@
 /** The commands for pools and members. From the palette they get no argument, and ask the user instead. */
 import * as vscode from "vscode";
-import { escapeControlChars, isNamed, keyFingerprint, memberRow } from "../../engine/index.ts";
+import { namedId, escapeControlChars, isNamed, keyFingerprint, memberRow } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf, PAGES, type Page } from "../../webview/protocol.ts";
 import { PAGE_TITLES } from "../../webview/words.ts";
@@ -66,7 +66,8 @@ async function detach(services: Services, row: TreeRow | undefined): Promise<voi
   if (pool === undefined || cluster === undefined) return;
 
   const { main, parts } = cluster;
-  const isPart = pool.id !== main.pool.id && (row?.contextValue !== undefined || main.role === "followed");
+  const isPart =
+    pool.id !== namedId(main.pool.id) && (row?.contextValue !== undefined || main.role === "followed");
   for (const { id } of isPart ? [pool] : [...parts, main].map((each) => each.pool).filter(isNamed))
     await detachPool(sessions, id);
 

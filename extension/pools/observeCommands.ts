@@ -61,7 +61,8 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
 
   onCommand(COMMANDS.observePool, async (about?: ObserveArgument) => {
     if (about?.adds !== undefined) {
-      const { pool, view } = statuses.clusterOf(about.poolId)?.main ?? {};
+      const mainId = statuses.clusterOf(about.poolId)?.main.pool.id ?? "";
+      const { pool, view } = sessions.get(namedId(mainId)) ?? {};
       if (pool === undefined || view === undefined) throw new Error(t`This pool has not answered yet.`);
       const added = await addWay(services, { way: about.adds, pool, view });
       const title = t`Reading ${sessions.stored.nameOf(pool)} through the new address`;

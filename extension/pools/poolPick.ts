@@ -53,7 +53,7 @@ export async function chooseCluster(
   // A test cluster may hold pools that have nothing to do with each other.
   const isOfTest = (id: string): boolean => sessions.get(id)?.role === "followed";
   const rows = [...statuses.clusters.map(({ main }) => main.pool), ...sessions.detachedClusters()];
-  const offered = pools.filter(({ id }) => isOfTest(id) || rows.some((row) => row.id === id));
+  const offered = pools.filter(({ id }) => isOfTest(id) || rows.some((row) => namedId(row.id) === id));
   if (offered.length === 0 && sessions.list().some(({ pool }) => isOfTest(pool.id)))
     throw noPool(t`This command is for real pools. A test cluster doesn't need it.`);
   if (offered.length === 0) throw noPool();

@@ -9,7 +9,9 @@ import {
   ClusterWatch,
   isApiOf,
   isNamed,
+  namedId,
   poolStatus,
+  namedIn,
   testClusterOf,
   type ObservedCluster as ClusterOf,
   type PoolStatus,
@@ -136,8 +138,10 @@ export class PoolStatuses implements vscode.Disposable {
     const events = this.clusters.flatMap((cluster) => {
       const { main, parts, report, whole } = cluster;
       const nowMs = whole?.pools[0]?.nowMs ?? Date.now();
+      const named = namedIn(cluster);
+      const others = [main, ...parts].filter((session) => session !== named);
       return this.stories
-        .follow(main.pool.id, idsOf(parts), report, nowMs)
+        .follow(named.pool.id, idsOf(others), report, nowMs)
         .map((event) => ({ cluster, event }));
     });
 
@@ -155,11 +159,14 @@ export class PoolStatuses implements vscode.Disposable {
 
   private storeName({ main, whole }: ObservedCluster): void {
     if (main.role !== "followed" && whole?.pools.some(({ view }) => view.info.poolType === "wan"))
-      void this.sessions.stored.setFederation(main.pool.id, federationName(whole));
+      void this.sessions.stored.setFederation(namedId(main.pool.id), federationName(whole));
   }
 
   private nameOf({ main, parts }: ObservedCluster): string {
-    return (parts.length > 0 ? testClusterOf(main) : undefined) ?? this.sessions.stored.nameOf(main.pool);
+    return (
+      (parts.length > 0 ? testClusterOf(main) : undefined) ??
+      this.sessions.stored.nameOf(namedIn({ main, parts }).pool)
+    );
   }
 
   private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
@@ -172,7 +179,7 @@ export class PoolStatuses implements vscode.Disposable {
       name: isNamesake ? `${name} (${seedText(main.pool)})` : name,
       address: seedText(session.pool),
       pings: this.pings.get(main.pool.id),
-      story: this.stories.entriesOf(session.pool.id),
+      story: session === main ? this.stories.entriesOf(namedIn(cluster).pool.id) : [],
     };
     return poolStatus(title, whole, report);
   }

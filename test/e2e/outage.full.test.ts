@@ -277,6 +277,8 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await reload();
     await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
     await look("9-reloaded", "0 of 3 servers");
+    expect(await clusterRows().count()).toBe(1);
+    await page.locator(".incidents", { hasText: /quorum/i }).waitFor();
   });
 
   it("finds it again by itself", async () => {

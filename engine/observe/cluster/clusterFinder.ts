@@ -55,8 +55,8 @@ export class ClusterFinder {
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
     if (session.role === "followed") return true;
     if (pools.some((other) => this.isStoredWith(session, other))) return true;
-    if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
     if (pools.some(({ pool }) => namedId(pool.id) === namedId(session.pool.id))) return true;
+    if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
     if (pools.some((other) => this.addsTo(session, other) || isWanOf(session, other))) return true;
     // A second pool of one datacenter may be another cluster that has merged with it.
     const isSecond = pools.some((other) => datacenterOf(other) === datacenterOf(session));
@@ -84,7 +84,7 @@ export class ClusterFinder {
  * A way without an answer comes last, so that it hides nothing that another has read.
  */
 function precedence({ pool, view, role }: Session): number {
-  if (view === undefined && role !== "followed") return 6;
+  if (view === undefined && role !== "followed") return pool.api === undefined ? 6 : 7;
   if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
   return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
 }
@@ -92,6 +92,14 @@ function precedence({ pool, view, role }: Session): number {
 function mayBeOne(a: PoolAddress, b: PoolAddress): boolean {
   const environmentsDiffer = a.environment && b.environment && a.environment !== b.environment;
   return isReachedAlike(a, b) && !environmentsDiffer;
+}
+
+/** The pool under which a cluster is stored. It is the main pool, unless only the other datacenters have answered. */
+export function namedIn<Own extends Session>({
+  main,
+  parts,
+}: Pick<ObservedCluster<Own>, "main" | "parts">): Own {
+  return parts.find(({ pool }) => pool.id === namedId(main.pool.id)) ?? main;
 }
 
 /** The name of the pool's test cluster, which is the first part of the pool's id. */

@@ -8,7 +8,7 @@ import type { Gap } from "../../view/report/inputs.ts";
 import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
-import { ClusterFinder, meantIn, rangesLeftOut, type ObservedCluster } from "./clusterFinder.ts";
+import { ClusterFinder, meantIn, namedIn, rangesLeftOut, type ObservedCluster } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
 import {
   isNamed,
@@ -52,8 +52,11 @@ export class ClusterWatch<Own extends Session> {
 
   /** What is known to belong to the cluster, but hasn't answered yet. It rules out an all-clear. */
   awaitedIn({ main, parts }: Pick<ObservedCluster<Own>, "main" | "parts">): Gap[] {
+    const named = namedIn({ main, parts });
+    const isAwaited = (session: Own): boolean =>
+      session.view === undefined && (session.problem === undefined || (session === named && named !== main));
     const pools = [main, ...parts].flatMap((session) =>
-      (session.view ?? session.problem) === undefined ? session.pool : this.federatedPools.awaitedBy(session),
+      isAwaited(session) ? session.pool : this.federatedPools.awaitedBy(session),
     );
     // A guest and an API may both be asking for the WAN pool.
     return [...new Map(pools.map((pool) => [pool.name, pool])).values()].map(noAnswerYet);

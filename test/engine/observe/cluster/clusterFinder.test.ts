@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { PoolView } from "../../../../engine/view/view.ts";
-import { ClusterFinder } from "../../../../engine/observe/cluster/clusterFinder.ts";
+import { ClusterFinder, namedIn } from "../../../../engine/observe/cluster/clusterFinder.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
 import { askedAt, namesakeOf, poolOf } from "../../../webview/overview/scenes.ts";
@@ -66,4 +66,11 @@ it("ways that are stored as one cluster are one row while one has no answer, or 
 
 it("a stored way that now leads into another cluster has its own row", () => {
   expect(rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder(() => true))).toHaveLength(2);
+});
+
+it("a datacenter without an answer stays in the row of the WAN pool that was found through it", () => {
+  const down = idleSession({ ...KNOWN_POOL, id: "east" });
+  const sessions = [down, observing(WAN, { id: "wan-of/east" })];
+  expect(rows(sessions)).toEqual(["wan-of/east + east"]);
+  expect(new ClusterFinder().find(sessions, EAST.atMs).map(namedIn)).toEqual([down]);
 });
