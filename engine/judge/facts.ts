@@ -135,7 +135,11 @@ function wan(seen: Seen, how: Hints): Facts {
   }
   return {
     status: passing === all ? status : worstMark([status, "unchecked"]),
-    facts: clauses(facts, msg`UDP pings pass on ${passing} of ${all}{1 link|# links} between datacenters`),
+    facts: clauses(
+      facts,
+      msg`UDP pings pass on ${passing} of ${all}{1 link|# links} between datacenters`,
+      all > 1 ? msg`requests weren't tried on every link` : "",
+    ),
   };
 }
 

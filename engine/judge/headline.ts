@@ -1,12 +1,12 @@
 /** The first line of a report: its worst row in a dozen words, with what is wrong and where. */
 import { worstMark, type Mark } from "../base/document.ts";
 import { listed, msg, type Message } from "../base/message.ts";
-import { hasRaft } from "../base/products.ts";
+import { hasRaft, hasWanPool } from "../base/products.ts";
 import { titleOf, type FindingKind } from "../view/findingKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { isCompared } from "../view/report/places.ts";
 import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
-import { hasUntriedLeader, placeOf, type Seen } from "../view/seen.ts";
+import { hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { isCalm, isMergeInDoubt } from "./severity.ts";
 
@@ -86,7 +86,7 @@ export function headlineOf(
 
 /** sfo has stopped answering us. That its servers are then suspected and fail, one by one, is no news. */
 function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
-  const [name, other] = new Set(problems.flatMap((each) => unansweredDatacenter(each, seen)));
+  const [name, other] = new Set([...withFailedRequest(seen), ...problems.flatMap(unheardDatacenter)]);
   if (name === undefined || other !== undefined || seen.clusters.length + seen.remote.length < 2)
     return undefined;
 
@@ -100,9 +100,16 @@ function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): M
     : undefined;
 }
 
-function unansweredDatacenter({ kind, subject, check }: Problem, { clusters }: Seen): string[] {
-  const isOneOfSeveral = check === "wan" || (check === "leader" && clusters.length > 1);
-  if (kind === "gap" && isOneOfSeveral && subject.kind === "datacenter") return [subject.name];
+/** If only one datacenter is read, a failed request to its own leader is another matter. */
+function withFailedRequest(seen: Seen): string[] {
+  const names = [...seen.remote, ...(seen.clusters.length > 1 ? seen.clusters : [])];
+  return names.filter((name) => {
+    const { proof, leader } = leadershipOf(name, seen);
+    return leader !== "" && (proof === "failed" || proof === "broken");
+  });
+}
+
+function unheardDatacenter({ kind, subject, check }: Problem): string[] {
   return kind === "unheard" && check === "members" && subject.kind === "source" && subject.datacenter
     ? [subject.datacenter]
     : [];
@@ -150,16 +157,13 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     );
   if (isUnchecked(rows, "members", "merges", "rings"))
     return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+  if (hasUntriedLinks(rows, seen))
+    return open(msg`No problem found in ${place}, but not all links between them were pinged`);
 
   if (hasUntriedLeader(seen))
     return {
       status: "ok",
       headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
-    };
-  if (hasUntriedLinks(rows, seen))
-    return {
-      status: "ok",
-      headline: msg`${place} ${count}{is|are} healthy; not all links between datacenters were pinged`,
     };
   if (seen.isOnePartition === true)
     return { status: "ok", headline: msg`This partition of ${place} is healthy` };
@@ -170,8 +174,8 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
 }
 
 /** A cut between two of three datacenters shows in no list, because the third passes their gossip on. */
-function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Seen): boolean {
-  if (clusters.length < 3 || !rows.some(({ check }) => check === "wan")) return false;
+function hasUntriedLinks(rows: readonly CheckRow[], { kind, clusters, links }: Seen): boolean {
+  if (clusters.length < 3 || !hasWanPool(kind) || !rows.some(({ check }) => check === "wan")) return false;
   return links === undefined || links.passing < links.all;
 }
 

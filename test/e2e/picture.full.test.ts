@@ -168,7 +168,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
         await serf.lab.exec("rt", "sysctl", ["-qw", "net.ipv4.ip_forward=0"]);
         await headline(page, "east is split in two");
         await page.locator(".group", { hasText: /2 members.*b1: alive.*b2: alive/s }).waitFor();
-        await page.locator(".findings", { hasText: "split in two" }).waitFor();
+        await page.locator(".next-step", { hasText: "between the two sides" }).waitFor();
         await look(page, "split");
       } finally {
         await serf.lab.remove();

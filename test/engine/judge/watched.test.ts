@@ -279,3 +279,24 @@ it("lets no second list of the WAN pool count the servers of a datacenter that i
   const report = reportOn(EAST, lagging, withFinding(WAN, "wanUnreachable", /west/, { subject }));
   expect(findingsIn(report).map(({ kind }) => kind)).toEqual(["wanUnreachable"]);
 });
+
+it("keeps one headline while a datacenter that doesn't answer may be cut off", () => {
+  const west = {
+    cluster: "west",
+    size: 1,
+    running: 1,
+    gone: [],
+    leader: undefined,
+    mayHaveLeader: false,
+    mayFail: undefined,
+    areFollowersRead: false,
+  };
+  const east = { ...EAST, servers: [{ ...west, proof: "failed" as const, failure: "No path." }] };
+  const wan = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });
+  const doubt = { certainty: "possible", subject: { kind: "datacenter", name: "west" } } as const;
+
+  for (const each of [wan, withFinding(wan, "wanUnreachable", /west/, doubt)])
+    expect(textOf(reportOn(east, each).headline)).toBe(
+      "Can't tell whether west is healthy: it doesn't answer",
+    );
+});

@@ -63,7 +63,7 @@ export async function runDashboard(
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,
     keepsTrying: true,
-    wantsFederation: () => options.federation === true,
+    wantsFederation: () => options.federation === true || cluster !== undefined,
   });
   try {
     const [shown, another] = watched.watch.clusters();

@@ -100,7 +100,8 @@ function isReplaced(finding: Finding, found: readonly Finding[]): boolean {
 }
 
 function endOf(finding: Finding, heldAtMs: number, goneAtMs: number): number {
-  if (kindRow(finding.kind)?.endsAtOnce) return goneAtMs;
+  // Servers that run again need no advice to start them.
+  if (kindRow(finding.kind)?.endsAtOnce || finding.step === "startUnlessRecovered") return goneAtMs;
   return isAboutHealth(finding) ? heldAtMs + LINGER_MS : goneAtMs + UNDONE_MS;
 }
 
