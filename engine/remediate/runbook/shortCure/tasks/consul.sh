@@ -23,8 +23,17 @@ key_setting() { printf 'encrypt = "%s"\n' "$1"; }
 
 leave_raft() {
   agent_info >/dev/null 2>&1 || use_token "$other_token"
-  # The agent may end before it has answered.
-  answer=$(consul leave 2>&1) || case $answer in *EOF* | *"connection reset"*) ;; *) fail "$answer" ;; esac
+  answer=$(timeout 90 consul leave 2>&1) || case $answer in
+    # The agent may end before it has answered, or hang in its shutdown once it has left.
+    *EOF* | *"connection reset"*) ;;
+    *) (is_out_of_raft) >/dev/null 2>&1 ||
+      fail "${answer:-consul leave hangs, and $name may still be in Raft. Leave it running, and run this again.}" ;;
+  esac
+}
+
+is_out_of_raft() {
+  read_raft
+  [ -n "$peers" ] && ! in_peers "$rpc"
 }
 
 # Without an address, consul speaks plain HTTP, also to an agent that offers only HTTPS.

@@ -36,6 +36,7 @@ export interface Ran {
 /** Gives the script a clock that only `sleep` moves. With KILL_AT=N, it is killed after the Nth call of a changing program. */
 const PRELUDE = `clock=$CLOCK
 sleep() { clock=$((clock + 50)); }
+timeout() { shift; "$@"; }
 date() { if [ "$1" = +%s ]; then echo $clock; else command date "$@"; fi; }
 counted() {
   command "$@" || return

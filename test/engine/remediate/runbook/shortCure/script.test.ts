@@ -97,6 +97,17 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
     expect(run("b2", "leave b").asked).toMatch(/^leave$/m);
   });
 
+  it("lets a server whose leave hangs be stopped only once it is out of Raft", () => {
+    withRaft({ peers: SERVERS, leader: "b1" });
+    writeFileSync(at("timeout"), "#!/bin/sh\ncp later peers 2>/dev/null\nexit 124\n", { mode: 0o755 });
+    const early = run("b2", "leave b");
+    expect(early.status).toBe(1);
+    expect(early.said).toContain("b2 may still be in Raft");
+
+    writeFileSync(at("later"), peersTable({ peers: SERVERS.filter((name) => name !== "b2"), leader: "b1" }));
+    expect(run("b2", "leave b").status).toBe(0);
+  });
+
   it("waits for an election before a server leaves", () => {
     withRaft({ peers: SERVERS, leader: "b1" });
     const electing =
