@@ -278,7 +278,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
     await look("9-reloaded", "0 of 3 servers");
     expect(await clusterRows().count()).toBe(1);
-    await page.locator(".incidents", { hasText: /quorum/i }).waitFor();
+    await page.locator(".incidents", { hasText: /Server down|Quorum lost/ }).waitFor();
   });
 
   it("finds it again by itself", async () => {

@@ -36,17 +36,19 @@ describe.skipIf(isSkipped)("two Serf pools without tags", () => {
     await serf.lab.remove();
   });
 
-  it("reach the runbook in five clicks, and end with their own members", async () => {
+  it("reach the runbook in six clicks, and end with their own members", async () => {
     operator = await Operator.open(serf.driven(HOSTS, { SNAPSHOT: "serf.snapshot" }), "serf");
     const { workbench } = operator;
     await operator.observe(serf.address("a1"));
     const page = await workbench.webview(".foot");
-    await operator.click(page.getByRole("tab", { name: "Separate" }));
+    // Nothing shows this merge, so the page has no tab.
+    await operator.click(page.getByLabel("Advanced").first());
+    await operator.click(page.getByText("Separate", { exact: true }));
     await operator.click(page.getByText("Separate Pools…"));
     await operator.click(workbench.choice("a1, a2, a3, a4 | b1, b2, b3, b4"));
     await operator.click(workbench.choice("Merged pools"));
     await workbench.webview(".now");
-    expect(operator.clicks).toBeLessThanOrEqual(5);
+    expect(operator.clicks).toBeLessThanOrEqual(6);
 
     await operator.finishRunbook();
 

@@ -69,7 +69,11 @@ export function snapshotContents(file: string): string {
   return gunzipSync(readFileSync(file)).toString("latin1");
 }
 
-/** In Raft's log too, keys are plain text. */
+/** In Raft's log too, keys are plain text. Newer versions of Consul keep it in the folder `wal`. */
 export function logContents(raftFolder: string): string {
-  return readFileSync(path.join(raftFolder, "raft.db"), "latin1");
+  const files = readdirSync(raftFolder, { recursive: true, encoding: "utf8" }).filter(
+    (name) => name === "raft.db" || name.endsWith(".wal"),
+  );
+  if (files.length === 0) throw new Error(`no Raft log in ${raftFolder}`);
+  return files.map((name) => readFileSync(path.join(raftFolder, name), "latin1")).join("");
 }
