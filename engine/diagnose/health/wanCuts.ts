@@ -276,7 +276,8 @@ function isOutOfReach(tally: Tally, { name, state }: HealthMember): boolean {
 }
 
 function isMissed(tally: Tally, server: HealthMember): boolean {
-  return isOutOfReach(tally, server) || missedLastProbe(tally, server.name);
+  const isRefusing = tally.ownProbes(server.name).at(-1)?.outcome === "refused";
+  return isOutOfReach(tally, server) || missedLastProbe(tally, server.name) || isRefusing;
 }
 
 function missedLastProbe(tally: Tally, name: string): boolean {
