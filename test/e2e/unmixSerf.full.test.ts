@@ -42,8 +42,8 @@ describe.skipIf(isSkipped)("two Serf pools without tags", () => {
     await operator.observe(serf.address("a1"));
     const page = await workbench.webview(".foot");
     // Nothing shows this merge, so the page has no tab.
-    await operator.click(page.getByLabel("Advanced").first());
-    await operator.click(page.getByText("Separate", { exact: true }));
+    await operator.click(page.getByTitle("Advanced"));
+    await operator.click(page.getByRole("button", { name: "Separate", exact: true }));
     await operator.click(page.getByText("Separate Pools…"));
     await operator.click(workbench.choice("a1, a2, a3, a4 | b1, b2, b3, b4"));
     await operator.click(workbench.choice("Merged pools"));
