@@ -300,3 +300,16 @@ it("keeps one headline while a datacenter that doesn't answer may be cut off", (
       "Can't tell whether west is healthy: it doesn't answer",
     );
 });
+
+it("gives three datacenters no OK until all links between them were pinged", () => {
+  const servers = { ams: "ams-s1", fra: "fra-s1", nyc: "nyc-s1" };
+  const lanOf = (cluster: keyof typeof servers) => ({
+    ...poolOf("lan", { [cluster]: servers[cluster] }),
+    servers: [{ cluster, size: 1, running: 1, leader: servers[cluster], mayFail: 0, areFollowersRead: true }],
+  });
+  const statusWith = (passing: number) => {
+    const wan = { ...poolOf("wan", servers), links: { all: 3, passing, failing: 0 } };
+    return reportOn(lanOf("ams"), lanOf("fra"), lanOf("nyc"), wan).status;
+  };
+  expect([0, 2, 3].map(statusWith)).toEqual(["unchecked", "unchecked", "ok"]);
+});
