@@ -157,8 +157,13 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     );
   if (isUnchecked(rows, "members", "merges", "rings"))
     return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+
+  // Nomad's links can't be pinged, so there is nothing to wait for.
   if (hasUntriedLinks(rows, seen))
-    return open(msg`No problem found in ${place}, but not all links between them were pinged`);
+    return {
+      status: hasWanPool(seen.kind) ? "unchecked" : "ok",
+      headline: msg`No problem found in ${place}, but not all links between them were pinged`,
+    };
 
   if (hasUntriedLeader(seen))
     return {
@@ -174,8 +179,8 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
 }
 
 /** A cut between two of three datacenters shows in no list, because the third passes their gossip on. */
-function hasUntriedLinks(rows: readonly CheckRow[], { kind, clusters, links }: Seen): boolean {
-  if (clusters.length < 3 || !hasWanPool(kind) || !rows.some(({ check }) => check === "wan")) return false;
+function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Seen): boolean {
+  if (clusters.length < 3 || !rows.some(({ check }) => check === "wan")) return false;
   return links === undefined || links.passing < links.all;
 }
 

@@ -10,12 +10,10 @@ import { memberDatacenter, type PoolView } from "../view/view.ts";
 
 type Unlabeled = Omit<Problem, "label">;
 
-const SPLIT = msg`split in two`;
-
 const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> = {
   waiting: () => msg`no answer yet`,
   silent: () => msg`no answer`,
-  split: () => SPLIT,
+  split: () => msg`split in two`,
   question: () => msg`one pool or two?`,
   incomplete: () => msg`members may be missing`,
   offWan: (who) => msg`${who} out of reach over the WAN`,
@@ -49,7 +47,6 @@ function otherSides(view: PoolView): string[] {
 
 function findingLabel(kind: string, { subject, names, tone }: Unlabeled): Message {
   const title = titleOf(kind);
-  if (kind === "split") return SPLIT;
   if (subject.kind === "link") return msg`${subject.between[1]} unreachable from ${subject.between[0]}`;
   if (subject.kind === "datacenter" && kind === "wanUnreachable") return msg`${subject.name} unreachable`;
 

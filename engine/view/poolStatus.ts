@@ -119,7 +119,7 @@ export function mergeLabel(certainty: FindingRow["certainty"] | undefined, other
 
 /** `merged with dc2 · web-1 failed`; "" if the pool is well. */
 export function statusText({ problems }: Pick<PoolStatus, "problems">): string {
-  return [...new Set(problems.map(({ label }) => textOf(label)))].join(" · ");
+  return problems.map(({ label }) => textOf(label)).join(" · ");
 }
 
 /** For a tab or a heading: only the worst problem, the outages, and whether it is out of date. */
