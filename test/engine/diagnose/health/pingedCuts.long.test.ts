@@ -201,3 +201,11 @@ it("no server is asked to ping one that it lists as failed", () => {
   federation.watch(30);
   expect(federation.guest.indirectPingsSent).toBe(sent);
 });
+
+it.each([1, 2, 3, 4, 5, 6])("a dead datacenter keeps its verdict (seed %i)", (seed) => {
+  const federation = new WatchedFederation(seed);
+  federation.inject({ kind: "kill", targets: ["nyc"] });
+  const verdict = "wanUnreachable likely datacenter nyc";
+  const told = federation.watch(120);
+  expect(new Set(told.slice(told.indexOf(verdict)))).toEqual(new Set([verdict]));
+});
