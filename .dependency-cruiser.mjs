@@ -34,7 +34,19 @@ const LAYERS = [
 /** The same order within a folder. */
 const INNER_LAYERS = {
   protocol: ["wire", "swim", "serf", "products"],
-  diagnose: ["evidence", "catalog", "input", "census", "verdict|detectors|health", "explain"],
+  diagnose: [
+    "evidence",
+    "catalog",
+    "input",
+    "census",
+    "model",
+    "steps",
+    "detectors",
+    "health",
+    "examine",
+    "answer",
+    "explain",
+  ],
   observe: ["client", "cluster", "check", "recording", "metrics"],
   remediate: ["firewall", "runbook"],
   simulate: ["world", "experiments", "rehearse", "testCluster"],
@@ -64,7 +76,7 @@ const SHARED_BASE = "^engine/base/(products|hostPort)\\.ts$";
 const MAKE_REPORT = "^engine/judge/makeReport\\.ts$";
 /** All else that finds, rates or ranks trouble. */
 const JUDGES = {
-  path: "^engine/(judge/|diagnose/(detectors/|health/|verdict/(allClear|detect|examine|firstStep|supersedes)\\.ts$))",
+  path: "^engine/(judge/|diagnose/(detectors/|health/|(answer/allClear|examine/(detect|examine|signalFindings|supersedes)|steps/firstStep)\\.ts$))",
   pathNot: MAKE_REPORT,
 };
 /** What only shows a report, and the entry points through which the extension gets at the engine. */

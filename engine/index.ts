@@ -40,7 +40,7 @@ export type {
 export { MEMBER_NAME, refusalOfPool } from "./observe/client/connection/admission.ts";
 export { coveringRanges, missingRanges } from "./observe/client/connection/ranges.ts";
 export { memoryOf, memoryOfApi } from "./observe/client/connection/poolMemory.ts";
-export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
+export type { Diagnosis } from "./diagnose/answer/diagnosis.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
 export type { Journal } from "./remediate/runbook/journal.ts";

@@ -6,7 +6,7 @@ import { listed, t, textOf } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { namesOfSelected } from "../diagnose/census/sides.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
-import { censusBlocks } from "../diagnose/verdict/diagnosisText.ts";
+import { censusBlocks } from "../diagnose/answer/diagnosisText.ts";
 import { preflightReport } from "../io/network/attach.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";

@@ -1,4 +1,4 @@
-/** The one step below a report. `diagnose/verdict/steps.ts` has the words of those that findings bring along. */
+/** The one step below a report. `diagnose/steps/steps.ts` has the words of those that findings bring along. */
 import { listed, msg, type Message } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { isMerge } from "../view/findingKinds.ts";

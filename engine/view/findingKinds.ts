@@ -1,6 +1,6 @@
 /**
  * The kinds of finding, one row each: title, row of the report, severity, and what to do first. A detector
- * reports a kind and its `Facts`. `diagnose/verdict/firstStep.ts` looks up the step, and `steps.ts` beside it
+ * reports a kind and its `Facts`. `diagnose/steps/firstStep.ts` looks up the step, and `steps.ts` beside it
  * has its words.
  */
 import { msg, type Message } from "../base/message.ts";

@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { hideSecrets } from "../../engine/base/hideSecrets.ts";
 import { COLLECT_SCRIPT } from "../../engine/cli/commands/collect.ts";
-import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import {
   eventually,
   findAgent,

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import { isMerge } from "../../engine/view/findingKinds.ts";
-import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import {
   eventually,
   findAgent,
@@ -15,7 +15,7 @@ import {
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
-import { lanesOf } from "../engine/diagnose/verdict/lists.ts";
+import { lanesOf } from "../engine/diagnose/answer/lists.ts";
 import { everySees } from "./watching.ts";
 
 /** From when a foreign member is first seen to the finding. */

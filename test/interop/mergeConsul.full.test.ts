@@ -1,11 +1,11 @@
 /** The mixes that need many agents or minutes: LAN names in the WAN, merged Raft, views that settle. */
 import { afterAll, describe, expect, it } from "vitest";
-import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import { eventually, findAgent, skip, startConsul, type ConsulOptions } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
-import { lanesOf } from "../engine/diagnose/verdict/lists.ts";
+import { lanesOf } from "../engine/diagnose/answer/lists.ts";
 
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 const NAMED_MS_MAX = 2_000;

@@ -1,7 +1,7 @@
 /** Mixes of Consul pools that show within seconds: LAN mixed with WAN, and pools in which only one side lists the other. */
 import { randomBytes } from "node:crypto";
 import { afterAll, describe, expect, it } from "vitest";
-import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import {
   eventually,
   findAgent,

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
-import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import {
   eventually,
   findAgent,

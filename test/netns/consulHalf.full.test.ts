@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
-import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
+import { findingsIn } from "../engine/diagnose/answer/lists.ts";
 import { skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { SITES } from "./consulRaft.ts";

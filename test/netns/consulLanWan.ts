@@ -6,7 +6,7 @@ import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolic
 import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
-import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
+import { findingsIn } from "../engine/diagnose/answer/lists.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Drive } from "./drive.ts";

@@ -1,8 +1,8 @@
 /** Merged Raft, taken apart by the runbook of kind R: soon after the join, when everybody votes, or when a log has stalled. */
 import { copyFileSync, existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
-import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
+import { inFull } from "../../engine/diagnose/steps/stepParts.ts";
+import { FIRST } from "../../engine/diagnose/steps/steps.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
 import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";

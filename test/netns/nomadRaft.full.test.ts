@@ -1,7 +1,7 @@
 /** Two Nomad clusters of one region whose Rafts became one are taken apart by the runbook of kind R: scene R4. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
-import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
+import { inFull } from "../../engine/diagnose/steps/stepParts.ts";
+import { FIRST } from "../../engine/diagnose/steps/steps.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { SERVERS, SITES } from "./consulRaft.ts";
 import { Drive, type Driven } from "./drive.ts";

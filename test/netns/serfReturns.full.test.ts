@@ -10,7 +10,7 @@ import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey } from "../../engine/remediate/runbook/step.ts";
 import { HOLD_MS } from "../../engine/remediate/runbook/windows.ts";
-import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
+import { findingsIn } from "../engine/diagnose/answer/lists.ts";
 import { runAheadOfOtherWork } from "../interop/watching.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";

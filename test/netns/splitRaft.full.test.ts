@@ -1,8 +1,8 @@
 /** Three servers of one cluster that each elected themselves are made one Raft by the advice of that finding. */
 import { renameSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
-import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
+import { inFull } from "../../engine/diagnose/steps/stepParts.ts";
+import { FIRST } from "../../engine/diagnose/steps/steps.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab } from "./consulRaft.ts";
 import { labObstacle, type Lab } from "./lab.ts";

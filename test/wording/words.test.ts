@@ -31,7 +31,7 @@ it("makes no text of the engine before the reader's language is known", () => {
 const OTHERS_FLAGS = /--(cluster\.|extra-vars|now|confirm-within|backup)/g;
 const FOR_TERMINAL = [
   "engine/diagnose/explain/explainText.ts --all",
-  "engine/diagnose/verdict/diagnosisText.ts --verbose",
+  "engine/diagnose/answer/diagnosisText.ts --verbose",
   "engine/observe/client/connection/problems.ts --via",
   "engine/remediate/runbook/practiceCommands.ts --name",
   "engine/remediate/runbook/stepText.ts --why",

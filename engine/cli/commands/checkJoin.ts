@@ -9,7 +9,7 @@ import { jsonText } from "../../base/json.ts";
 import { textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD, SERF } from "../../base/products.ts";
-import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
+import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/examine/joinCheck.ts";
 import type { PoolAccess } from "../../io/network/clusterAccess.ts";
 import { readJoinSide, withoutCredentials, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, poolTypeOption, ringOption, viaOption } from "../options.ts";

@@ -14,8 +14,8 @@ import {
   type SidesRule,
 } from "../../diagnose/census/sides.ts";
 import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
-import { RUN } from "../../diagnose/verdict/checks.ts";
-import { RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { RUN } from "../../diagnose/model/checks.ts";
+import { RING_WAY } from "../../diagnose/steps/steps.ts";
 import { forceLeaveFiles } from "../../remediate/runbook/forceLeaveScript.ts";
 import { requestForceLeave } from "../../remediate/runbook/leaveRequest.ts";
 import { LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";

@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { RING_WAY } from "../../diagnose/steps/steps.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";

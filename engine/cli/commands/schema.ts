@@ -3,7 +3,7 @@
  * Fields may be added; `version` grows when one is removed or changes its meaning.
  */
 import type { Command } from "commander";
-import { FIRST, FORMER_STEPS, toPublicStep } from "../../diagnose/verdict/steps.ts";
+import { FIRST, FORMER_STEPS, toPublicStep } from "../../diagnose/steps/steps.ts";
 import { FINDING_KINDS } from "../../view/findingKinds.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
 import { UNCHECKED_PARTS } from "../../view/report/unchecked.ts";

@@ -5,7 +5,7 @@ import { leaderIn } from "../../protocol/products/agentFacts.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { ApiPool } from "../../io/network/apiPool.ts";
 import { GuestPool } from "../../io/network/guestPool.ts";
-import type { JoinSide } from "../../diagnose/verdict/joinCheck.ts";
+import type { JoinSide } from "../../diagnose/examine/joinCheck.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";

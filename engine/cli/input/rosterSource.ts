@@ -9,7 +9,7 @@ import { assign, parseLane, parseSides, splitMembers, type SidesRule } from "../
 import { networkOf, PREFIXES } from "../../diagnose/census/traits.ts";
 import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isPresent, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
+import { mayBeRing, poolsOf } from "../../diagnose/model/pools.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";

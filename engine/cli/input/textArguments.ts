@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
-import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
+import type { ReadText } from "../../diagnose/answer/diagnosis.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
 import { isPipe, openText, UnreadableText, type Bytes } from "../../io/files/readText.ts";

@@ -35,7 +35,7 @@ export type Speaker =
  */
 export type Weight = "routine" | "watch" | "act";
 
-/** Log events that show that a problem is over. `verdict/history.ts` looks for each. */
+/** Log events that show that a problem is over. `answer/history.ts` looks for each. */
 export type Ending =
   | "start"
   | "join"
@@ -73,7 +73,7 @@ interface Explanation {
   /**
    * The pattern's named groups replace `{name}` here and in `todo`. A name that begins with `url` is an
    * address out of a URL. `{from|A program}` has words for a line without that name. What differs by
-   * product, such as `{rpcPort}` or `{copyRaft}`, is in `verdict/fillIn.ts`.
+   * product, such as `{rpcPort}` or `{copyRaft}`, is in `steps/fillIn.ts`.
    */
   readonly means: string;
   /** The usual causes of a line that names none, with only a product's placeholders. See also `usualCauses.ts`. */

@@ -9,9 +9,10 @@ import { areInOneLane } from "../census/sides.ts";
 import { expectedServers, type Member } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
-import { merge, type Detector } from "../verdict/finding.ts";
-import { raftGroups } from "../verdict/raftGroups.ts";
-import { namesOf } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge } from "../model/finding.ts";
+import { raftGroups } from "../model/raftGroups.ts";
+import { namesOf } from "../model/words.ts";
 
 export const cutRaft: Detector = {
   *inPool(pool, all) {

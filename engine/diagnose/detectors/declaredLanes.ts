@@ -12,9 +12,10 @@ import type { Member } from "../evidence/member.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
 import { mayShareRaft } from "../evidence/raft.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
-import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { mayBeBridgeList, type Pool, type Pools } from "../model/pools.ts";
+import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 interface Side<Item> {
   readonly lane: Lane;

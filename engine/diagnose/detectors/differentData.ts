@@ -3,7 +3,7 @@ import { msg } from "../../base/message.ts";
 import { clusterName } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Detector } from "../verdict/finding.ts";
+import type { Detector } from "../model/detector.ts";
 
 export const differentData: Detector = {
   *inRaft({ from, log, peers }, { pools }) {

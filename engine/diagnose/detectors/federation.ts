@@ -4,9 +4,10 @@ import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
 import { isWanSelf, type Member } from "../evidence/member.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
-import { merge, type Detector } from "../verdict/finding.ts";
-import { byCluster, ownDatacenter, type Pool } from "../verdict/pools.ts";
-import { namedAll } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge } from "../model/finding.ts";
+import { byCluster, ownDatacenter, type Pool } from "../model/pools.ts";
+import { namedAll } from "../model/words.ts";
 
 export const federation: Detector = {
   *inPool(pool) {

@@ -5,11 +5,12 @@ import { stateBetween } from "../census/raftBetween.ts";
 import { isListedTogether } from "../census/raftState.ts";
 import { isPresent, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { aboutSidesIn, aboutSidesInLog } from "../evidence/subjects.ts";
-import { byDatacenter, hasSerfCluster, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
-import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
+import { byDatacenter, hasSerfCluster, mayBeBridgeList, ownDatacenter, type Pool } from "../model/pools.ts";
+import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 export const foreignDatacenter: Detector = {
   *inPool(pool, { lanes, evidence: { raft } }) {

@@ -3,8 +3,9 @@ import { joinMessages, listed, msg } from "../../base/message.ts";
 import { canJoin } from "../census/releases.ts";
 import { podName, type JoinService, type Pod } from "../evidence/pods.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Detection, Detector } from "../verdict/finding.ts";
-import type { Pools } from "../verdict/pools.ts";
+import type { Detector } from "../model/detector.ts";
+import type { Detection } from "../model/finding.ts";
+import type { Pools } from "../model/pools.ts";
 
 export const joinService: Detector = {
   *inAll(all) {

@@ -7,9 +7,10 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { byDatacenter, grouped, ownDatacenter, type Pool } from "../verdict/pools.ts";
-import { namedAll, namesOf, POOL_TYPES } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { byDatacenter, grouped, ownDatacenter, type Pool } from "../model/pools.ts";
+import { namedAll, namesOf, POOL_TYPES } from "../model/words.ts";
 
 export const lanWanMerge: Detector = {
   *inPool(pool) {

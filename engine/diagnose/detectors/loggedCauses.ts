@@ -2,20 +2,14 @@
 import { subnetOf } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { Failure } from "../evidence/failure.ts";
+import type { Detector } from "../model/detector.ts";
 import {
   failuresByCase,
   surroundingsOf,
   type FailureCase,
   type Surroundings,
-} from "../verdict/failureCases.ts";
-import {
-  aboutFailure,
-  aboutWarning,
-  quoted,
-  QUOTES_MAX,
-  type Detection,
-  type Detector,
-} from "../verdict/finding.ts";
+} from "../model/failureCases.ts";
+import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "../model/finding.ts";
 
 interface Cause extends Pick<Detection, "kind"> {
   readonly of: FailureCase;

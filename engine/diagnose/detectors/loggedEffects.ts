@@ -2,8 +2,8 @@
  * Effects that go on up to a log's end: no leader, a timeout, an empty ring. Many causes fit each, so the finding
  * says only what the agent saw and what usually causes it, and its step only reads.
  */
-import { describeEffect, describeWarning, effectsIn } from "../verdict/effects.ts";
-import type { Detector } from "../verdict/finding.ts";
+import type { Detector } from "../model/detector.ts";
+import { describeEffect, describeWarning, effectsIn } from "../steps/effects.ts";
 
 export const loggedEffects: Detector = {
   *inAll(all) {

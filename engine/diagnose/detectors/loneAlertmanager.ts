@@ -1,8 +1,8 @@
 /** An Alertmanager forgets its peers within a minute of losing them, and then looks like a whole cluster. */
 import { msg } from "../../base/message.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import type { Detector } from "../verdict/finding.ts";
-import { isComplete } from "../verdict/pools.ts";
+import type { Detector } from "../model/detector.ts";
+import { isComplete } from "../model/pools.ts";
 
 export const loneAlertmanager: Detector = {
   *inPool(pool, { evidence }) {

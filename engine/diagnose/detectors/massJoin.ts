@@ -17,10 +17,11 @@ import {
   type MassJoin,
 } from "../evidence/memberEvents.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
-import { askStartTime } from "../verdict/checks.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { isRing, type Pools } from "../verdict/pools.ts";
-import { namesOf, RAFT_UNREAD } from "../verdict/words.ts";
+import { askStartTime } from "../model/checks.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { isRing, type Pools } from "../model/pools.ts";
+import { namesOf, RAFT_UNREAD } from "../model/words.ts";
 
 /** Fewer newcomers than this share of the pool are normal growth. */
 const SHARE_MIN = 0.25;

@@ -15,9 +15,10 @@ import {
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
 import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
-import { areTwoViews, counterparts, membersByName } from "../verdict/comparison.ts";
-import type { Detection, Detector } from "../verdict/finding.ts";
-import { grouped, isRing, type Pool } from "../verdict/pools.ts";
+import { areTwoViews, counterparts, membersByName } from "../model/comparison.ts";
+import type { Detector } from "../model/detector.ts";
+import type { Detection } from "../model/finding.ts";
+import { grouped, isRing, type Pool } from "../model/pools.ts";
 
 /** After an agent restarts with a new address, the whole pool knows that address within this time, ms. */
 const MOVE_MS_MAX = 120_000;

@@ -6,9 +6,10 @@ import type { NamedPool } from "../evidence/evidence.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
 import { aboutSides } from "../evidence/subjects.ts";
-import { merge, type Detector } from "../verdict/finding.ts";
-import { toPool, type Pool, type Pools } from "../verdict/pools.ts";
-import { raftGroups } from "../verdict/raftGroups.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge } from "../model/finding.ts";
+import { toPool, type Pool, type Pools } from "../model/pools.ts";
+import { raftGroups } from "../model/raftGroups.ts";
 
 /** A sign that one pool, the witness, lists the member through which the other pool was read. */
 interface Sighting {

@@ -7,11 +7,12 @@ import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
-import { areTwoViews, counterparts, membersByName, missingFrom } from "../verdict/comparison.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
-import { raftBetween } from "../verdict/raftGroups.ts";
-import { namesOf } from "../verdict/words.ts";
+import { areTwoViews, counterparts, membersByName, missingFrom } from "../model/comparison.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../model/pools.ts";
+import { raftBetween } from "../model/raftGroups.ts";
+import { namesOf } from "../model/words.ts";
 
 /** An agent that still doesn't list a live member after this many ms must be refusing that member. */
 const LAG_MS_MAX = { lan: 90_000, wan: 180_000 } as const;

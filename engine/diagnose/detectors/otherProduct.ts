@@ -4,9 +4,10 @@ import { PRODUCTS } from "../../base/products.ts";
 import type { Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
-import { merge, type Detector } from "../verdict/finding.ts";
-import { byDatacenter, otherProducts, type Pool } from "../verdict/pools.ts";
-import { namedAll } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge } from "../model/finding.ts";
+import { byDatacenter, otherProducts, type Pool } from "../model/pools.ts";
+import { namedAll } from "../model/words.ts";
 
 /** Consul's roles, and Lanekeeper's when it has joined as a member. */
 const KNOWN_ROLES = ["consul", "node", "observer"];

@@ -7,10 +7,11 @@ import { areTwoRafts } from "../census/raftState.ts";
 import { firstSeen, joinedHere, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { byCluster, type Pool, type Pools } from "../verdict/pools.ts";
-import { askStartTime } from "../verdict/checks.ts";
-import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { byCluster, type Pool, type Pools } from "../model/pools.ts";
+import { askStartTime } from "../model/checks.ts";
+import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 export const poolClock: Detector = {
   *inPool(pool, all) {

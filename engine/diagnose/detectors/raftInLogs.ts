@@ -10,9 +10,10 @@ import {
   type FactOf,
 } from "../evidence/memberEvents.ts";
 import { aboutSidesInLog } from "../evidence/subjects.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { grouped } from "../verdict/pools.ts";
-import { RAFT_UNREAD } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { grouped } from "../model/pools.ts";
+import { RAFT_UNREAD } from "../model/words.ts";
 
 export const raftInLogs: Detector = {
   inLog: (log) =>

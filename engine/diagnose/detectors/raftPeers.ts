@@ -8,8 +8,9 @@ import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { isNodeId, isPeer, isSameServer, peerName } from "../evidence/raft.ts";
 import { aboutMembers, aboutNames, aboutSides } from "../evidence/subjects.ts";
-import { merge, type Detector } from "../verdict/finding.ts";
-import { byCluster, ownSideFirst, type Pools } from "../verdict/pools.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge } from "../model/finding.ts";
+import { byCluster, ownSideFirst, type Pools } from "../model/pools.ts";
 
 /** The servers of one Raft that have a lane, a datacenter or a region in common. */
 interface Side {

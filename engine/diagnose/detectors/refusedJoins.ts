@@ -4,8 +4,9 @@ import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { aboutNames } from "../evidence/subjects.ts";
-import type { Detection, Detector } from "../verdict/finding.ts";
-import { grouped } from "../verdict/pools.ts";
+import type { Detector } from "../model/detector.ts";
+import type { Detection } from "../model/finding.ts";
+import { grouped } from "../model/pools.ts";
 
 /** Reasons that show another pool. An unreachable agent may be one of this pool that starts late. */
 const OF_ANOTHER_POOL: readonly Refusal[] = [

@@ -4,10 +4,11 @@ import { hasRaft } from "../../base/products.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { systemOfMember } from "../evidence/member.ts";
 import { podName } from "../evidence/pods.ts";
-import { merge, type Detector } from "../verdict/finding.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge } from "../model/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { aboutMembers, aboutNames, aboutSides } from "../evidence/subjects.ts";
-import { namedAll } from "../verdict/words.ts";
+import { namedAll } from "../model/words.ts";
 
 /** Only likely, because the zones of one ring may be releases of their own. For Consul, see `serverSets.ts`. */
 export const twoReleases: Detector = {

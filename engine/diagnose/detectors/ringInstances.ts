@@ -6,8 +6,9 @@ import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { installationOf, isOutOfRing, podName, type RingPage } from "../evidence/pods.ts";
 import { aboutDatacenter, aboutMembers, aboutNames } from "../evidence/subjects.ts";
-import type { Detection, Detector } from "../verdict/finding.ts";
-import type { Pools } from "../verdict/pools.ts";
+import type { Detector } from "../model/detector.ts";
+import type { Detection } from "../model/finding.ts";
+import type { Pools } from "../model/pools.ts";
 
 const EVIDENCE_MAX = 10;
 

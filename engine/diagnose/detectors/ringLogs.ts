@@ -6,12 +6,13 @@ import { capital } from "../../view/formatting.ts";
 import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
 import { isInLane } from "../census/sides.ts";
 import { UNNAMED_SIDES } from "../evidence/subjects.ts";
-import { grouped, type Pools } from "../verdict/pools.ts";
-import { RUN } from "../verdict/checks.ts";
-import { namesOf } from "../verdict/words.ts";
+import { grouped, type Pools } from "../model/pools.ts";
+import { RUN } from "../model/checks.ts";
+import { namesOf } from "../model/words.ts";
 
 export const ringLogs: Detector = {
   *inLog(log) {

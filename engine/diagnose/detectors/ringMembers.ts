@@ -11,9 +11,10 @@ import { areInOneLane } from "../census/sides.ts";
 import type { SeenStore } from "../evidence/evidence.ts";
 import { sidesByOrigin, systemOfMember, type Member } from "../evidence/member.ts";
 import { UNNAMED_SIDES } from "../evidence/subjects.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { grouped, largestFirst, ownSideFirst, type Pool, type Pools } from "../verdict/pools.ts";
-import { namedAll } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { merge, type Detection } from "../model/finding.ts";
+import { grouped, largestFirst, ownSideFirst, type Pool, type Pools } from "../model/pools.ts";
+import { namedAll } from "../model/words.ts";
 
 export const ringMembers: Detector = {
   *inPool(pool, all) {

@@ -3,9 +3,9 @@ import { isDockerBridge, isLoopback } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
 import { clusterName, isServer, type Member } from "../evidence/member.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import type { Detector } from "../verdict/finding.ts";
-import { grouped } from "../verdict/pools.ts";
-import { namesOf } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { grouped } from "../model/pools.ts";
+import { namesOf } from "../model/words.ts";
 
 export const rpcAddress: Detector = {
   // srv1 gossips with other hosts at 10.4.0.1, and sends its clients to 172.17.0.1.

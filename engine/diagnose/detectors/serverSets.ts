@@ -19,12 +19,13 @@ import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
-import { askStartTime } from "../verdict/checks.ts";
-import { counterparts, missingFrom } from "../verdict/comparison.ts";
-import { compareCertainty, merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { grouped, ownSideFirst, type Pool, type Pools } from "../verdict/pools.ts";
-import { raftGroups, type RaftGroup } from "../verdict/raftGroups.ts";
-import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
+import { askStartTime } from "../model/checks.ts";
+import { counterparts, missingFrom } from "../model/comparison.ts";
+import type { Detector } from "../model/detector.ts";
+import { compareCertainty, merge, type Detection } from "../model/finding.ts";
+import { grouped, ownSideFirst, type Pool, type Pools } from "../model/pools.ts";
+import { raftGroups, type RaftGroup } from "../model/raftGroups.ts";
+import { namedAll, namesOf, RAFT_UNREAD } from "../model/words.ts";
 
 /** A sign that the servers are two sets. */
 interface Sign extends Pick<Detection, "isByLooks"> {

@@ -11,9 +11,10 @@ import { isPasted } from "../evidence/evidence.ts";
 import { clusterName, isClient, isPresent, type Member } from "../evidence/member.ts";
 import type { MemberEvent } from "../evidence/memberEvents.ts";
 import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
-import type { Detection, Detector } from "../verdict/finding.ts";
-import { grouped, isRing, type Pool, type Pools } from "../verdict/pools.ts";
-import { namesOf } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import type { Detection } from "../model/finding.ts";
+import { grouped, isRing, type Pool, type Pools } from "../model/pools.ts";
+import { namesOf } from "../model/words.ts";
 
 /** Every machine of VirtualBox has this address. */
 const VIRTUALBOX = "10.0.2.15";

@@ -3,9 +3,9 @@ import { msg } from "../../base/message.ts";
 import { clusterName, isWanSelf } from "../evidence/member.ts";
 import { isNodeId } from "../evidence/raft.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import type { Detector } from "../verdict/finding.ts";
-import { grouped } from "../verdict/pools.ts";
-import { namedAll } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { grouped } from "../model/pools.ts";
+import { namedAll } from "../model/words.ts";
 
 export const sharedNodeId: Detector = {
   *inPool({ from, present, isLoose }) {

@@ -2,9 +2,9 @@
 import { listed, msg } from "../../base/message.ts";
 import { distinctRafts } from "../evidence/raft.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
-import type { Detector } from "../verdict/finding.ts";
-import { raftGroups } from "../verdict/raftGroups.ts";
-import { namesOf } from "../verdict/words.ts";
+import type { Detector } from "../model/detector.ts";
+import { raftGroups } from "../model/raftGroups.ts";
+import { namesOf } from "../model/words.ts";
 
 export const splitRaft: Detector = {
   *inPool(pool, all) {

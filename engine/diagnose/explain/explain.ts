@@ -5,8 +5,8 @@ import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
-import type { Diagnosis } from "../verdict/diagnosis.ts";
-import { adviceFor, usuallyOf, type Filled } from "../verdict/fillIn.ts";
+import type { Diagnosis } from "../answer/diagnosis.ts";
+import { adviceFor, usuallyOf, type Filled } from "../steps/fillIn.ts";
 
 /** What we know of a message. Only a whole match is `known`, because a similar line may mean the contrary. */
 export type Answer =

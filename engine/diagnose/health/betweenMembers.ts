@@ -4,9 +4,10 @@ import { msg } from "../../base/message.ts";
 import { clusterName } from "../evidence/member.ts";
 import { spansDatacenters, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers, aboutSides } from "../evidence/subjects.ts";
+import type { Found } from "../model/detector.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
-import { doubtsAbout, type Found } from "./cause.ts";
-import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+import { doubtsAbout } from "./sharedWords.ts";
+import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "../model/tally.ts";
 import { wanCuts } from "./wanCuts.ts";
 
 /** The pings between two members, in both directions. */

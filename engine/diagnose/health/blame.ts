@@ -1,7 +1,7 @@
 /** Distinguishes a faulty member from those that only report it, and a pattern from coincidence. */
 import { groupBy } from "../../base/collections.ts";
 import type { Probe } from "../evidence/signals.ts";
-import { sendersOf, targetsOf, type Complaint } from "./tally.ts";
+import { sendersOf, targetsOf, type Complaint } from "../model/tally.ts";
 
 export interface Culprit {
   readonly member: string;

@@ -5,9 +5,17 @@ import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { mayHaveGateways, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
+import type { Found } from "../model/detector.ts";
 import { assignBlame } from "./blame.ts";
-import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
-import { isAnswered, isUnanswered, sendersOf, targetsOf, type Complaint, type Tally } from "./tally.ts";
+import { doubtsAbout, thisMachine } from "./sharedWords.ts";
+import {
+  isAnswered,
+  isUnanswered,
+  sendersOf,
+  targetsOf,
+  type Complaint,
+  type Tally,
+} from "../model/tally.ts";
 
 type Transport = Probe["over"];
 

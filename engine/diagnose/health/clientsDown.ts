@@ -5,10 +5,10 @@ import { compareNames } from "../../view/nameOrder.ts";
 import { fullestWindow } from "../evidence/arrivals.ts";
 import { clusterName, isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
-import type { Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
 import { hasSettled } from "./down.ts";
 import { emptyNetworks } from "./failedNetworks.ts";
-import type { Tally } from "./tally.ts";
+import type { Tally } from "../model/tally.ts";
 
 const FAILED_MIN = 5;
 const SHARE_MIN = 1 / 3;

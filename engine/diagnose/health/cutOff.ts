@@ -4,10 +4,10 @@ import { hasWanPool } from "../../base/products.ts";
 import { clusterName, isPresent } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutSides } from "../evidence/subjects.ts";
-import type { Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
 import { missingServers } from "./servers.ts";
 import { placeOf } from "./serverWords.ts";
-import { sortedNames, type Tally } from "./tally.ts";
+import { sortedNames, type Tally } from "../model/tally.ts";
 
 /** web-1 lists all others as failed. It more likely lost its network than that all others stopped. */
 export function aloneInList(tally: Tally): Found[] {

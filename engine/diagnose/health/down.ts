@@ -7,7 +7,7 @@ import { isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
-import type { Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { isOver } from "./outages.ts";
 import {
@@ -20,7 +20,7 @@ import {
   whomToStart,
 } from "./serverWords.ts";
 import { knownVoters, lacksLeader, missingServers, peersOf, summaryOf, type Servers } from "./servers.ts";
-import { sortedNames, type Tally } from "./tally.ts";
+import { sortedNames, type Tally } from "../model/tally.ts";
 
 export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
   return forMs >= SETTLED_MS;

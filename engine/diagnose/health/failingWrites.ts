@@ -3,13 +3,13 @@ import { portIn } from "../../base/hostPort.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
 import { rpcPort } from "./down.ts";
 import { serverOf } from "./raftCluster.ts";
 import { signsOfNotFollowing } from "./raftTroubles.ts";
 import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
 import { placeOf } from "./serverWords.ts";
-import type { Tally } from "./tally.ts";
+import type { Tally } from "../model/tally.ts";
 
 interface Path {
   /** Those at its far end. */

@@ -10,7 +10,7 @@ import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import { distinctRafts, wrongEntryOf } from "../evidence/raft.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
-import { memberKey } from "../verdict/comparison.ts";
+import { memberKey } from "../model/comparison.ts";
 import { isAnswerOf } from "./raftCluster.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */

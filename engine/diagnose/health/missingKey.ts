@@ -2,9 +2,9 @@
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import type { Found } from "../model/detector.ts";
 import { assignBlame } from "./blame.ts";
-import type { Found } from "./cause.ts";
-import { isUnanswered, type Tally } from "./tally.ts";
+import { isUnanswered, type Tally } from "../model/tally.ts";
 
 interface Suspect {
   readonly member: string;

@@ -4,8 +4,8 @@ import { rpcPortOf } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "./cause.ts";
-import type { Tally } from "./tally.ts";
+import type { Found } from "../model/detector.ts";
+import type { Tally } from "../model/tally.ts";
 
 export function notReporting(tally: Tally): Found[] {
   const members = tally

@@ -4,7 +4,7 @@
  */
 import type { ServerSummary } from "../../view/servers.ts";
 import type { Outage } from "../evidence/signals.ts";
-import type { Finding } from "../verdict/finding.ts";
+import type { Finding } from "../model/finding.ts";
 
 /** Some sources never show a leader. So an outage that was only inferred from a count ends when all servers run. */
 export function isOver({ isConfirmed }: Outage, { leader, running, size }: ServerSummary): boolean {

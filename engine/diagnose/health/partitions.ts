@@ -4,9 +4,9 @@ import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { Listing } from "../evidence/signals.ts";
 import { aboutSides } from "../evidence/subjects.ts";
-import type { Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
 import { cutOff } from "./cutOff.ts";
-import type { Tally } from "./tally.ts";
+import type { Tally } from "../model/tally.ts";
 
 /** The maximum number of distinct lists to compare, since they are compared in pairs. */
 const LISTS_MAX = 50;

@@ -16,8 +16,8 @@ import {
 } from "../evidence/linkTrial.ts";
 import { clusterName } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "./cause.ts";
-import type { Tally } from "./tally.ts";
+import type { Found } from "../model/detector.ts";
+import type { Tally } from "../model/tally.ts";
 
 /** One finding for each cut, from pings or from the `lists`, which say more once a whole datacenter is missed. */
 export function withPingedCuts(tally: Tally, lists: readonly Found[]): readonly Found[] {

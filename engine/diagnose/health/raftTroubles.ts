@@ -6,13 +6,13 @@ import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import { namesOf } from "../verdict/words.ts";
-import type { Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
+import { namesOf } from "../model/words.ts";
 import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
 import type { RaftCluster } from "./raftCluster.ts";
 import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
 import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
-import type { Tally } from "./tally.ts";
+import type { Tally } from "../model/tally.ts";
 
 /** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
 export function noLeader(tally: Tally): Found[] {

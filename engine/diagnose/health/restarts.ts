@@ -3,8 +3,9 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import { doubtsAbout, type Found } from "./cause.ts";
-import { sendersOf, type Tally } from "./tally.ts";
+import type { Found } from "../model/detector.ts";
+import { doubtsAbout } from "./sharedWords.ts";
+import { sendersOf, type Tally } from "../model/tally.ts";
 
 /** A member may be restarted twice in a row, and refutes a suspicion or two each time. */
 const RETURNS_MIN = 3;

@@ -6,7 +6,7 @@ import { isSameServer, peerName } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { serverOf } from "./raftCluster.ts";
 import { isStillVoter, knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
-import { sortedNames, type Tally } from "./tally.ts";
+import { sortedNames, type Tally } from "../model/tally.ts";
 
 export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;

@@ -1,6 +1,6 @@
 /** What probes and signs of life say about a member that doesn't answer. */
 import type { Signal } from "../evidence/signals.ts";
-import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
+import { isUnanswered, targetsOf, type Tally } from "../model/tally.ts";
 
 export function isContact(signal: Signal): boolean {
   return signal.kind === "tcpOnly" || (signal.kind === "probe" && !isUnanswered(signal));

@@ -4,10 +4,11 @@ import { PRODUCTS } from "../../base/products.ts";
 import { isDown } from "../../view/memberStates.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import { doubtsAbout, type Found } from "./cause.ts";
+import type { Found } from "../model/detector.ts";
+import { doubtsAbout } from "./sharedWords.ts";
 import { withPingedCuts } from "./pingedCuts.ts";
 import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
-import { isUnanswered, type Tally } from "./tally.ts";
+import { isUnanswered, type Tally } from "../model/tally.ts";
 import { behindCuts, isStopped, namesIn, wanCuts, type WanCut } from "./wanCuts.ts";
 
 /** Addresses that usually work only on their own host. */

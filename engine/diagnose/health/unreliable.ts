@@ -3,11 +3,12 @@ import { msg, type Message } from "../../base/message.ts";
 import { isGone } from "../../view/memberStates.ts";
 import { timingsOf } from "../../view/timings.ts";
 import { CLI } from "../../view/commandWords.ts";
+import type { Found } from "../model/detector.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { pathsWithoutUdp } from "./blockedPorts.ts";
-import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
+import { doubtsAbout, thisMachine } from "./sharedWords.ts";
 import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
-import { isLate, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+import { isLate, isUnanswered, sendersOf, targetsOf, type Tally } from "../model/tally.ts";
 
 function ownPings(tally: Tally): Probe[] {
   return tally.all("probe").filter(({ from, over }) => from === THIS_MACHINE && over === "udp");

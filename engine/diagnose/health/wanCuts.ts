@@ -20,7 +20,7 @@ import {
 } from "../evidence/signals.ts";
 import { allServers } from "./servers.ts";
 import { isRunningUnreached, isSilent } from "./silence.ts";
-import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, type Tally } from "../model/tally.ts";
 
 export interface Site {
   readonly name: string;

@@ -9,7 +9,7 @@ import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
 import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
-import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
+import type { ReadText } from "../../diagnose/answer/diagnosis.ts";
 import { isPipe, openText, plainBytes, readText, textParts, UnreadableText, type Bytes } from "./readText.ts";
 
 const WANTED =

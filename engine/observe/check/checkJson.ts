@@ -1,6 +1,6 @@
 /** A check and its report, as `check-pool` has them in JSON. */
 import { msg } from "../../base/message.ts";
-import { howToConfirm } from "../../diagnose/verdict/findingText.ts";
+import { howToConfirm } from "../../diagnose/steps/findingText.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";

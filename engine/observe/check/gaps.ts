@@ -2,7 +2,7 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 import { datacentersAt, fails, passes } from "../../diagnose/evidence/linkTrial.ts";
 import { mayHaveGateways } from "../../diagnose/evidence/signals.ts";
-import type { Finding } from "../../diagnose/verdict/finding.ts";
+import type { Finding } from "../../diagnose/model/finding.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { Gap } from "../../view/report/inputs.ts";

@@ -3,7 +3,7 @@ import { list, paragraph, table, unbroken, type Block, type Document } from "../
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
-import { findingParts } from "../../diagnose/verdict/findingText.ts";
+import { findingParts } from "../../diagnose/steps/findingText.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { toPage, type PingResult } from "../../view/checkResult.ts";
 import type { Hints } from "../../view/report/inputs.ts";

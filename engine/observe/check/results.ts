@@ -5,7 +5,7 @@ import { hasWanPool } from "../../base/products.ts";
 import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isPresent, isServer } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
-import { poolTypeOf } from "../../diagnose/verdict/pools.ts";
+import { poolTypeOf } from "../../diagnose/model/pools.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { timingsOf } from "../../view/timings.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";

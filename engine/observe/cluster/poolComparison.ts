@@ -2,8 +2,8 @@
 import { NO_EVIDENCE, type NamedPool } from "../../diagnose/evidence/evidence.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { onePoolHint } from "../../diagnose/health/fromEvidence.ts";
-import { examine } from "../../diagnose/verdict/examine.ts";
-import { toPlain, type Finding } from "../../diagnose/verdict/finding.ts";
+import { examine } from "../../diagnose/examine/examine.ts";
+import { toPlain, type Finding } from "../../diagnose/model/finding.ts";
 import { ONE_POOL } from "../../view/publicNames.ts";
 import { countStates, type FindingRow } from "../../view/view.ts";
 

@@ -12,9 +12,9 @@ import {
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { tornBy } from "../../diagnose/census/oneCluster.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
-import { listPeers } from "../../diagnose/verdict/checks.ts";
-import { stepForMergedRaft } from "../../diagnose/verdict/firstStep.ts";
-import { copyFirst } from "../../diagnose/verdict/steps.ts";
+import { listPeers } from "../../diagnose/model/checks.ts";
+import { stepForMergedRaft } from "../../diagnose/steps/firstStep.ts";
+import { copyFirst } from "../../diagnose/steps/steps.ts";
 import type { Roster } from "./roster.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import { hasRaft, hasWanPool, isWanPool, PRODUCTS } from "../../base/products.ts";

@@ -5,7 +5,7 @@ import { placedByName, type Member, type RosterMember } from "../../diagnose/evi
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hasRaft } from "../../base/products.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
-import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/verdict/pools.ts";
+import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/model/pools.ts";
 import { isIncomplete } from "../../view/poolFacts.ts";
 import type { MemberState, PoolKind, PoolType, PoolView } from "../../view/view.ts";
 

@@ -17,7 +17,7 @@ import {
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { mayShareRaft, sharedCluster } from "../../diagnose/evidence/raft.ts";
-import { examine } from "../../diagnose/verdict/examine.ts";
+import { examine } from "../../diagnose/examine/examine.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import { isMerge, type Certainty, type MergeKind } from "../../view/findingKinds.ts";

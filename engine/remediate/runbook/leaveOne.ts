@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { membersAgainstRest } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { examine } from "../../diagnose/verdict/examine.ts";
+import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
 import type { MemberId, PoolView } from "../../view/view.ts";

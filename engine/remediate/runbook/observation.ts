@@ -10,7 +10,7 @@ import { leaderOf } from "../../diagnose/evidence/raft.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
-import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
+import { mayHide, poolsOf, type Pool } from "../../diagnose/model/pools.ts";
 import { isInPool, takesPart } from "../../view/memberStates.ts";
 import { reportedState } from "../../view/remediation.ts";
 import {

@@ -16,9 +16,9 @@ import {
 } from "../../diagnose/evidence/raft.ts";
 import type { RaftCluster } from "../../diagnose/health/raftCluster.ts";
 import { whyNoLeader, type Servers } from "../../diagnose/health/servers.ts";
-import { listPeers } from "../../diagnose/verdict/checks.ts";
-import { NEVER_RETURN } from "../../diagnose/verdict/layerSteps.ts";
-import { copyRaft } from "../../diagnose/verdict/steps.ts";
+import { listPeers } from "../../diagnose/model/checks.ts";
+import { NEVER_RETURN } from "../../diagnose/steps/layerSteps.ts";
+import { copyRaft } from "../../diagnose/steps/steps.ts";
 import { CLI } from "../../view/commandWords.ts";
 import {
   copyKeystore,

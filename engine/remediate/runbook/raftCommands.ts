@@ -8,7 +8,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import { isNodeId } from "../../diagnose/evidence/raft.ts";
-import { copyRaft } from "../../diagnose/verdict/steps.ts";
+import { copyRaft } from "../../diagnose/steps/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import {

@@ -2,7 +2,7 @@
  * What a runbook has read of each agent and when, for the dashboard, and which agents it has no recent
  * reading of.
  */
-import { listPeers } from "../../diagnose/verdict/checks.ts";
+import { listPeers } from "../../diagnose/model/checks.ts";
 import { either, textOf } from "../../base/message.ts";
 import { agentProductOf, isWanPool, membersCommandOf } from "../../base/products.ts";
 import type { ReadingCount, ReadingsView } from "../../view/remediation.ts";

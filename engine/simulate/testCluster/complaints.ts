@@ -1,7 +1,7 @@
 /** What a real agent would log about another member. A pool notices some troubles only in this way. */
 import type { Address } from "../../base/address.ts";
 import type { Signal } from "../../diagnose/evidence/signals.ts";
-import type { Complaint } from "../../diagnose/health/tally.ts";
+import type { Complaint } from "../../diagnose/model/tally.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 
 /** `from` is the member that had the event. `nameAt` knows the members that run. */

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { eventText, membersPart, poolJson } from "../../../engine/cli/poolOutput.ts";
-import { findingParts } from "../../../engine/diagnose/verdict/findingText.ts";
+import { findingParts } from "../../../engine/diagnose/steps/findingText.ts";
 import { reportDocument } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { samplePool } from "../../webview/samplePool.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
-import { RING_WAY } from "../../../engine/diagnose/verdict/steps.ts";
+import { RING_WAY } from "../../../engine/diagnose/steps/steps.ts";
 import { streamProblem } from "../../../engine/observe/client/connection/problems.ts";
 import { CLI, editorWords, withValues } from "../../../engine/view/commandWords.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it, describe } from "vitest";
-import { toPlain, type Candidate } from "../../../engine/diagnose/verdict/finding.ts";
-import { withFirstSteps } from "../../../engine/diagnose/verdict/firstStep.ts";
+import { toPlain, type Candidate } from "../../../engine/diagnose/model/finding.ts";
+import { withFirstSteps } from "../../../engine/diagnose/steps/firstStep.ts";
 import { edgeOfFinding, isIsolationNext, forceLeaveObstacle } from "../../../engine/view/remediation.ts";
 import { type FindingRow, type PoolView, stateCode, type MemberState } from "../../../engine/view/view.ts";
 import { samplePool } from "../../webview/samplePool.ts";

@@ -2,7 +2,7 @@
 import { formatAddress } from "../../../engine/base/address.ts";
 import { textOf, type Message } from "../../../engine/base/message.ts";
 import { listedState } from "../../../engine/diagnose/input/cells.ts";
-import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose } from "../../../engine/diagnose/answer/diagnosis.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { checkJson } from "../../../engine/observe/check/checkJson.ts";
 import { apiRun, pingRun } from "../../../engine/observe/check/checkRun.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { inReport } from "../../../engine/diagnose/verdict/stepParts.ts";
-import { saveRaft } from "../../../engine/diagnose/verdict/steps.ts";
+import { inReport } from "../../../engine/diagnose/steps/stepParts.ts";
+import { saveRaft } from "../../../engine/diagnose/steps/steps.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import type { EarlierPings } from "../../../engine/view/report/inputs.ts";
 import type { Effect } from "../../../engine/view/report/parts.ts";

@@ -8,7 +8,7 @@ import { isAboutHealth } from "../../../view/findingKinds.ts";
 import { isRingView } from "../../../view/ring.ts";
 import { memberName, stateOf, type FindingRow, type PoolView } from "../../../view/view.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
-import { findingParts } from "../../../diagnose/verdict/findingText.ts";
+import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import type { Report } from "../../../view/report/report.ts";
 
 /** Of a long session, the latest findings are kept. */

@@ -35,7 +35,7 @@ import {
   poolJson,
   separation,
 } from "../../poolOutput.ts";
-import { findingParts } from "../../../diagnose/verdict/findingText.ts";
+import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
 import type { ReportedCluster } from "./clusterReports.ts";
 import { HealthSummary } from "./healthSummary.ts";

@@ -5,7 +5,7 @@ import { toTerminal, type Terminal } from "../../../base/terminal.ts";
 import { listed, t, textOf, type Message } from "../../../base/message.ts";
 import { membersCommandOf, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
-import { listPeers } from "../../../diagnose/verdict/checks.ts";
+import { listPeers } from "../../../diagnose/model/checks.ts";
 import { isTlsForced } from "../../../io/network/apiAccess.ts";
 import { splitLogin } from "../../../protocol/products/apiUrl.ts";
 import {

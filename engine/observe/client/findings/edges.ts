@@ -6,7 +6,7 @@ import { formatAddress } from "../../../base/address.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import { isWanSelf, sidesByOrigin, type Member } from "../../../diagnose/evidence/member.ts";
 import { isInLane, laneAmong, parseLane } from "../../../diagnose/census/sides.ts";
-import { byCluster, grouped, ownDatacenter, type Pool } from "../../../diagnose/verdict/pools.ts";
+import { byCluster, grouped, ownDatacenter, type Pool } from "../../../diagnose/model/pools.ts";
 import type { CensusView } from "../../../view/census.ts";
 import { isInPool } from "../../../view/memberStates.ts";
 import type { EdgeRow, PoolType } from "../../../view/view.ts";

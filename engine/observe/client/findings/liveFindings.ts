@@ -1,7 +1,7 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
-import { proposeSides } from "../../../diagnose/verdict/censusSummary.ts";
-import { censusOf } from "../../../diagnose/verdict/poolCensus.ts";
+import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
+import { censusOf } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
 import { countLinks, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
@@ -9,8 +9,8 @@ import type { PodList } from "../../../diagnose/evidence/pods.ts";
 import { configurationsOf } from "../../../diagnose/evidence/raft.ts";
 import type { PoolSignals } from "../../../diagnose/evidence/signals.ts";
 import { outagesAfter } from "../../../diagnose/health/outages.ts";
-import { examine } from "../../../diagnose/verdict/examine.ts";
-import { poolsOf } from "../../../diagnose/verdict/pools.ts";
+import { examine } from "../../../diagnose/examine/examine.ts";
+import { poolsOf } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/findingKinds.ts";
 import { isOnePartition } from "../../../view/poolFacts.ts";
 import type { MemberId, PoolView } from "../../../view/view.ts";

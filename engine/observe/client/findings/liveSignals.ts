@@ -14,7 +14,7 @@ import {
   type Probe,
   type Signal,
 } from "../../../diagnose/evidence/signals.ts";
-import type { Complaint } from "../../../diagnose/health/tally.ts";
+import type { Complaint } from "../../../diagnose/model/tally.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";

@@ -1,6 +1,6 @@
 /** The findings of an observed pool over time: which are shown, and the events when one begins or ends. */
 import { msg } from "../../../base/message.ts";
-import { areElsewhere, isWanCut, toPlain, type Finding } from "../../../diagnose/verdict/finding.ts";
+import { areElsewhere, isWanCut, toPlain, type Finding } from "../../../diagnose/model/finding.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isAboutHealth, isMerge, isOnlyInformation, kindRow } from "../../../view/findingKinds.ts";
 import type { FindingRow } from "../../../view/view.ts";

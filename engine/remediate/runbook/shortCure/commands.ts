@@ -2,7 +2,7 @@
 import { t } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
-import { copyRaft } from "../../../diagnose/verdict/steps.ts";
+import { copyRaft } from "../../../diagnose/steps/steps.ts";
 import { copyKeystore, onEach, startLine, stopLine } from "../agentText.ts";
 import { otherSide, straySide, type CaseMember } from "../case.ts";
 import type { Decision, Journal, Snapshot } from "../journal.ts";

@@ -1,8 +1,8 @@
 /** The steps before anything is blocked: remove the joins, read every agent, and give each a side. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { membersCommandOf } from "../../../base/products.ts";
-import { listPeers } from "../../../diagnose/verdict/checks.ts";
-import { copyFirst } from "../../../diagnose/verdict/steps.ts";
+import { listPeers } from "../../../diagnose/model/checks.ts";
+import { copyFirst } from "../../../diagnose/steps/steps.ts";
 import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
 import { hasStatement } from "../journal.ts";

@@ -1,7 +1,7 @@
 /** The settings and commands that steps name, which differ by product and by firewall format. */
 import { either, msg, type Message } from "../../../base/message.ts";
 import { agentProductOf, isWanPool } from "../../../base/products.ts";
-import { listPeers } from "../../../diagnose/verdict/checks.ts";
+import { listPeers } from "../../../diagnose/model/checks.ts";
 import { firewallFormatOf } from "../../firewall/formats/index.ts";
 import { sideKinds, type RunbookCase } from "../case.ts";
 import { isOnOneLoopbackAddress } from "../practiceCommands.ts";

@@ -7,7 +7,7 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
+import { NEVER_RETURN } from "../../../diagnose/steps/layerSteps.ts";
 import { takesPart } from "../../../view/memberStates.ts";
 import { damageNotes } from "../aftermath.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";

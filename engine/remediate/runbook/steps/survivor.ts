@@ -4,8 +4,8 @@
  */
 import { msg } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
-import { copyFirst } from "../../../diagnose/verdict/steps.ts";
+import { NEVER_RETURN } from "../../../diagnose/steps/layerSteps.ts";
+import { copyFirst } from "../../../diagnose/steps/steps.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";

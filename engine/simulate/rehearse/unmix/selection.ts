@@ -9,7 +9,7 @@ import { federationListOf, hasForceLeave, hasRaft, isWanPool, PRODUCTS } from ".
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { listPeers } from "../../../diagnose/verdict/checks.ts";
+import { listPeers } from "../../../diagnose/model/checks.ts";
 import type { Agent } from "../../../lint/model/agent.ts";
 import type { Fleet } from "../../../lint/model/fleet.ts";
 import { known } from "../../../lint/model/source.ts";

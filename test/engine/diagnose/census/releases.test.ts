@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
 import { outcomeOf } from "../../../../engine/view/report/released.ts";
 import { memberlistPage, pod, podList } from "../../../support/pods.ts";
-import { inOneWord } from "../verdict/answer.ts";
+import { inOneWord } from "../answer/answer.ts";
 
 function judge(members: string, pods: readonly object[] | string, lane?: string) {
   const texts = [

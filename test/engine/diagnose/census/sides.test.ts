@@ -9,13 +9,13 @@ import {
 import { NO_EVIDENCE } from "../../../../engine/diagnose/evidence/evidence.ts";
 import type { RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
 import { mayShareRaft, sharedCluster } from "../../../../engine/diagnose/evidence/raft.ts";
-import { poolsOf } from "../../../../engine/diagnose/verdict/pools.ts";
+import { poolsOf } from "../../../../engine/diagnose/model/pools.ts";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
 import { isFederation } from "../../../../engine/remediate/firewall/refusal.ts";
 import { caseSplit, openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, toStoredJournal } from "../../../../engine/remediate/runbook/journal.ts";
 import { roster } from "../../remediate/firewall/rosters.ts";
-import { lanesOf, list, member, server } from "../verdict/lists.ts";
+import { lanesOf, list, member, server } from "../answer/lists.ts";
 
 /** Nomad's servers `n0`, `n1` and on, from `REGION/DATACENTER` words. */
 function nomad(...places: string[]): RosterMember[] {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { evidence, findingsIn, raftOf, server } from "../verdict/lists.ts";
+import { evidence, findingsIn, raftOf, server } from "../answer/lists.ts";
 
 it.each([
   ["prod", "qa", ["raft likely"]],

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
+import { examine } from "../../../../engine/diagnose/examine/examine.ts";
 
 it.each([
   ["10.4.0.N", "172.17.0.1", ["rpcAddress"]],

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../../engine/io/files/decodeText.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
-import { diagnose } from "../verdict/answer.ts";
+import { diagnose } from "../answer/answer.ts";
 import { runsOf } from "../../../support/longRun.ts";
 
 const LANES = ["10.1.0.0/16", "10.2.0.0/16"].flatMap((range): Lane[] => {

@@ -1,7 +1,7 @@
 /** With `log_json`, an agent prints no banner, sorts its fields by name, and writes some of them as objects. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { diagnose } from "../verdict/answer.ts";
+import { diagnose } from "../answer/answer.ts";
 
 const LINE = /^ *(\S+Z) \[(\w+)\] +([\w.-]+): (.*?)(?:: ([\w-]+=.*))?$/gm;
 const FIELD = /(backoff time|[\w-]+)=("(?:[^"\\]|\\.)*"|\[.*?\]|\S*)/g;

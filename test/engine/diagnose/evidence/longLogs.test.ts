@@ -1,9 +1,9 @@
 /** Of a log of any size, only a bounded part is kept. What was dropped never counts as harmless. */
 import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { itInFullRun } from "../../../support/fullRun.ts";
-import { inOneWord } from "../verdict/answer.ts";
+import { inOneWord } from "../answer/answer.ts";
 import { itInLongRun } from "../../../support/longRun.ts";
 
 function joined(second: number, name: string, ip: string): string {

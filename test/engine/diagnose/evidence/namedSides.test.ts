@@ -1,8 +1,8 @@
 /** Texts in which only names, tags, or the servers that Raft lacks show the second cluster. */
 import { describe, expect, it } from "vitest";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { answerTo } from "../verdict/answer.ts";
+import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
+import { answerTo } from "../answer/answer.ts";
 
 function answer(lines: readonly string[]): string {
   const text = lines.join("\n");

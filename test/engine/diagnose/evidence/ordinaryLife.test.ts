@@ -1,7 +1,7 @@
 /** Members restart, roll over and move one by one; another pool comes at once. And what other users of memberlist print. */
 import { describe, expect, it } from "vitest";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { answerTo } from "../verdict/answer.ts";
+import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
+import { answerTo } from "../answer/answer.ts";
 
 function verdictOf(...lines: readonly (string | readonly string[])[]): string {
   return answerTo(lines.flat().join("\n"));

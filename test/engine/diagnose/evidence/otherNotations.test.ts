@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { diagnose } from "../verdict/answer.ts";
+import { diagnose } from "../answer/answer.ts";
 
 interface Member {
   readonly Name: string;

@@ -1,7 +1,7 @@
 /** A list keeps its answer in whatever shape a tool or a person gives it, and a list with rows missing gives no all-clear. */
 import { describe, expect, it } from "vitest";
-import { answerTo } from "../verdict/answer.ts";
-import { diagnose } from "../verdict/answer.ts";
+import { answerTo } from "../answer/answer.ts";
+import { diagnose } from "../answer/answer.ts";
 
 type Table = readonly (readonly string[])[];
 

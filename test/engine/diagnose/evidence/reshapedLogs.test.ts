@@ -1,7 +1,7 @@
 /** Logs of real agents in the shapes that shippers, viewers, mails and people give them. No shape turns a merge into an all-clear. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { diagnose } from "../verdict/answer.ts";
+import { diagnose } from "../answer/answer.ts";
 
 type Shape = (lines: readonly string[]) => string;
 

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { aboutDatacenter } from "../../../../engine/diagnose/evidence/subjects.ts";
-import type { Candidate } from "../../../../engine/diagnose/verdict/finding.ts";
-import { chooseStep, supersedes, withFirstSteps } from "../../../../engine/diagnose/verdict/firstStep.ts";
+import type { Candidate } from "../../../../engine/diagnose/model/finding.ts";
+import { chooseStep, supersedes, withFirstSteps } from "../../../../engine/diagnose/examine/supersedes.ts";
 import {
   CERTAINTIES,
   FINDING_KINDS,
@@ -12,7 +12,7 @@ import {
   type FindingKind,
   type KindRow,
 } from "../../../../engine/view/findingKinds.ts";
-import { evidence, findingsIn, server } from "../verdict/lists.ts";
+import { evidence, findingsIn, server } from "../answer/lists.ts";
 
 function candidatesIn(datacenter: string): Candidate[] {
   const usual = {

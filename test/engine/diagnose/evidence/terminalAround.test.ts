@@ -2,8 +2,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { inOneWord } from "../verdict/answer.ts";
+import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
+import { inOneWord } from "../answer/answer.ts";
 import { runsOf } from "../../../support/longRun.ts";
 
 const LISTS = {

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
-import { client, evidence, findingsIn, list, member, raftOf, server } from "../verdict/lists.ts";
+import { client, evidence, findingsIn, list, member, raftOf, server } from "../answer/lists.ts";
 
 const STATES = { a: "alive", f: "failed", l: "left" } as const;
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { diagnose, type PastedText } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnose, type PastedText } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { isAboutHealth } from "../../../../engine/view/findingKinds.ts";
 

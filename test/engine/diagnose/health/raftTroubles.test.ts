@@ -6,14 +6,14 @@ import { stateBetween } from "../../../../engine/diagnose/census/raftBetween.ts"
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
 import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
-import { examine, toExamined } from "../../../../engine/diagnose/verdict/examine.ts";
+import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { RaftAnswers, withShared } from "../../../../engine/observe/client/raft/raftAnswers.ts";
 import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/peersJson.ts";
 import { outcomeOf, toAssessment, toCheckVerdict } from "../../../../engine/view/report/released.ts";
 import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
-import { evidence, raftOf, server } from "../verdict/lists.ts";
+import { evidence, raftOf, server } from "../answer/lists.ts";
 
 /** One letter for each server: alive, failed, n for failed and known only by name, r for left and so, or - for unlisted. */
 function membersOf(script: string): Member[] {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { HealthMember } from "../../../../engine/diagnose/evidence/signals.ts";
-import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
-import { evidence, server } from "../verdict/lists.ts";
+import { examine } from "../../../../engine/diagnose/examine/examine.ts";
+import { evidence, server } from "../answer/lists.ts";
 
 const STATES: Readonly<Record<string, HealthMember["state"]>> = { a: "alive", f: "failed", l: "left" };
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { repeating } from "../verdict/answer.ts";
+import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
+import { repeating } from "../answer/answer.ts";
 
 const MESSAGES = {
   logfmt:

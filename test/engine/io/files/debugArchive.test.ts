@@ -6,9 +6,9 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { History } from "../../../../engine/diagnose/verdict/history.ts";
+import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/answer/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
+import { History } from "../../../../engine/diagnose/answer/history.ts";
 import { readDebugFolders, readGiven } from "../../../../engine/io/files/debugArchive.ts";
 import { outcomeOf } from "../../../../engine/view/report/released.ts";
 

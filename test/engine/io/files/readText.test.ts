@@ -5,7 +5,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { openText, readText, TEXT_BYTES_MAX } from "../../../../engine/io/files/readText.ts";
 import { outcomeOf } from "../../../../engine/view/report/released.ts";
 

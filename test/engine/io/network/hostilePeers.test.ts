@@ -2,8 +2,8 @@
 import { createSocket } from "node:dgram";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
-import { diagnosisMarkdown } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnosisMarkdown } from "../../../../engine/diagnose/answer/diagnosisText.ts";
+import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { GuestPool } from "../../../../engine/io/network/guestPool.ts";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { formatCidr } from "../../../../engine/base/address.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 import { ALL_READ } from "../../../../engine/diagnose/evidence/evidence.ts";
-import { copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
+import { copyRaft } from "../../../../engine/diagnose/steps/steps.ts";
 import type { Roster } from "../../../../engine/remediate/firewall/roster.ts";
 import type { RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";

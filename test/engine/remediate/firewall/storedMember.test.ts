@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { fromStoredMember, toStoredMember } from "../../../../engine/remediate/firewall/storedMember.ts";
-import { member } from "../../diagnose/verdict/lists.ts";
+import { member } from "../../diagnose/answer/lists.ts";
 
 const STORED = {
   id: 0,

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { summarizeCensus } from "../../../../../engine/diagnose/verdict/censusSummary.ts";
-import { toPool } from "../../../../../engine/diagnose/verdict/pools.ts";
+import { summarizeCensus } from "../../../../../engine/diagnose/examine/censusSummary.ts";
+import { toPool } from "../../../../../engine/diagnose/model/pools.ts";
 import { withMemberIds } from "../../../../../engine/observe/client/findings/edges.ts";
-import { list, server } from "../../../diagnose/verdict/lists.ts";
+import { list, server } from "../../../diagnose/answer/lists.ts";
 
 it("gives each group of the census the rows of its members", () => {
   const names = ["prod-1", "stage-1", "prod-2", "stage-2", "prod-3", "stage-3"];

@@ -9,7 +9,7 @@ import { validCidrs } from "../../../../../engine/observe/client/connection/rang
 import { ServerPoll, type Suspicion } from "../../../../../engine/observe/client/raft/serverPoll.ts";
 import { decodeStatus } from "../../../../../engine/protocol/products/statusCalls.ts";
 import { MsgpackWriter } from "../../../../../engine/protocol/wire/msgpackWriter.ts";
-import { client, server } from "../../../diagnose/verdict/lists.ts";
+import { client, server } from "../../../diagnose/answer/lists.ts";
 
 const SEED = server("s1", "10.1.0.1", "dc1");
 

@@ -1,0 +1,117 @@
+/** The gaps that prevent an all-clear for pasted text, and its words if there are none. */
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { CLI } from "../../view/commandWords.ts";
+import type { Examined, Gap as ReportGap } from "../../view/report/inputs.ts";
+import { counterparts } from "../model/comparison.ts";
+import { namesIn, toExamined, type Examination } from "../examine/examine.ts";
+import {
+  gapsToShow,
+  idleInstances,
+  incompleteLists,
+  missingList,
+  serversOutsideWan,
+  unexplainedDifferences,
+  unreadLines,
+  type Case,
+  type Gap,
+} from "./gaps.ts";
+import { emptyLanes, failedLanes, openQuestions, serversOutsideRaft } from "./groupGaps.ts";
+import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
+import type { NextStart } from "./nextStart.ts";
+import { unusedPods } from "./podGaps.ts";
+import { byCluster, grouped, isComplete, type Pool } from "../model/pools.ts";
+import { bestClue, openWarnings } from "./warningGaps.ts";
+
+/** The conditions for an all-clear. Each yields the gaps that leave it unproved. */
+const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
+  // Every line that may name a member, a join or a peer was understood, and no list lacks members.
+  unreadLines,
+  incompleteLists,
+  // The lists agree with each other, with Raft, the lanes and the pods.
+  unexplainedDifferences,
+  serversOutsideRaft,
+  serversOutsideWan,
+  failedLanes,
+  emptyLanes,
+  unusedPods,
+  idleInstances,
+  // The logs account for every member that they name, and have no warning that is left unexplained.
+  gapsInLogs,
+  openWarnings,
+  // Each join and each election that they show has come to an end.
+  unfinishedStarts,
+  // An archive has the list that matters.
+  missingList,
+];
+
+/** `shown` holds only if the report finds nothing. */
+export function examineText(
+  given: Case,
+  examination: Examination,
+  start: NextStart | undefined,
+): { examined: Examined; gaps: readonly Gap[]; shown: Message } {
+  const { findings } = examination;
+  const questions = openQuestions(given);
+  const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
+  const excerpts = findings.length + questions.length === 0 ? bestClue(given, unproved) : [];
+
+  const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));
+  const hasText = given.texts.length > 0;
+  if (!hasText && start === undefined) open.push({ kind: "gap", sentence: msg`No text was given.` });
+
+  const shown = hasText ? headline(given, namesIn(given.evidence, "failed").length) : (start?.lines[0] ?? "");
+  return {
+    gaps: [...excerpts, ...questions, ...unproved],
+    shown,
+    examined: toExamined(examination, [...open, ...(start?.reasons ?? [])]),
+  };
+}
+
+function toReason(
+  { kind, what, todo = "", step = [], check = "members" }: Gap,
+  hasFinding: boolean,
+): ReportGap {
+  const reason = { kind: "gap", sentence: what, step: [{ text: todo }, ...step] } as const;
+  if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
+
+  // Beside a finding, warnings are mostly its effects. They are quoted, but mark no row.
+  return { ...reason, effect: { check, status: hasFinding ? "ok" : "warning" } };
+}
+
+function headline(given: Case, failed: number): Message {
+  const { pools, lanes, evidence, texts } = given;
+  const lines = texts.reduce((sum, text) => sum + text.lines, 0);
+  const withoutFailed =
+    evidence.warnings.length === 0
+      ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
+      : msg`No open problem in ${lines}{this line|these # lines}.`;
+  const answer =
+    failed === 0
+      ? withoutFailed
+      : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
+  if (pools.length === 0) return answer;
+
+  const lists = pools.filter(
+    (pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "",
+  );
+  const hasUnrelatedLists = [...grouped(lists, ({ kind }) => kind).values()].some(
+    (ofKind) => ofKind.length > 1 && ofKind.every((pool) => counterparts(pool, given).length === 0),
+  );
+
+  let separate: Message = "";
+  if (lanes.filter(({ allBut }) => allBut === undefined).length > 1)
+    separate = msg`The lanes are separate: no list has members of two.`;
+  else if (hasUnrelatedLists) separate = msg`The pools are separate: their lists have no member in common.`;
+  return joinMessages([answer, separate, lanes.length > 0 ? "" : federationIn(pools)]);
+}
+
+/** A WAN pool is there to connect datacenters, but only the user knows whether these are meant. */
+function federationIn(pools: readonly Pool[]): Message {
+  const names = pools
+    .filter(({ poolType }) => poolType === "wan")
+    .map((pool) => [...byCluster(pool).keys()])
+    .find(({ length }) => length > 1);
+  return names === undefined
+    ? ""
+    : msg`${listed(names.sort())} are federated. If that isn't intended, name each of them with ${CLI.lane}.`;
+}

@@ -1,0 +1,347 @@
+/** Writes a diagnosis as text for a terminal or as Markdown for an editor. */
+import {
+  command,
+  detail,
+  marked,
+  pageTitle,
+  paragraph,
+  rows,
+  section,
+  title,
+  unbroken,
+  type Block,
+  type Document,
+  type Row,
+} from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
+import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { PIPE, toTerminal } from "../../base/terminal.ts";
+import { makeReport } from "../../judge/makeReport.ts";
+import type { CensusView } from "../../view/census.ts";
+import { isMerge, titleOf } from "../../view/findingKinds.ts";
+import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
+import { hasProblem, reportDocument, type Report } from "../../view/report/report.ts";
+import { uncheckedBy } from "../../view/report/unchecked.ts";
+import { namesOfSelected } from "../census/sides.ts";
+import { REPEATED_MIN } from "../evidence/logFact.ts";
+import { ASK, CHECKED_BY, checkText, isCollected } from "../model/checks.ts";
+import type { Diagnosis } from "./diagnosis.ts";
+import { quotesOutside, wordsOf } from "../steps/effects.ts";
+import { quoted, QUOTES_MAX, surestMerge, type Finding } from "../model/finding.ts";
+import { asSentence, findingBlocks, findingTitle } from "../steps/findingText.ts";
+import type { Gap } from "./gaps.ts";
+import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
+
+/** `files` are the command line's arguments. With them, the next commands are ready to paste. */
+export function diagnosisText(
+  diagnosis: Diagnosis,
+  files: readonly string[] = [],
+  terminal = PIPE,
+  isVerbose = false,
+): string {
+  return toTerminal(diagnosisDocument(diagnosis, files, isVerbose), terminal);
+}
+
+export function diagnosisMarkdown(diagnosis: Diagnosis): string {
+  return toMarkdown([pageTitle(t`Diagnosis of pasted output`), ...diagnosisDocument(diagnosis, [], true)]);
+}
+
+/** The first finding or the open question, so that `explain` begins as `diagnose` does. May be empty. */
+export function firstAnswer(diagnosis: Diagnosis): Document {
+  const [first] = diagnosis.findings;
+  const { status, headline } = ofLogs(diagnosis).report;
+  if (first !== undefined)
+    return [[marked(status, findingTitle(first)), rows([[t`Do first`, first.firstStep]])]];
+  return openQuestion(diagnosis) === undefined ? [] : [marked(status, headline)];
+}
+
+/** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */
+function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
+  const { report, why } = diagnosis.read.lists > 0 ? ofLists(diagnosis, files) : ofLogs(diagnosis);
+  const [headline = [], checks = [], ...step] = reportDocument(withExplanation(report, diagnosis));
+
+  return [
+    headline,
+    checks,
+    detail(...why, pastTrouble(diagnosis)),
+    ...step,
+    ...(isVerbose ? details(diagnosis, files) : [paragraph(mayBeHidden(diagnosis))]),
+    nextCommands(diagnosis, files),
+  ];
+}
+
+interface Answer {
+  readonly report: Report;
+  readonly why: readonly Message[];
+}
+
+/** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
+function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
+  const { examined, findings } = diagnosis;
+  const selectors = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides ?? [];
+  const sides = namesOfSelected(
+    selectors,
+    diagnosis.censuses.flatMap(({ pool }) => pool.members),
+  );
+  const report = makeReport({ examined }, { sides, source: files.map(quoteIfNeeded).join(" ") });
+
+  const [first] = report.problems;
+  const logged = findings.find(({ loggedIn }) => loggedIn !== undefined);
+
+  let { headline } = report;
+  if (logged?.loggedIn !== undefined && first?.finding?.id === logged.id && !isMerge(logged))
+    headline = msg`${logged.loggedIn}: ${titleOf(logged.kind)} (${CERTAINTY_TEXTS[logged.certainty]})`;
+  else if (first?.kind === "gap" && first.status === "warning") headline = first.sentence;
+
+  return {
+    report: { ...report, headline },
+    why: logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []),
+  };
+}
+
+const OTHERS_MAX = 2;
+
+/** A log has no rows, because it doesn't show the cluster. */
+function ofLogs(diagnosis: Diagnosis): Answer {
+  const { examined, allClear = "", findings } = diagnosis;
+  // Beside a finding, what a log leaves open and whom it saw fail would only distract.
+  const onlyFindings = {
+    ...examined,
+    seen: { ...examined.seen, down: [] },
+    gaps: examined.gaps.filter(({ kind }) => kind !== "failed" && kind !== "gap"),
+  };
+  const report = {
+    ...(findings.length > 0 ? makeReport({ examined: onlyFindings }) : diagnosis.report),
+    rows: [],
+  };
+  const explained = explainedGap(diagnosis)?.what;
+  const [first, ...rest] = report.problems;
+  const others = rest.filter(({ sentence }) => first?.kind !== "failed" || sentence !== explained);
+
+  // "Nothing wrong in these 80 lines."
+  if (first === undefined) {
+    const headline = joinMessages([allClear, uncheckedBy(report.seen).sentence]);
+    return { report: { ...report, status: "unchecked", headline }, why: pastFailure(diagnosis) };
+  }
+
+  const finding = findings.find(({ id }) => id === first.finding?.id);
+  const isOpen = (first.status === "unchecked" && first.sentence !== explained) || first.kind === "question";
+  const withoutFinding = isOpen ? msg`Can't tell: ${first.sentence}` : first.sentence;
+  return {
+    report: { ...report, status: first.status, headline: finding ? findingTitle(finding) : withoutFinding },
+    why: [
+      ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? [whatWasRead(diagnosis)])),
+      ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
+      others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
+    ],
+  };
+}
+
+/** A member that failed and came back leaves no problem open, but it may be why these lines were picked. */
+function pastFailure({ warnings, isExcerpt }: Diagnosis): readonly Message[] {
+  const failed = warnings.find(({ id, end }) => id === "member-failed" && end === undefined);
+  if (failed === undefined || !isExcerpt) return [];
+  return [quoted(failed), msg`Earlier: ${failed.means}`, failed.usually];
+}
+
+function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Message[] {
+  const { evidence, isEffect, loggedIn } = finding;
+  const ofOthers = loggedIn === undefined ? [] : quotesOutside(loggedIn, warnings);
+  return [...evidence.slice(0, isEffect ? QUOTES_MAX : 1), ...ofOthers];
+}
+
+/** The lines that make no finding, because they may be old. */
+function openLines({ gaps, warnings, findings }: Diagnosis): readonly Message[] | undefined {
+  const { quotes, loggedIn } = gaps.find((gap) => gap.quotes !== undefined) ?? {};
+  if (quotes === undefined || loggedIn === undefined) return quotes;
+
+  const remark = findings.length === 0 ? msg`The log doesn't show whether that is over.` : "";
+  return [...quotes, ...quotesOutside(loggedIn, warnings), remark];
+}
+
+function explainedGap({ gaps }: Diagnosis): Gap | undefined {
+  return gaps.find(({ step }) => step !== undefined);
+}
+
+/** A member that has failed comes first in a report, but only the log's lines say why it may have. */
+function withExplanation(report: Report, diagnosis: Diagnosis): Report {
+  const { step = [] } = explainedGap(diagnosis) ?? {};
+  const isBehindFailure = report.problems[0]?.kind === "failed" && diagnosis.findings.length === 0;
+  return isBehindFailure ? { ...report, step: [...report.step, ...step] } : report;
+}
+
+/** The limit of an all-clear for a list that ACLs may have filtered. */
+function mayBeHidden({ allClear, unknowns }: Diagnosis): Message {
+  return allClear === undefined ? "" : (unknowns.find(({ check }) => check === "allNames")?.what ?? "");
+}
+
+/** Describes the most frequent warning that has ended. Ignores rare ones, since every start logs a few. */
+function pastTrouble({ warnings, findings }: Diagnosis): Message {
+  const [past] = warnings.filter(({ end }) => end !== undefined).sort((a, b) => b.count - a.count);
+  if (past?.end === undefined || past.count < REPEATED_MIN || findings.length > 0) return "";
+
+  const { from, line } = past.first;
+  return msg`Earlier, "${wordsOf(past)}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
+}
+
+function details(diagnosis: Diagnosis, files: readonly string[]): Document {
+  const {
+    allClear = "",
+    findings,
+    sides,
+    notes,
+    gaps,
+    unknowns,
+    warnings,
+    censuses,
+    program,
+    read,
+  } = diagnosis;
+  const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
+  const question = openQuestion(diagnosis)?.question;
+
+  const questions = new Set(censuses.map((census) => census.question?.sentence));
+  const missing = gaps.flatMap(({ kind, what }) => (questions.has(what) || kind === "warning" ? [] : [what]));
+  const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check, program)}.`);
+  const logged = warnings.slice(0, WARNINGS_MAX).map(({ first, count, means, end }) => {
+    if (end !== undefined) return msg`${quoted({ first, count })} (ended when ${end})`;
+    return quoted({ first: { ...first, text: textOf(means) || first.text }, count });
+  });
+
+  return [
+    paragraph(read.lists > 0 ? allClear : ""),
+    paragraph(findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "")),
+    ...findings.map((finding) => withChecks(finding, finding === surestMerge(findings) ? confirm : [])),
+    ...censusSection(diagnosis),
+    ...section(title(t`In the log`), logged),
+    ...section(
+      title(t`Notes`),
+      notes.map(({ sentence }) => sentence),
+    ),
+    ...section(title(t`Not known`), [...missing, ...checks]),
+    paragraph(unbroken(whatWasRead(diagnosis))),
+  ];
+}
+
+const WARNINGS_MAX = 10;
+
+/** The census whose question is still open. A finding that is at least likely has answered it. */
+function openQuestion({ censuses, findings }: Diagnosis): Diagnosis["censuses"][number] | undefined {
+  const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
+  return isAnswered ? undefined : censuses.find(({ question }) => question?.sides.length);
+}
+
+const CENSUSES_MAX = 4;
+
+function censusSection({ censuses }: Diagnosis): Block[] {
+  const shown = censuses
+    .filter(({ groups }) => groups.length > 0)
+    .sort((a, b) => Number(b.question !== undefined) - Number(a.question !== undefined));
+  return shown.slice(0, CENSUSES_MAX).flatMap((census) => censusBlocks(census, census.pool.from));
+}
+
+const TRAITS: Readonly<Partial<Record<string, Message>>> = {
+  origin: msg`the pool that they joined first`,
+  datacenter: msg`datacenter`,
+  release: msg`namespace and release`,
+  raft: msg`Raft configuration`,
+  tag: msg`tag`,
+  name: msg`name`,
+  network: msg`network`,
+  version: msg`version`,
+};
+
+/** A title, and one line for each group. */
+export function censusBlocks({ by, groups }: CensusView, from: string): Block[] {
+  const traits = [...new Set(by.map((trait) => TRAITS[trait] ?? TRAITS["name"] ?? ""))];
+  const heading = by.length === 0 ? msg`Members of ${from}` : msg`Members of ${from}, by ${listed(traits)}`;
+  const nameWidth = Math.max(...groups.map(({ label }) => textOf(label).length)) + 2;
+  const all = groups.map(({ label, description }): Row => [label, unbroken(description)]);
+  return [title(heading), rows(all, nameWidth)];
+}
+
+/** What was read. Unread lines are only numbered, because they may hold a password. */
+function whatWasRead({ read, unread, unreadCount }: Diagnosis): Message {
+  const { lines: count, lists, raftConfigurations, logs } = read;
+  const found = [
+    lists === 0 ? "" : msg`${lists}{one member list|# member lists}`,
+    raftConfigurations === 0 ? "" : msg`${raftConfigurations}{one Raft configuration|# Raft configurations}`,
+    logs === 0 ? "" : msg`${logs}{one log|# logs}`,
+  ].filter((part) => part !== "");
+  const places = [...new Set(unread.map(({ from }) => from))].map((name) => {
+    const numbers = unread.flatMap(({ from, line }) => (from === name ? [line] : []));
+    return msg`${name}, ${numbers.length}{line|lines} ${series(numbers, PLACES_MAX)}`;
+  });
+
+  return joinMessages([
+    found.length === 0
+      ? msg`Read: ${count}{one line|# lines}.`
+      : msg`Read: ${count}{one line|# lines} with ${listed(found)}.`,
+    unreadCount === 0
+      ? ""
+      : msg`Not understood: ${unreadCount}{one line|# lines} (${joinMessages(places, "; ")}).`,
+  ]);
+}
+
+const PLACES_MAX = 8;
+
+function withLanes(lanes: readonly string[], files: readonly string[]): string {
+  const texts = (files.length === 0 ? ["FILE"] : files).map((name) => ({ name }));
+  return askWithLanes(lanes, texts).command;
+}
+
+/** The answers to the open question, the runbook for a merge, or what would close the gaps. */
+function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
+  const { report, findings, sides, hasReadableList, gaps } = diagnosis;
+  const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
+
+  const question = openQuestion(diagnosis)?.question;
+  if (question !== undefined)
+    return [
+      ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),
+      ...run(t`If not, run:`, withLanes(question.sides, files)),
+    ];
+
+  const merge = surestMerge(findings);
+  if (sides !== undefined && files.length > 0 && (merge?.kind === "pools" || merge?.kind === "raft")) {
+    const a = quoteIfNeeded(sides[0]);
+    const b = quoteIfNeeded(sides[1]);
+    const from = (hasReadableList ? files : ["FILE"]).map(quoteIfNeeded);
+    const ring = merge.step === "labelRings" ? "--ring " : "";
+    const plan = `lanekeeper unmix plan ${ring}--a ${a} --b ${b} --from ${from.join(" ")} --output unmix`;
+    return run(
+      hasReadableList
+        ? t`For the runbook that separates them, run:`
+        : t`For the runbook that separates them, save a complete list of the members as FILE, and run:`,
+      plan,
+    );
+  }
+
+  // An explained line has brought its own command. Only a possible merge is worth a second one.
+  const open = explainedGap(diagnosis) === undefined ? gaps : gaps.filter(({ check }) => check === "merges");
+  const asks = open.map(({ ask }) => ask);
+  const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
+  const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
+  if (hasProblem(report, "merge", "problem", "doubt") || ask === undefined) return [];
+
+  const { where } = ask;
+  return run(
+    where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`,
+    ask.command,
+  );
+}
+
+/** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
+function withChecks(finding: Finding, confirm: readonly string[]): Block[] {
+  const { certainty, checks, step, program } = finding;
+  const open = checks.filter(
+    (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
+  );
+  const confirmations = [
+    ...(certainty === "certain" ? [] : confirm.map(unbroken)),
+    ...open.map((check) => asSentence(checkText(check, program))),
+  ];
+
+  return findingBlocks(finding, confirmations);
+}

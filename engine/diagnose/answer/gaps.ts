@@ -1,0 +1,305 @@
+/** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
+import { ipOf } from "../../base/hostPort.ts";
+import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { wanName } from "../../protocol/products/wanNames.ts";
+import type { Check, Step } from "../../view/report/parts.ts";
+import { hostOf } from "../../view/ring.ts";
+import { environmentOf } from "../census/names.ts";
+import { areInOneLane, isInLane } from "../census/sides.ts";
+import type { Coverage, TextLine } from "../evidence/evidence.ts";
+import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
+import { showsMembers } from "../evidence/memberEvents.ts";
+import { isOutOfRing } from "../evidence/pods.ts";
+import type { Paste } from "../input/paste.ts";
+import { ASK, askFor, askMembers, type Ask } from "../model/checks.ts";
+import { counterparts, membersByName, missingFrom } from "../model/comparison.ts";
+import type { History } from "./history.ts";
+import type { PoolCensus } from "../examine/poolCensus.ts";
+import { grouped, hasOwnList, isComplete, unlistedFailures, type Pool, type Pools } from "../model/pools.ts";
+import { namesOf } from "../model/words.ts";
+
+export type GapKind =
+  | "unread" //       a line or a text wasn't understood
+  | "incomplete" //   a list is missing, or lacks members
+  | "excerpt" //      a log doesn't show every member; all other kinds matter more
+  | "unfinished" //   a log ends before a join, an election or a suspicion does
+  | "warning" //      a logged warning may still apply
+  | "mismatch" //     lists, peers, pods or lanes disagree
+  | "question"; //    only the user knows whether these members belong together
+
+/** Why there is no all-clear, and the command that may settle it. */
+export interface Gap {
+  readonly kind: GapKind;
+  readonly what: Message;
+  readonly ask: Ask;
+  /** Its row in the report, unless it is about the members. */
+  readonly check?: Check | undefined;
+  /** The log lines that it is about, and their text. */
+  readonly quotes?: readonly Message[];
+  readonly loggedIn?: string | undefined;
+  /** The repair, if a line names its cause. */
+  readonly todo?: Message;
+  /** The usual causes of those lines, and how to tell them apart. It is shown in place of `ask`. */
+  readonly step?: Step;
+}
+
+/** That a log is an excerpt is worth saying only if nothing else is open. */
+export function gapsToShow(gaps: readonly Gap[]): readonly Gap[] {
+  const major = gaps.filter(({ kind }) => kind !== "excerpt");
+  return major.length > 0 ? major : gaps.slice(0, 1);
+}
+
+/** A text that was read, with its name for people, such as the file's. */
+export interface ReadText extends Paste {
+  readonly name: string;
+  /** What stands for it on a command line, if that isn't its name. */
+  readonly argument?: string;
+}
+
+/** Everything that an all-clear is about. */
+export interface Case extends Pools {
+  readonly texts: readonly ReadText[];
+  readonly history: History;
+  readonly censuses: readonly PoolCensus[];
+}
+
+export function* unreadLines(given: Case): Generator<Gap> {
+  const { lists, raft, logs } = given.evidence;
+  const ask = askFor(given.program);
+  const gaps = [
+    ...unreadGap([...damagedLines(lists), ...unplacedRows(given)], ask.members),
+    ...unreadGap(damagedLines(raft), ask.raft),
+    ...unreadGap(damagedLines(logs), ask.log),
+  ];
+  yield* gaps.length > 0 ? gaps : unreadGap(linesWithUnknownAddress(given), ask.members);
+
+  for (const text of given.texts) {
+    if (text.isCutOff) yield { kind: "unread", what: tooLong(text.name), ask: ask.members };
+    else if (!showsPool(text, given))
+      yield {
+        kind: "excerpt",
+        what: msg`Nothing in ${text.name} shows the members of a pool.`,
+        ask: ask.members,
+      };
+  }
+}
+
+/** With `--lane 10.1.0.0/16`, the row `web-1 xx.xx.xx.xx:8301` can't be placed. */
+function unplacedRows({ lanes, evidence }: Case): TextLine[] {
+  if (lanes.every(({ ranges }) => ranges.length === 0)) return [];
+
+  return evidence.lists
+    .flatMap(({ members }) => members)
+    .filter((member) => member.ip === "" && !lanes.some((lane) => isInLane(lane, member)))
+    .flatMap(({ row }) => row ?? []);
+}
+
+function showsPool({ evidence, isArchive }: ReadText, { pools }: Case): boolean {
+  const { lists, raft, pods, logs, counts, stores } = evidence;
+  if (lists.length + raft.length + pods.length > 0 || logs.some(showsMembers)) return true;
+  if (isArchive === true && counts.length > 0) return true;
+
+  // A ring's logs and metrics only add to its member list.
+  const isOfRing = stores.length > 0 || logs.some(({ product }) => product === "ring");
+  return isOfRing && pools.some(({ ring }) => ring === "members");
+}
+
+export function tooLong(name: string): Message {
+  return msg`${name} is too long to be read. Give at most 300,000 lines that aren't a log, and at most 128 different lists. \`jq -c\` shortens JSON.`;
+}
+
+function damagedLines(parts: readonly { readonly coverage: Coverage }[]): TextLine[] {
+  return parts.flatMap(({ coverage }) => [...coverage.unread, ...coverage.truncated]);
+}
+
+/** Beside a list, an address counts only with a port of gossip or Raft, or with one of these words. */
+const POOL_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?=:(?:830[012]|464[78]|7946|9094)\b)/g;
+const ANY_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d/])/g;
+const POOL_WORDS = /join|raft|peer|voter|leader|member|alive|failed/i;
+
+/** Lines that no reader understood, and that name an address which nothing else in the texts accounts for. */
+function linesWithUnknownAddress({ texts, evidence }: Case): TextLine[] {
+  const known = new Set([
+    ...["0.0.0.0", "127.0.0.1"],
+    ...evidence.lists.flatMap(({ members }) => members.map(({ ip }) => ip)),
+    ...evidence.raft.flatMap(({ peers }) => peers.map(({ address }) => ipOf(address))),
+    ...evidence.logs.flatMap(({ facts }) => facts.flatMap((fact) => ("ip" in fact ? fact.ip : []))),
+  ]);
+  return texts
+    .flatMap(({ messages }) => messages.groups)
+    .flatMap(({ match, first, lines }) => (match === undefined && first.level === "" ? lines : []))
+    .filter(({ text }) =>
+      text
+        .match(evidence.lists.length === 0 || POOL_WORDS.test(text) ? ANY_ADDRESS : POOL_ADDRESS)
+        ?.some((ip) => !known.has(ip)),
+    );
+}
+
+export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Gap[] {
+  if (first === undefined) return [];
+  const { from, line, text } = first;
+  const what =
+    others.length === 0
+      ? msg`${from}, line ${line} may name a member, but was not read completely: "${text}".`
+      : msg`${from}, line ${line} may name a member, but was not read completely, like ${others.length}{one other|# others}: "${text}".`;
+  return [{ kind: "unread", what, ask }];
+}
+
+/** `consul debug` lists only the WAN pool, and an agent's own state has only numbers. */
+export function* missingList(given: Case): Generator<Gap> {
+  const name = given.texts.find(({ isArchive }) => isArchive)?.name ?? unlistedFailures(given)?.from;
+  if (name === undefined || hasOwnList(given)) return;
+  const { program } = given;
+  const count = given.evidence.counts.find(({ poolType }) => poolType === "lan");
+  const what = joinMessages([
+    msg`${name} doesn't list the members of the ${PRODUCTS[program].clusterNoun}.`,
+    count?.failed === 0 ? msg`The agent counts ${count.members}{only itself|#, and none has failed}.` : "",
+  ]);
+  yield { kind: "incomplete", what, ask: askFor(program).members };
+}
+
+/** Ring instances that are inactive or not in the pool. A ring's page shows crashed ones as active for minutes. */
+export function* idleInstances({ pools }: Case): Generator<Gap> {
+  const members = pools.flatMap(({ ring, present }) => (ring === "members" ? present : []));
+  const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
+  const isIdle = (one: Member): boolean =>
+    isOutOfRing(one) || !(running.has(one.name) || running.has(one.ip));
+  if (members.length === 0) return;
+
+  for (const { from, ring, present } of pools) {
+    const idle = ring === "instances" ? present.filter(isIdle) : [];
+    if (idle.length > 0)
+      yield {
+        kind: "mismatch",
+        what: msg`${from}: ${namesOf(idle)} ${idle.length}{is|are} in the ring, but not active or not in the pool. Writes may fail.`,
+        ask: { command: textOf(CLI.checkKube), where: "" },
+      };
+  }
+}
+
+/** Lists that are known to lack members, or to hide their addresses. */
+export function* incompleteLists(given: Case): Generator<Gap> {
+  const { pools, evidence } = given;
+  const ask = askFor(given.program).members;
+
+  // The page /ring without /memberlist.
+  if (!pools.some(({ ring }) => ring === "members"))
+    for (const { from } of pools.filter(({ ring }) => ring === "instances"))
+      yield {
+        kind: "incomplete",
+        what: msg`${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
+        ask: askMembers("ring"),
+      };
+
+  // `consul info` counts 43 members, whatever a token may read, and the list has 5.
+  for (const { from, poolType, members: all, isDeployed } of evidence.counts) {
+    if (isDeployed === true) continue;
+    const lists = pools.filter((pool) => pool.poolType === poolType && !pool.isPartial);
+    const most = Math.max(...lists.map(({ members }) => members.length));
+    if (lists.length > 0 && most < all)
+      yield {
+        kind: "incomplete",
+        what: msg`${from}: the agent knows ${all} members, but lists ${most}. ACLs may hide the others from this token.`,
+        ask: ASK.allMembers,
+      };
+  }
+
+  // A list of Consul with only clients.
+  const serverless = pools.filter(lacksServers).map(({ from }) => from);
+  if (serverless.length > 0)
+    yield {
+      kind: "incomplete",
+      what: msg`No servers are in ${listed(serverless)}, but every datacenter has some. ACLs may hide them, and other members too.`,
+      ask: ASK.allMembers,
+    };
+
+  // `consul members | grep web`
+  const filtered = pools.filter(({ isPartial, coverage }) => isPartial && coverage.unread.length === 0);
+  if (filtered.length > 0)
+    yield {
+      kind: "incomplete",
+      what: msg`Filtered or incomplete: ${listed(filtered.map(({ from }) => from))}. Members that are missing there may still be in the pool.`,
+      ask,
+    };
+
+  // web-1 and web-2 are both at xx.1.0.4:8301.
+  for (const { from, present } of pools) {
+    for (const [address, members] of grouped(present, maskedAddressOf))
+      if (members.length > 1)
+        yield {
+          kind: "incomplete",
+          what: msg`${from}: ${namesOf(members)} are all shown at ${address}. They may advertise one address.`,
+          ask,
+        };
+  }
+}
+
+/** An address whose first part is masked, such as `xx.1.0.4:8301`; "" if the member's row has none. */
+function maskedAddressOf({ row }: Member): string {
+  return /\s(\S+(?:\.\d+){3}:\d+)\s/.exec(row?.text ?? "")?.[1] ?? "";
+}
+
+/** Whether a whole LAN list of Consul shows no server, if only because its column of roles wasn't understood. */
+function lacksServers({ kind, isPartial, isLoose, members }: Pool): boolean {
+  const isWhole = kind === "members consul lan" && !isPartial && !isLoose;
+  return (
+    isWhole && members.every((member) => isClient(member) || (member.known === "type" && !isServer(member)))
+  );
+}
+
+/** Differences between lists of one pool that aren't findings, because the lists may be of two times. */
+export function unexplainedDifferences(given: Case): Gap[] {
+  const pairs = given.pools.flatMap((pool) =>
+    counterparts(pool, given).map((other) => [pool, other] as const),
+  );
+  for (const [pool, other] of pairs) {
+    const what = areInOneLane(given.lanes, pool.present) ? undefined : differenceBetween(pool, other);
+    if (what !== undefined) return [{ kind: "mismatch", what, ask: ASK.collect }];
+  }
+  return [];
+}
+
+function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
+  const missing = isComplete(other) ? missingFrom(other, pool) : [];
+  // One agent that lists one more member than before has seen a machine join.
+  const isOneJoin = missing.length === 1 && pool.reporter !== "" && pool.reporter === other.reporter;
+  if (missing.length > 0 && !isOneJoin)
+    return msg`${pool.from} has ${namesOf(missing)}, and ${other.from} doesn't. They may be new, or another cluster.`;
+
+  // web-3 has another address and another node ID in each list.
+  const replaced = pool.present.filter(({ name, ip, agent }) => {
+    const twin = membersByName(other).get(name);
+    if (twin === undefined || twin.ip === ip) return false;
+    return agent.nodeId !== "" && twin.agent.nodeId !== "" && agent.nodeId !== twin.agent.nodeId;
+  });
+  if (replaced.length > 0)
+    return msg`${pool.from} and ${other.from} have ${namesOf(replaced)} with different node IDs. That may be a replacement, or two agents with one name.`;
+
+  // The prompts are prod-1 and test-1.
+  const environments = new Set([environmentOf(pool.reporter), environmentOf(other.reporter)]);
+  return environments.size === 2 && !environments.has("")
+    ? msg`${pool.reporter} and ${other.reporter} are named for two environments, but list the same members.`
+    : undefined;
+}
+
+/** A server of Consul belongs in the WAN pool too. Since 0.8, it joins the others of its datacenter by itself. */
+export function* serversOutsideWan({ pools }: Case): Generator<Gap> {
+  const wans = pools.filter((pool) => pool.poolType === "wan" && isComplete(pool));
+  for (const lan of pools.filter(({ poolType }) => poolType === "lan")) {
+    const servers = lan.present.filter(isLanSelf);
+    for (const wan of wans) {
+      const outside = servers.filter(
+        ({ name, agent }) => !membersByName(wan).has(wanName(name, agent.datacenter)),
+      );
+      if (outside.length === 0 || outside.length === servers.length) continue;
+      yield {
+        kind: "mismatch",
+        what: msg`${lan.from} lists ${namesOf(outside)} among the servers, but the WAN pool (${wan.from}) doesn't. Such a server has just started, or can't reach the others' WAN port.`,
+        ask: { command: "consul members -wan", where: msg`on every server` },
+      };
+      return;
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/** What only the user can say: whether groups of members belong together. */
+import { either, msg, textOf } from "../../base/message.ts";
+import { hasRaft, poolKindOf } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
+import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
+import { askFor, type Ask } from "../model/checks.ts";
+import type { Case, Gap, ReadText } from "./gaps.ts";
+import { raftGroups } from "../model/raftGroups.ts";
+import { namesOf } from "../model/words.ts";
+
+/** The command that diagnoses the same texts with these lanes. */
+export function askWithLanes(
+  lanes: readonly string[],
+  texts: readonly Pick<ReadText, "name" | "argument">[],
+): Ask {
+  const words = [
+    ...lanes.flatMap((lane) => ["--lane", lane]),
+    ...texts.map(({ name, argument = name }) => argument),
+  ];
+  const command = withValues(CLI.diagnoseLanes, words.map(quoteIfNeeded).join(" "), lanes.join(" | "));
+  return { command: textOf(command), where: "" };
+}
+
+/** As a lane, this says that all members are meant to be one pool. */
+export const ONE_POOL = "*";
+
+export function openQuestions({ censuses, evidence, texts }: Case): Gap[] {
+  const isSizeKnown = evidence.raft.length > 0 || evidence.counts.some(({ isDeployed }) => isDeployed);
+  const gaps = new Map<string, Gap>();
+  for (const { pool, question } of censuses) {
+    if (question === undefined) continue;
+
+    const { id, sentence, sides } = question;
+    const canRaftTell = sides.length === 0 && hasRaft(poolKindOf(pool.program)) && !isSizeKnown;
+    const lanes = sides.length === 0 ? [ONE_POOL] : sides;
+    const ask = canRaftTell ? askFor(pool.program).raft : askWithLanes(lanes, texts);
+    gaps.set(id, { kind: "question", what: sentence, ask });
+  }
+  return [...gaps.values()];
+}
+
+/** The list has srv-1 to srv-4, and Raft only srv-1 to srv-3. */
+export function* serversOutsideRaft(given: Case): Generator<Gap> {
+  for (const pool of given.pools)
+    for (const { rafts, outside } of raftGroups(pool, given))
+      if (rafts.length > 0 && outside.length > 0)
+        yield {
+          kind: "mismatch",
+          what: msg`${pool.from} lists ${namesOf(outside)} among the servers, but Raft doesn't. Such a server has just joined, or has a Raft of its own.`,
+          ask: askFor(pool.program).raft,
+        };
+}
+
+/** With `--lane dc1 --lane dc2`, a list has members of dc2, but only failed ones. */
+export function* failedLanes({ lanes, pools }: Case): Generator<Gap> {
+  for (const { from, program, members, present } of pools) {
+    const failed = members.filter(({ state }) => state === "failed");
+    const gone = declared(lanes).find((lane) => hasAny(lane, failed) && !hasAny(lane, present));
+    if (gone !== undefined)
+      yield {
+        kind: "mismatch",
+        what: msg`${from} lists members of lane ${gone.name} as failed. They rejoin as soon as they can be reached.`,
+        ask: askFor(program).members,
+      };
+  }
+}
+
+/** `--lane prdo-*` matches no member, and prod-1 is in no lane: the lane may be misspelled. */
+export function* emptyLanes(given: Case): Generator<Gap> {
+  const lanes = declared(given.lanes);
+  if (lanes.length === 0) return;
+
+  const members = allMentioned(given);
+  const empty = lanes.filter((lane) => !hasAny(lane, members));
+  const outside = members.filter((member) => !lanes.some((lane) => isInLane(lane, member)));
+  if (empty.length === 0 || outside.length === 0) return;
+
+  const names = namesOf(outside.map(({ name, ip }) => ({ name: name || ip })));
+  const groups = (given.censuses[0]?.groups ?? []).flatMap(({ selector }) => selector || []);
+  yield {
+    kind: "mismatch",
+    what: msg`No member is in lane ${either(empty.map(({ name }) => name))}, and ${names} ${outside.length}{is|are} in no lane.`,
+    ask: askWithLanes(groups.length > 1 ? groups : [ONE_POOL], given.texts),
+  };
+}
+
+/** The members of all lists, and those that only Raft or a log names. */
+function allMentioned({ pools, evidence }: Case): Placed[] {
+  const listed = pools.flatMap((pool) => pool.members);
+  const peers = evidence.raft.flatMap((raft) => raft.peers.map(peerPlace));
+  const logged = evidence.logs.flatMap(({ facts }) => facts.filter((fact) => "ip" in fact));
+
+  // The last entry for an address wins, so those with a datacenter come last.
+  logged.sort((a, b) => Number("datacenter" in a) - Number("datacenter" in b));
+  const unlisted = new Map<string, Placed>([...peers, ...logged].map((member) => [member.ip, member]));
+  for (const { ip } of listed) unlisted.delete(ip);
+  unlisted.delete("");
+  return [...listed, ...unlisted.values()];
+}
+
+function declared(lanes: readonly Lane[]): Lane[] {
+  return lanes.filter(({ allBut }) => allBut === undefined);
+}
+
+function hasAny(lane: Lane, members: readonly Placed[]): boolean {
+  return members.some((member) => isInLane(lane, member));
+}

@@ -1,0 +1,276 @@
+/**
+ * Why logs don't prove that a pool is well. A log names a member only when it joins or leaves, so it shows the
+ * whole pool only from the agent's start on. The rules demand proof: a line that wasn't understood leaves a gap.
+ */
+import { isLoopback, subnetOf } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
+import { areInOneLane } from "../census/sides.ts";
+import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
+import {
+  BURST_MS,
+  burstFrom,
+  factsOf,
+  failedAtEnd,
+  findMassJoin,
+  memberEvents,
+  serversAmong,
+  showsMembers,
+  STARTING_MS,
+  type MemberEvent,
+} from "../evidence/memberEvents.ts";
+import type { MessageGroup } from "../input/messageGroups.ts";
+import { askFor } from "../model/checks.ts";
+import { unreadGap, type Case, type Gap } from "./gaps.ts";
+import { grouped } from "../model/pools.ts";
+import { programOfLog } from "../model/setup.ts";
+import { namesOf } from "../model/words.ts";
+
+/** A log that ends during a join or an election doesn't show how that went. */
+export function* unfinishedStarts(given: Case): Generator<Gap> {
+  const { pools, evidence, history } = given;
+  for (const log of evidence.logs.filter(({ isOutdated }) => !isOutdated)) {
+    const ask = askFor(programOfLog(log, pools));
+
+    // "(LAN) joining", and no line after it.
+    const join = factsOf(log, "joinStarted", "joinSucceeded", "joinFailed", "memberJoined").at(-1);
+    if (join?.kind === "joinStarted" && pools.length === 0)
+      yield {
+        kind: "unfinished",
+        what: msg`${log.from} ends before it shows whether the join in line ${join.line} worked.`,
+        ask: ask.members,
+      };
+
+    // "entering follower state: leader=", and no election.
+    const state = factsOf(log, "raftFollows", "raftWon", "leaderElected").at(-1);
+    const endsWithoutLeader = state?.kind === "raftFollows" && state.leader === "";
+    if (endsWithoutLeader && evidence.raft.length === 0 && !history.hasLeaderAfter(log, state))
+      yield {
+        kind: "unfinished",
+        what: msg`${log.from} doesn't show that this server found a leader after line ${state.line}.`,
+        ask: ask.raft,
+        check: "leader",
+      };
+  }
+}
+
+export function* gapsInLogs(given: Case): Generator<Gap> {
+  const { pools, lanes, evidence } = given;
+  const ask = askFor(given.program);
+  const shortened = evidence.logs.find(({ isShortened }) => isShortened);
+  if (shortened !== undefined)
+    yield {
+      kind: "unread",
+      what: msg`${shortened.from} has too many starts, hosts, or member events. Only the first and the last were compared.`,
+      ask: {
+        command: `${ask.log.command} --since -1h`,
+        where: msg`on one server (with the time of the trouble)`,
+      },
+    };
+
+  for (const log of evidence.logs) {
+    const what = areInOneLane(lanes, memberEvents(log)) ? undefined : unclearMassJoin(log);
+    if (what !== undefined)
+      yield { kind: "question", check: "merges", what, ask: askFor(programOfLog(log, pools)).raft };
+  }
+
+  // A whole list shows who is there now. Logs alone have to show more.
+  if (pools.some(({ isPartial }) => !isPartial)) return;
+  yield* failedServers(given);
+  yield* openSuspicions(given);
+
+  // The first member event after a start is the agent's own join.
+  const ownJoins = evidence.logs.flatMap((log) => (log.hasStart ? memberEvents(log).slice(0, 1) : []));
+  for (const [ip, same] of grouped(ownJoins, (self) => (isLoopback(self.ip) ? "" : self.ip)))
+    if (same.some(({ name }) => name !== same[0]?.name))
+      yield {
+        kind: "mismatch",
+        what: msg`${namesOf(same)} advertise one address, ${ip}. That works only on one host.`,
+        ask: ask.members,
+      };
+
+  const unknown = given.texts.flatMap(({ messages }) => messages.groups).find(mayBeMemberEvent);
+  yield* unreadGap(unknown?.lines.slice(0, 1) ?? [], ask.members);
+
+  for (const [from, logs] of grouped(evidence.logs, (log) => log.from)) {
+    if (!logs.some(showsMembers)) continue;
+    const unaccounted = logs.some(({ isPartial }) => isPartial)
+      ? msg`Filtered or incomplete: ${from}. Members that are missing there may still be in the pool.`
+      : unaccountedMember(from, logs);
+    const networks = lanes.length > 0 ? undefined : unclearNetworks(from, logs);
+    if (unaccounted !== undefined) yield { kind: "excerpt", what: unaccounted, ask: ask.members };
+    else if (networks !== undefined) yield { kind: "question", what: networks, ask: ask.members };
+  }
+}
+
+/** A failed server may cost the quorum, and a log alone doesn't show how many voters there are. */
+function* failedServers(given: Case): Generator<Gap> {
+  const logs = given.evidence.logs.filter(({ product }) => hasRaft(product));
+  const clients = new Set(logs.flatMap(knownClients));
+  if (failedAtEnd(logs).some((name) => !clients.has(name)))
+    yield {
+      kind: "incomplete",
+      what: msg`The log doesn't show whether enough servers are left for a quorum.`,
+      ask: askFor(given.program).members,
+    };
+}
+
+/** Consul logs "adding server" after each server's join. A log without any such line may have been filtered. */
+function knownClients(log: AgentLog): string[] {
+  const servers = new Set(factsOf(log, "serverSeen").map(({ name }) => name));
+  if (servers.size === 0) return [];
+  return memberEvents(log)
+    .filter(({ kind, name }) => kind === "memberJoined" && !servers.has(name))
+    .map(({ name }) => name);
+}
+
+/** Agents don't log that a suspect has answered, so only a failure or a quiet time settles repeated suspicions. */
+function* openSuspicions(given: Case): Generator<Gap> {
+  for (const text of given.texts)
+    for (const { key, match, count, members } of text.messages.groups) {
+      if (match?.of.id !== "suspect" || count < REPEATED_MIN) continue;
+      if (given.history.courseOf(text, key, ["departure", "quiet"]).end !== undefined) continue;
+      yield {
+        kind: "unfinished",
+        what: msg`${listed(members)} missed ${count} probes, and the log doesn't show how that ended.`,
+        ask: askFor(given.program).members,
+      };
+    }
+}
+
+/** A line that ends after its time, its level or its logger. */
+const TRUNCATED = /^\s*\d{4}[/-][\d/-]*(?:[ T][\d:.Z]*(?: \[\w*\]?(?: +\S*)?)?)?\s*$/;
+
+/** A message of Serf or a join that the catalog doesn't know, or what is left of a truncated one. */
+function mayBeMemberEvent({ match, first: { level, logger, text } }: MessageGroup): boolean {
+  if (match !== undefined || /^(?:DEBUG|TRACE)/.test(level)) return false;
+  if (level === "") return TRUNCATED.test(text);
+  const isLoneWord = !/ |^caller=/.test(text);
+  return isLoneWord || /\bserf\b|\bagent: joi/.test(`${logger} ${text}`);
+}
+
+/** Several servers joined at once. They may replace the old ones, or be another cluster. */
+function unclearMassJoin(log: AgentLog): Message | undefined {
+  const join = findMassJoin(log);
+  if (join === undefined) return undefined;
+  const { newcomers, before, isFromOtherNetworks } = join;
+  // A Consul log that names no server at all is only an excerpt.
+  const areClients = serversAmong(log, newcomers).length < 2 && factsOf(log, "serverSeen").length > 0;
+  if (areClients) return undefined;
+  return isFromOtherNetworks
+    ? msg`${log.from}, line ${newcomers[0]?.line ?? 0}: ${namesOf(newcomers)} joined a pool of ${before} at once, from other networks. They may be replacements, or another cluster.`
+    : msg`${log.from}, line ${newcomers[0]?.line ?? 0}: ${namesOf(newcomers)} joined a pool of ${before} at once. They may be replacements, or another cluster.`;
+}
+
+/** The events that have no other one shortly before or after them. */
+function singleEvents(events: readonly MemberEvent[]): MemberEvent[] {
+  return events.filter(
+    ({ atMs }, index) =>
+      atMs !== undefined &&
+      [events[index - 1], events[index + 1]].every(
+        (other) => Math.abs((other?.atMs ?? Infinity) - atMs) > BURST_MS,
+      ),
+  );
+}
+
+/** The members of a rolling restart: those that joined one by one, and as many that left that way. */
+const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
+  const events = memberEvents(log);
+  const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
+  const isNew = ({ name }: MemberEvent): boolean => firstKinds.get(name) === "memberJoined";
+
+  // A newcomer from a new network in the log's last line may be the first of a whole pool.
+  const mayLeadPool = (event: MemberEvent): boolean =>
+    isNew(event) &&
+    event.line >= (log.facts.at(-1)?.line ?? 0) &&
+    !events.some((other) => other !== event && subnetOf(other.ip) === subnetOf(event.ip));
+
+  const joins = singleEvents(events.filter(({ kind }) => kind === "memberJoined"));
+  const departures = singleEvents(events.filter(({ kind }) => kind !== "memberJoined"));
+  const joined = joins.filter((event) => !mayLeadPool(event));
+  const replaced = departures.filter((event) => !isNew(event)).slice(0, joined.filter(isNew).length);
+  return new Set([...joined, ...replaced].map(({ name }) => name));
+});
+
+/** Every member that the text names must have joined in it, or be part of a rolling restart. */
+function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | undefined {
+  const joins = logs.flatMap((log) => factsOf(log, "memberJoined", "serverSeen"));
+  const hasStart = logs.some((log) => log.hasStart);
+
+  // Swarm's names are random, and a single speaker of MetalLB may be of any cluster.
+  const isSingle = joins.every(({ name }) => name === joins[0]?.name);
+  const isAnonymous = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isSingle));
+  if (joins.length === 0 || (isAnonymous && !hasStart))
+    return msg`Nothing in ${from} shows the members of a pool.`;
+
+  const known = new Set(joins.flatMap(({ name, ip }) => [/^[\w.-]*/.exec(name)?.[0], subnetOf(ip)]));
+  const [first] = logs.flatMap((log) => namedWithoutJoin(log, known, hasStart));
+  if (first === undefined) return undefined;
+  return msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`;
+}
+
+/** `known`: the names and subnets of the members that joined anywhere in the text. */
+function namedWithoutJoin(
+  log: AgentLog,
+  known: ReadonlySet<string | undefined>,
+  hasStart: boolean,
+): AgentLog["mentioned"] {
+  const events = memberEvents(log);
+  const rolled = new Set(events.flatMap(({ name, ip }) => (rolledMembers(log).has(name) ? [name, ip] : [])));
+
+  // The first news of web-3 is "EventMemberFailed". Only an earlier run of the agent can have its join.
+  const firstEvents = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
+  const gone = firstEvents.filter(
+    ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
+  );
+
+  // Only "Suspect web-3 has failed", or a call to 10.2.0.3:8300.
+  const isAccounted = (key: string): boolean => known.has(key) || rolled.has(key);
+  const mentioned = log.mentioned.filter(({ name }) => !isAccounted(name) && !isAccounted(subnetOf(name)));
+  return [...gone, ...mentioned];
+}
+
+/** A set of servers may join at once. A larger burst is a whole pool: the agent's own, or another one. */
+const BURST_MAX = 3;
+
+/** Several networks belong to one pool if an agent met them at its start, or one by one. */
+function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | undefined {
+  const networksOf = (some: readonly AgentLog[]): Set<string> =>
+    new Set(some.flatMap((log) => memberEvents(log).map(({ ip }) => subnetOf(ip))));
+  const explained = networksOf(logs.filter(showsWholeStart));
+  const isRolling = (log: AgentLog): boolean =>
+    rolledMembers(log).size === new Set(memberEvents(log).map(({ name }) => name)).size;
+  const networks = networksOf(logs);
+  const isRollingRestart = logs.length === 1 && logs.every(isRolling);
+  if (networks.size > Math.max(1, explained.size) && !isRollingRestart)
+    return msg`${from}: members of ${listed([...networks])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
+
+  // The excerpt begins with five joins in one second.
+  const burst = logs
+    .map((log) => (log.hasStart || beginsWithOwnJoin(log) ? [] : burstFrom(memberEvents(log), 0)))
+    .find(({ length }) => length > BURST_MAX);
+  if (burst === undefined) return undefined;
+  return msg`${from}, line ${burst[0]?.line ?? 0}: ${burst.length} members joined at once. The log doesn't show who was there before.`;
+}
+
+const YEAR_MS = 366 * 86_400_000;
+
+/** Whether the log has the agent's start, its first join's addresses, and a time for each event. */
+function showsWholeStart(log: AgentLog): boolean {
+  const [firstJoin] = factsOf(log, "joinStarted", "joinSucceeded");
+  if (!log.hasStart || firstJoin?.kind === "joinSucceeded") return false;
+  const times = memberEvents(log).map(({ atMs }) => atMs);
+  if (!times.every((atMs) => atMs !== undefined)) return false;
+  // A time without a date counts from 1970, and can't be compared with one that has a date.
+  return times.every((atMs) => atMs > YEAR_MS) || times.every((atMs) => atMs <= YEAR_MS);
+}
+
+/** An agent that starts logs its own join, and then joins the others. */
+function beginsWithOwnJoin(log: AgentLog): boolean {
+  const [self, other] = memberEvents(log);
+  if (self?.kind !== "memberJoined" || other === undefined) return false;
+  return log.facts
+    .slice(log.facts.indexOf(self), log.facts.indexOf(other))
+    .some(({ kind, atMs = 0 }) => kind === "joinStarted" && atMs - (self.atMs ?? 0) <= STARTING_MS);
+}

@@ -1,0 +1,33 @@
+/** Reports pod lists that prove nothing, because no member list of a pool in those pods was given. */
+import { msg } from "../../base/message.ts";
+import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
+import { askFor, type Ask } from "../model/checks.ts";
+import type { Case, Gap } from "./gaps.ts";
+
+export function* unusedPods({ texts, pools }: Case): Generator<Gap> {
+  if (pools.some(({ members }) => members.some(({ release = "" }) => release !== ""))) return;
+  for (const { name, evidence } of texts) {
+    const { pods, lists, raft, logs } = evidence;
+    if (pods.length === 0 || lists.length + raft.length + logs.length > 0) continue;
+
+    const pod = pods
+      .flatMap((list) => list.pods)
+      .find(({ agent, isReady }) => isReady && agent !== undefined);
+    yield {
+      kind: "incomplete",
+      what:
+        pools.length === 0
+          ? msg`${name} lists pods, but not the members of their pools.`
+          : msg`The pods in ${name} match no member. They may be of another cluster or another time, or on the host's network.`,
+      ask: pod === undefined ? askFor(pools[0]?.program ?? "consul").members : askPod(pod),
+    };
+  }
+}
+
+function askPod(pod: Pod): Ask {
+  const path = proxyPath(pod).replace("/namespaces//", "/namespaces/NAMESPACE/");
+  return {
+    command: `kubectl get --raw ${path}${membersPath(pod.agent?.product ?? "")}`,
+    where: msg`with kubectl 1.34 or later if the cluster's address has a path`,
+  };
+}

@@ -1,0 +1,206 @@
+/** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
+import { joinMessages } from "../../base/message.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import { CALL_ENDINGS, type Cause, type Ending } from "../catalog/entry.ts";
+import { symptomOf } from "../catalog/symptoms.ts";
+import type { LoggedWarning } from "../evidence/evidence.ts";
+import { REPEATED_MIN } from "../evidence/logFact.ts";
+import { isEffect, OF_CONNECTION } from "../evidence/failure.ts";
+import { inOneLine, upTo } from "../input/failures.ts";
+import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
+import type { Paste } from "../input/paste.ts";
+import { endingsOfRestart } from "./failures.ts";
+import { adviceFor, usuallyOf } from "../steps/fillIn.ts";
+import type { Course, History } from "./history.ts";
+
+type Severity = LoggedWarning["severity"];
+
+/** One warning for each kind of message, from the text in which it is worst. The worst comes first. */
+export function weighMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
+  const all = texts.flatMap((text) =>
+    text.messages.groups.flatMap((group) => weigh(group, text, history) ?? []),
+  );
+
+  const byKey = new Map<string, LoggedWarning>();
+  for (const warning of all.sort(worstFirst)) {
+    const worst = byKey.get(warning.key);
+    byKey.set(warning.key, worst === undefined ? warning : { ...worst, count: worst.count + warning.count });
+  }
+  return [...byKey.values()];
+}
+
+const SEVERITIES: readonly Severity[] = ["error", "warning", "notice"];
+
+function worstFirst(a: LoggedWarning, b: LoggedWarning): number {
+  return (
+    SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
+    Number(b.end === undefined) - Number(a.end === undefined) ||
+    Number(b.shows === "cause") - Number(a.shows === "cause") ||
+    // A message with a reason in it says more than a bare one.
+    Number(b.topic !== b.key) - Number(a.topic !== a.key) ||
+    b.count - a.count ||
+    compareNames(a.key, b.key)
+  );
+}
+
+function weigh(group: MessageGroup, text: Paste, history: History): LoggedWarning | undefined {
+  const { key, match } = group;
+  if (isHarmless(group) && group.causes.length === 0) return undefined;
+
+  const course = history.courseOf(text, key, endingsOf(group));
+  const severity =
+    match === undefined && group.causes.length === 0 ? severityOfUnknown(group) : severityOf(group, course);
+  return severity && toWarning(group, course, severity);
+}
+
+/** The open troubles and warnings that the catalog explains, however mild: one missed ping is enough. */
+export function explainedMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
+  const all = texts.flatMap((text) =>
+    text.messages.groups
+      .filter((group) => group.match !== undefined && !isHarmless(group))
+      .filter(({ match, first }) => match?.of.usually !== undefined || WARNING_LEVEL.test(first.level))
+      .flatMap(
+        (group) => toWarning(group, history.courseOf(text, group.key, endingsOf(group)), "notice") ?? [],
+      ),
+  );
+  return all.filter(({ end }) => end === undefined).sort(worstFirst);
+}
+
+function toWarning(
+  group: MessageGroup,
+  { end, lastTime }: Course,
+  severity: Severity,
+): LoggedWarning | undefined {
+  const { key, match, count } = group;
+  const [first] = group.lines;
+  if (first === undefined) return undefined;
+
+  const { entry, causes } = adviceFor(group);
+  const advice = causes.find(({ of }) => isLasting(of)) ?? entry ?? causes[0];
+  const reason = lastingCause(group) ?? group.causes[0]?.of;
+  const error = reason === undefined ? match?.of.fails?.(match.names)?.error : reason.fails;
+  const shows = causeOrEffect(group);
+  return {
+    id: match?.of.id ?? "",
+    key,
+    topic: error ?? reason?.id ?? key,
+    severity: end === undefined ? severity : "notice",
+    shows,
+    isFailure: error !== undefined && group.hasFailure,
+    level: group.first.level,
+    product: group.first.product,
+    isOfConsul: match?.of.saidBy === "Consul",
+    poolType: poolTypeOf(group),
+    member: match?.names["member"] ?? match?.names["by"] ?? "",
+    first: { ...first, text: errorIn(group) },
+    count,
+    lastTime,
+    end,
+    means: joinMessages([advice?.means ?? "", advice === entry ? (causes[0]?.means ?? "") : ""]),
+    usually: usuallyOf(group),
+    todo: end === undefined && needsFix(group) ? (advice?.todo ?? "") : "",
+  };
+}
+
+function poolTypeOf({ match, first }: MessageGroup): LoggedWarning["poolType"] {
+  if (match?.of.saidBy !== "memberlist" && match?.of.saidBy !== "Serf") return undefined;
+  return first.logger.endsWith(".wan") ? "wan" : "lan";
+}
+
+/** The first message with its fields, or only its part that names a lasting cause. */
+export function errorIn(group: MessageGroup): string {
+  const { text, more } = group.first;
+  const words = causeOrEffect(group) === "cause" ? lastingCause(group)?.words : undefined;
+  const line = [text, ...more].find((each) => words?.test(each));
+  return words === undefined || line === undefined ? inOneLine([text, ...more]) : upTo(words, line);
+}
+
+function causeOrEffect({ match, causes }: MessageGroup): LoggedWarning["shows"] {
+  // The reason decides: "RPC failed: ACL not found" names a cause, and "RPC failed: i/o timeout" doesn't.
+  if (causes.some(({ of }) => !isEffect(of.fails) && of.endedBy === undefined)) return "cause";
+  if (causes.length > 0) return "effect";
+  if (match === undefined) return undefined;
+
+  // A failed call, a missed probe, or anything else that can end by itself.
+  const { of } = match;
+  return (of.isEffect ?? of.call ?? of.fails ?? of.endedBy ?? symptomOf(match)) ? "effect" : "cause";
+}
+
+/** Whether it names a cause that won't pass by itself. One "failed to sync: ACL not found" is part of a start. */
+function needsFix(group: MessageGroup): boolean {
+  const mayPass =
+    lastingCause(group) === undefined && group.count < REPEATED_MIN && endingsOf(group).length > 0;
+  return causeOrEffect(group) === "cause" && !mayPass;
+}
+
+/** At any level, a line that the catalog doesn't know may be about a failed join or a missing leader. */
+const OUTAGE =
+  /\b(?:fail\w*|couldn't|cannot|can't|unable|error|lost|no)\b.{0,20}\b(?:join(?:ing)?|leader|quorum)\b(?!:? ?[=-])/i;
+
+/** Any unknown error rules out an all-clear. An unknown warning does so only if it is about the pool. */
+function severityOfUnknown({
+  first: { level, text, more },
+  isAboutPool,
+}: MessageGroup): Severity | undefined {
+  const isSerious = WARNING_LEVEL.test(level) && (isAboutPool || !level.startsWith("WARN"));
+  return isSerious || OUTAGE.test([text, ...more].join(" ")) ? "warning" : undefined;
+}
+
+function severityOf(group: MessageGroup, course: Course): Severity | undefined {
+  const {
+    match,
+    causes,
+    isAboutPool,
+    first: { level },
+  } = group;
+  const hasLastingCause = lastingCause(group) !== undefined;
+  const needsAction = hasLastingCause || match?.of.weight === "act";
+  const mildest = needsAction || causes.length > 0 ? "notice" : undefined;
+
+  // People quote errors without their level, and memberlist logs why a join failed at the debug level.
+  const isWarning = WARNING_LEVEL.test(level) || (hasLastingCause && (match !== undefined || level === ""));
+
+  // "no space left on device" counts at once, and "failed to heartbeat" only if it goes on.
+  if (isWarning && needsAction) {
+    const isCurrent = needsFix(group) || course.countAtEnd >= REPEATED_MIN;
+    return isCurrent && match?.of.mayBeHarmless !== true ? "error" : "warning";
+  }
+
+  if (level === "" && (needsAction || (isAboutPool && causes.length > 0))) return "warning";
+  if (match === undefined) return severityOfUnknown(group) ?? mildest;
+  if (!isWarning) return mildest;
+
+  // One "Refuting a suspect message" is normal. So is a broken connection that Raft notices long after an outage.
+  const isMild = level.startsWith("WARN") || (match.of.saidBy === "Raft" && match.of.call === "broken");
+  const count = course.end === undefined ? course.count : group.count;
+  if (isMild && count < REPEATED_MIN) return mildest;
+  return isAboutPool ? "warning" : "notice";
+}
+
+function endingsOf({ match, causes, isAboutPool }: MessageGroup): Ending[] {
+  const call = match?.of.call;
+  const endings = [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
+
+  // A write shows that this agent has a leader, but not that another server has.
+  if (endings.includes("election") && call !== "raft") endings.push("write");
+
+  // A peer's return ends "connection refused", but fixes no certificate, token or leader.
+  const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
+  if (isOfConnection && call !== undefined) endings.push(...CALL_ENDINGS[call]);
+  if (isOfConnection && match === undefined && causes.length > 0) endings.push("return");
+  if (causes.length === 1 || isOfConnection)
+    endings.push(...causes.flatMap(({ of }) => endingsOfRestart(of.fails)));
+
+  // An unknown error about something else, such as a disk, counts only near the log's end.
+  if (match === undefined && !isAboutPool && !causes.some(({ of }) => isLasting(of)))
+    endings.push("quiet", "once");
+  return endings;
+}
+
+function lastingCause({ causes }: MessageGroup): Cause | undefined {
+  return causes.map(({ of }) => of).find(isLasting);
+}
+
+function isLasting({ isPassing }: Cause): boolean {
+  return isPassing !== true;
+}

@@ -1,0 +1,189 @@
+/** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
+import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/address.ts";
+import { groupBy, memoize } from "../../base/collections.ts";
+import { joinMessages, msg } from "../../base/message.ts";
+import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
+import type { CensusQuestion, CensusView } from "../../view/census.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { hasTwoServerSets } from "../census/census.ts";
+import { describe, summarizeCensus } from "./censusSummary.ts";
+import { ALL_READ, isPasted, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
+import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
+import { NO_POD } from "../evidence/pods.ts";
+import { isOfNomad } from "../evidence/raft.ts";
+import { hasRaft } from "../../base/products.ts";
+import { memberKey } from "../model/comparison.ts";
+import { areInOneLane, peerPlace, type Lane } from "../census/sides.ts";
+import { grouped, toPool, type Pool, type Pools } from "../model/pools.ts";
+import { namesOf } from "../model/words.ts";
+
+export interface PoolCensus extends CensusView {
+  readonly pool: Pool;
+}
+
+export const censusesOf = memoize(takeCensuses);
+
+/** Lists of the same members count once. */
+function takeCensuses(all: Pools): PoolCensus[] {
+  const { pools, lanes, evidence } = all;
+  const counted = new Set<string>();
+  /** Remembers the keys, and returns whether any was new. */
+  const countIfNew = (keys: readonly string[]): boolean => {
+    const before = counted.size;
+    for (const key of keys) counted.add(key);
+    return counted.size > before;
+  };
+
+  const lists = [...pools].sort((a, b) => b.members.length - a.members.length);
+  const fromLists = lists.filter((pool) =>
+    countIfNew([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`]),
+  );
+
+  // Raft or a log may show servers that a list has without their role.
+  countIfNew(
+    pools.flatMap(({ members }) =>
+      members.filter(({ agent }) => !hasRaft(agent.product) || agent.role !== "unknown").map(({ ip }) => ip),
+    ),
+  );
+  const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
+    countIfNew(members.map(({ ip, name }) => ip || name)),
+  );
+
+  // A question with sides may have urgent advice, so one without comes last.
+  return [...fromLists.map(withLikelyServers), ...others]
+    .map((pool) => ({ ...censusOf(pool, evidence, lanes), pool }))
+    .sort((a, b) => Number(a.question?.sides.length === 0) - Number(b.question?.sides.length === 0));
+}
+
+/** The groups of a pool, and the first question that they raise. */
+export function censusOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[] = []): CensusView {
+  const census = summarizeCensus(pool, evidence.raft, lanes);
+  if (census.question !== undefined) return census;
+
+  const ofClients = lanes.length === 0 && isPasted(evidence) ? askAboutLoneClients(pool) : undefined;
+  if (ofClients !== undefined) return ofClients;
+
+  const question = askAboutServers(pool, evidence, lanes);
+  return question === undefined ? census : { ...census, question };
+}
+
+/** srv-1 to srv-6 look alike, but they are enough for two clusters. So is an upgrade, so nothing here is urgent. */
+function askAboutServers(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): CensusQuestion | undefined {
+  const sets = doubledSets(pool, evidence).filter((set) => !areInOneLane(lanes, set) && !areOneRelease(set));
+  if (sets.length === 0) return undefined;
+
+  // An answer holds for these servers only, in their LAN pool and in the WAN pool.
+  const nodes = sets.flat().map((server) => nodeOfWanName(server.name, clusterName(server)) ?? server.name);
+  const counts = sets.map(
+    (set) =>
+      msg`${namesOf([...set].sort((a, b) => (a.name < b.name ? -1 : 1)))} are ${set.length} in all, enough for two clusters.`,
+  );
+  const text = isPasted(evidence)
+    ? msg`If they are meant to be one, say so with ${CLI.oneLane}.`
+    : msg`An upgrade looks like this until the old servers leave. If nobody added servers, find out where they came from before you stop any.`;
+  return {
+    id: `census/servers/${nodes.sort().join()}`,
+    sentence: joinMessages([...counts, msg`Are they meant to be one pool?`]),
+    sides: [],
+    caution: "",
+    step: [{ text }],
+  };
+}
+
+const USUAL_ALERTMANAGERS = 3;
+
+function doubledSets({ program, present }: Pool, evidence: Evidence): (readonly Member[])[] {
+  if (program === "alertmanager") {
+    const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
+    return isPasted(evidence) && !isCounted && present.length > USUAL_ALERTMANAGERS ? [present] : [];
+  }
+
+  const peers = evidence.raft.flatMap((raft) => (raft.hasOnlyAddresses ? [] : raft.peers));
+  const sets = groupBy(present.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
+  return [...sets.values()].filter((servers) => hasTwoServerSets(servers, peers, isPasted(evidence)));
+}
+
+function areOneRelease(members: readonly Member[]): boolean {
+  const [release = "", ...others] = new Set(members.map((member) => member.release));
+  return others.length === 0 && release !== "" && release !== NO_POD;
+}
+
+/**
+ * Asks about clients that have their own names and their own network, with no server in it. They may be a second
+ * cluster whose servers are hidden, because a pool lists only one of two servers with the same name.
+ * Where several members are asked, such names show as conflicts instead.
+ */
+function askAboutLoneClients({ present }: Pool): CensusView | undefined {
+  // Skip names derived from the address: they add no independent evidence.
+  const clients = present.filter((one) => isClient(one) && !one.name.includes(one.ip.replaceAll(".", "-")));
+  const groups = [...grouped(clients, ({ name }) => name.replace(/[a-z]*\d\w*$/i, ""))].flatMap(
+    ([stem, members]) => {
+      if (members.length < 2) return [];
+      const ips = members.map(({ ip }) => ip);
+      const range = rangeAround(ips, SUBNET_BITS);
+      return range === undefined ? [] : [{ label: `${stem}*`, members, range }];
+    },
+  );
+  if (groups.length < 2 || groups.length > GROUPS_MAX) return undefined;
+
+  const stranger = groups.find(
+    ({ members, range }) =>
+      present.filter(({ ip }) => ip !== "" && cidrContains(range, ip)).length === members.length,
+  );
+  const own = groups.find((group) => group !== stranger);
+  if (stranger === undefined || own === undefined || !present.some(isServer)) return undefined;
+
+  const side = formatCidr(stranger.range);
+  const sentence = msg`${stranger.label} differ from ${own.label} in name and network, and have no server in ${side}. Are they meant to be in this pool?`;
+  return {
+    by: ["name", "network"],
+    groups: groups.map(({ label, members, range }) => describe(formatCidr(range), label, members)),
+    question: { id: `census/${side}`, sentence, sides: [side], caution: "" },
+  };
+}
+
+const SUBNET_BITS = 24;
+const GROUPS_MAX = 12;
+
+/** A catalog doesn't say which nodes are servers, but their names may. Only a server's tags have `expect`. */
+function withLikelyServers(pool: Pool): Pool {
+  const asServer = (member: Member): Member =>
+    member.agent.role === "unknown" && (member.agent.expect > 0 || /srv|server|master/i.test(member.name))
+      ? { ...member, agent: { ...member.agent, role: "server" } }
+      : member;
+  return pool.product === "consul" ? toPool({ ...pool, members: pool.members.map(asServer) }) : pool;
+}
+
+function poolOfRaft(raft: RaftConfiguration): Pool {
+  const agent = { ...NO_FACTS, product: isOfNomad(raft) ? "nomad" : "consul", role: "server" } as const;
+  const members = raft.peers.map(peerPlace).map(({ name, ip }) => toMember(name || ip, ip, "alive", agent));
+  return toPartialPool(raft.from, members);
+}
+
+const STATE_AFTER: Readonly<Record<string, Member["state"]>> = { memberFailed: "failed", memberLeft: "left" };
+
+/** Each member in the state that the log last gives it. */
+function poolOfLog(log: AgentLog): Pool {
+  const product = log.product === "ring" ? "serf" : log.product;
+  const events = [...memberEvents(log), ...factsOf(log, "serverSeen")].sort((a, b) => a.line - b.line);
+  const latest = [...new Map(events.map((event) => [event.name, event])).values()];
+  const servers = new Set(hasRaft(product) ? serversAmong(log, latest) : []);
+  const members = latest.map((event) => {
+    const state = STATE_AFTER[event.kind] ?? "alive";
+    const agent = { ...NO_FACTS, product, role: servers.has(event) ? "server" : "unknown" } as const;
+    return toMember(event.name, parseIp(event.ip).ok ? event.ip : "", state, agent);
+  });
+  return toPartialPool(log.from, members);
+}
+
+function toMember(name: string, ip: string, state: Member["state"], agent: AgentFacts): Member {
+  return { name, ip, port: 0, state, agent, known: "type" };
+}
+
+function toPartialPool(from: string, members: readonly Member[]): Pool {
+  const unknown = { reporter: "", poolType: undefined, beganAs: "", isLoose: false };
+  return toPool({ ...unknown, from, members, isPartial: true, coverage: ALL_READ });
+}

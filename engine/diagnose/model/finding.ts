@@ -1,0 +1,187 @@
+/** A finding: a sentence, how certain it is and why, and the first safe step. */
+import { formatAddress } from "../../base/address.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { mapArguments, msg, type Message } from "../../base/message.ts";
+import type { ProductId } from "../../base/products.ts";
+import {
+  CERTAINTIES,
+  isMerge,
+  type Certainty,
+  type Facts,
+  type FindingKind,
+  type FirstStep,
+  type MergeKind,
+} from "../../view/findingKinds.ts";
+import { KIND_LETTERS } from "../../view/publicNames.ts";
+import type { PlainFinding } from "../../view/report/inputs.ts";
+import type { Brief } from "../../view/report/parts.ts";
+import { datacentersIn, type Subject } from "../../view/subject.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import type { LoggedWarning } from "../evidence/evidence.ts";
+import type { Failure } from "../evidence/failure.ts";
+import type { RepeatedLine } from "../evidence/logFact.ts";
+import type { Member } from "../evidence/member.ts";
+import type { RingPage } from "../evidence/pods.ts";
+import { aboutDatacenter, aboutNames } from "../evidence/subjects.ts";
+import { checksText, type Confirmation } from "./checks.ts";
+
+export interface Finding extends Pick<Facts, "isEffect"> {
+  /** The same finding always gets the same id, even from other evidence. */
+  readonly id: string;
+  readonly kind: FindingKind;
+  readonly certainty: Certainty;
+  readonly program: ProductId;
+  readonly sentence: Message;
+  readonly evidence: readonly Message[];
+  /** What would make the finding certain; nothing if it already is. */
+  readonly checks: readonly Confirmation[];
+  /** The first safe step, and its words for this case. */
+  readonly step: FirstStep;
+  readonly firstStep: Message;
+  readonly subject: Subject;
+  readonly brief: Brief;
+  /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
+  readonly members: readonly Member[];
+  /** ms since 1970; undefined when the evidence has no times. */
+  readonly sinceMs: number | undefined;
+  /** The text whose log lines are its evidence. */
+  readonly loggedIn?: string;
+  /** Only the names or networks of the members suggest it. */
+  readonly isByLooks?: boolean | undefined;
+}
+
+/** The facts used to choose and word a first step. */
+export interface Situation extends Facts {
+  readonly kind: FindingKind;
+  readonly subject?: Subject;
+  readonly members?: readonly Member[];
+  /** What to call the members concerned, and those at the other end of a path. */
+  readonly who?: Message;
+  readonly others?: Message;
+  /** How many `who` names, if not all of `members`. */
+  readonly whoCount?: number;
+  /** What the catalog of log lines says to do. */
+  readonly todo?: Message;
+  /** For an effect in a log: its usual causes, and the command that looks at the running cluster. */
+  readonly usually?: readonly Message[];
+  readonly liveCheck?: string;
+  /** The host, range or datacenter that the step leads to, and the namespace in Kubernetes. */
+  readonly host?: string;
+  readonly purpose?: Failure["purpose"];
+  readonly ringPage?: Failure["ringPage"];
+  readonly namespace?: string | undefined;
+  /** The options with which a command reads the pool. */
+  readonly source?: string;
+  /** It was read through another datacenter, so the same source won't do for a recovery. */
+  readonly isReadFromAfar?: boolean;
+  /** A peer without a server, which the leader can remove. */
+  readonly deadPeer?: RaftPeer | undefined;
+  /** The ring that has `members` as its instances. */
+  readonly page?: RingPage;
+}
+
+/** A finding before its step is chosen. */
+export type Candidate = Omit<Finding, "step" | "firstStep" | "brief"> & Situation;
+
+type Optional = "checks" | "members" | "sinceMs" | "program";
+
+/**
+ * What a detector reports. Empty lines of evidence are dropped. Without `sinceMs`, it began when the first of
+ * its members was seen. Without `program`, that of the list or the log counts.
+ */
+export type Detection = Omit<Candidate, Optional | "platform"> & Partial<Pick<Candidate, Optional>>;
+
+export function toPlain(finding: Finding): PlainFinding {
+  const { id, kind, certainty, checks, step } = finding;
+  const escape = (message: Message): Message => mapArguments(message, escapeControlChars);
+  return {
+    id,
+    kind,
+    certainty,
+    ...(checks.includes("lanes") ? { needsLanes: true } : {}),
+    ...(step === "cut" ? { mayCut: true } : {}),
+    sentence: escape(finding.sentence),
+    evidence: finding.evidence.map(escape),
+    toBeCertain: escape(checksText(checks, finding.program)),
+    firstStep: escape(finding.firstStep),
+    subject: finding.subject,
+    brief: finding.brief,
+    members: finding.members.map(({ name }) => name),
+  };
+}
+
+/** The kind and the id of a merge. The id is the same whichever side reports it. */
+export function merge(kind: MergeKind, ...sides: readonly string[]): Pick<Finding, "id" | "kind"> {
+  return { id: `mix/${KIND_LETTERS[kind]}/${[...sides].sort().join("/")}`, kind };
+}
+
+/** How many log lines an answer quotes. */
+export const QUOTES_MAX = 3;
+
+export function quoted({ first: { from, line, text }, count, lastTime }: RepeatedLine): Message {
+  if (lastTime === undefined)
+    return count === 1
+      ? msg`${from}, line ${line}: ${text}`
+      : msg`${from}, line ${line} (${count} times): ${text}`;
+  return msg`${from}, line ${line} (${count}{once,|# times, last} at ${lastTime}): ${text}`;
+}
+
+export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detection, "sentence" | "evidence"> {
+  const { to: host, port, purpose, ringPage, first } = failure;
+  return {
+    id: `${kind}/${host}`,
+    kind,
+    subject: subjectOfFailure(kind, failure),
+    certainty: "likely",
+    host,
+    port,
+    purpose,
+    ringPage,
+    loggedIn: first.from,
+  };
+}
+
+function subjectOfFailure(kind: FindingKind, { to, port }: Failure): Subject {
+  if (kind === "apiUnreachable") return { kind: "source", address: formatAddress({ ip: to, port }) };
+  return kind === "noLeader" || kind === "ringUnusable" ? aboutDatacenter("") : aboutNames([]);
+}
+
+export function aboutWarning(warning: LoggedWarning): Detection {
+  const { id, means: sentence, todo } = warning;
+  return {
+    id: `log/${id}`,
+    kind: "loggedError",
+    subject: aboutNames([]),
+    certainty: "likely",
+    sentence,
+    evidence: [quoted(warning)],
+    loggedIn: warning.first.from,
+    todo,
+  };
+}
+
+/** Negative if `a` is more certain than `b`. */
+export function compareCertainty(a: Pick<Finding, "certainty">, b: Pick<Finding, "certainty">): number {
+  return CERTAINTIES.indexOf(a.certainty) - CERTAINTIES.indexOf(b.certainty);
+}
+
+/** The merge that names the sides and the runbook. A less certain one may come first, for its advice. */
+export function surestMerge(findings: readonly Finding[]): Finding | undefined {
+  return findings.filter(isMerge).sort(compareCertainty)[0];
+}
+
+/** Whether two findings are known to be about different datacenters. Then neither explains the other. */
+export function areElsewhere(a: Pick<Finding, "subject">, b: Pick<Finding, "subject">): boolean {
+  const [ofA = [], ofB = []] = [a, b].map(({ subject }) =>
+    subject.kind === "link" ? subject.between : datacentersIn(subject),
+  );
+  return ofA.length > 0 && ofB.length > 0 && !ofA.some((name) => ofB.includes(name));
+}
+
+export function isWanCut({ kind, subject }: Finding): boolean {
+  return kind === "wanUnreachable" && subject.kind !== "members";
+}
+
+export function isRaftAtRisk({ raft = "apart" }: Pick<Facts, "raft">): boolean {
+  return raft !== "apart" && raft !== "otherNames";
+}

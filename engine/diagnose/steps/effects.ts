@@ -1,0 +1,177 @@
+/** Says what an agent saw, and what usually causes that. The words are the same whether or not it is known to go on. */
+import { formatAddress } from "../../base/address.ts";
+import { groupBy } from "../../base/collections.ts";
+import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
+import { hasWanPool, poolKindOf } from "../../base/products.ts";
+import type { FindingKind } from "../../view/findingKinds.ts";
+import type { LoggedWarning } from "../evidence/evidence.ts";
+import type { Failure } from "../evidence/failure.ts";
+import type { RepeatedLine } from "../evidence/logFact.ts";
+import { factsOf } from "../evidence/memberEvents.ts";
+import { peerName } from "../evidence/raft.ts";
+import { failuresByCase, type FailureCase } from "../model/failureCases.ts";
+import { usuallyOfError } from "./fillIn.ts";
+import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "../model/finding.ts";
+import { checkOfGossip, checkOfRequests } from "./liveCheck.ts";
+import { byCluster, type Pools } from "../model/pools.ts";
+
+interface Effect {
+  readonly kind: FindingKind;
+  readonly sentence: Message;
+  /** The most frequent of its failures. */
+  readonly failure: Failure;
+}
+
+/** A missing leader stops all writes, so it comes first. The others are in the order of their layers. */
+const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) => Message])[] = [
+  ["noPeers", "noLeader", () => msg`This server held no election, because Raft didn't have it as a voter.`],
+  ["noLeader", "noLeader", () => msg`This agent knew no leader.`],
+  ["notSent", "cutOffHost", (targets) => msg`This agent's own host didn't let it send to ${targets}.`],
+  ["noAnswer", "noAnswer", (targets) => msg`This agent got no answer from ${targets}.`],
+  ["refused", "nothingListens", (targets) => msg`This agent's connections to ${targets} were refused.`],
+  [
+    "cut",
+    "connectionCut",
+    (targets) => msg`This agent's connections to ${targets} were accepted, and then cut.`,
+  ],
+  ["notJoined", "joinFailed", () => msg`This agent didn't find its cluster.`],
+  ["emptyRing", "ringUnusable", () => msg`This member saw no instances in a ring.`],
+  ["tooFewInstances", "ringUnusable", () => msg`This member saw too few healthy instances in a ring.`],
+  ["noPath", "noPath", (targets) => msg`This agent found no way to ${targets}.`],
+];
+
+/** The effects that are known to go on, or all that aren't known to be over. */
+export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
+  return EFFECTS.flatMap(([of, kind, says]) => {
+    const failures =
+      failuresByCase(all)
+        .get(of)
+        ?.filter(({ isCurrent }) => isCurrent || which === "open") ?? [];
+    const [failure] = failures;
+    if (failure === undefined) return [];
+
+    const targets = new Set(
+      failures.map(({ to: ip, port }) => (port === 0 ? ip : formatAddress({ ip, port }))),
+    );
+    targets.delete("");
+    const sentence = says(targets.size > 0 ? listed([...targets]) : msg`a datacenter or region`);
+    return {
+      kind: of === "noAnswer" && reachesNoHost(failures, all) ? "cutOffHost" : kind,
+      sentence,
+      failure,
+    };
+  });
+}
+
+/** Three hosts or more are silent. A list, or a join that worked, would show that others answer. */
+function reachesNoHost(failures: readonly Failure[], { evidence: { lists, logs } }: Pools): boolean {
+  const hasJoined = logs.some((log) => factsOf(log, "joinSucceeded", "ringJoined").length > 0);
+  return new Set(failures.map(({ to }) => to)).size >= 3 && lists.length === 0 && !hasJoined;
+}
+
+export function describeEffect(effect: Effect, all: Pools): Detection {
+  const { kind, sentence, failure } = effect;
+  const others = warningsBeside(failure, failure.error, all);
+  const inLists = shownByLists(effect, all);
+  return {
+    ...aboutFailure(kind, failure),
+    isEffect: true,
+    isListed: inLists !== undefined,
+    sentence: joinMessages([sentence, inLists ?? ""]),
+    evidence: [...others, failure].map(quoted),
+    usually: withNextClue(usuallyOfError(failure.error, all.program), others),
+    liveCheck: checkOfRequests(all),
+  };
+}
+
+/** For a line that isn't one of the failures above. */
+export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
+  const { shows, means, usually, topic, poolType, member } = warning;
+  const others = warningsBeside(warning, topic, all);
+  return {
+    ...aboutWarning(warning),
+    isEffect: true,
+    sentence: shows === undefined ? UNKNOWN_WARNING : means,
+    evidence: [warning, ...others].sort(effectsLast).map(quoted),
+    usually: withNextClue(usually, others),
+    liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
+  };
+}
+
+export const UNKNOWN_WARNING = msg`Lanekeeper doesn't know this warning.`;
+
+/** What the list that an effect's step asks for says about it; undefined if that list wasn't given. */
+function shownByLists({ kind, failure }: Effect, { pools, program, evidence }: Pools): Message | undefined {
+  if (kind === "joinFailed") return pools.length > 0 ? "" : undefined;
+
+  if (kind === "noLeader") {
+    for (const { from, peers } of evidence.raft)
+      for (const peer of peers) if (peer.leader) return msg`In ${from}, ${peerName(peer)} leads.`;
+    return evidence.raft.length > 0 ? "" : undefined;
+  }
+
+  if (kind === "ringUnusable") {
+    const page = pools.find(({ ring }) => ring === "instances");
+    return page && msg`The given ring has ${page.members.length}{one instance|# instances}.`;
+  }
+
+  if (kind === "noPath") {
+    const wan = pools.find(({ poolType }) => poolType === "wan" || !hasWanPool(poolKindOf(program)));
+    const names = wan === undefined ? [] : [...byCluster(wan).keys()];
+    return names.length === 0 ? undefined : msg`Gossip lists live servers of ${listed(names)}.`;
+  }
+
+  if (evidence.pods.length === 0) return undefined;
+  const pod = evidence.pods.flatMap(({ pods }) => pods).find(({ ips }) => ips.includes(failure.to));
+  return pod === undefined ? "" : msg`${failure.to} is the pod ${pod.name}.`;
+}
+
+/** Adds the explanation of one more quoted line, unless it has the same causes. */
+function withNextClue(own: Message, others: readonly LoggedWarning[]): Message[] {
+  const next = others.find(
+    ({ shows, isFailure, usually }) =>
+      (shows === "cause" && !isFailure) || !["", textOf(own)].includes(textOf(usually)),
+  );
+  if (next === undefined) return [own];
+
+  const { isFailure, means, usually } = next;
+  return [own, isFailure ? usually : msg`Also: ${joinMessages([means, usually])}`];
+}
+
+/** The other open warnings of a line's text that say the most. The clue is often in one of those. */
+function warningsBeside(own: RepeatedLine, ownTopic: string, { evidence }: Pools): LoggedWarning[] {
+  const byTopic = new Map<string, LoggedWarning>();
+  for (const warning of evidence.warnings.filter(mayBeClue)) {
+    const { first, topic } = warning;
+    const isBeside = first.from === own.first.from && first.line !== own.first.line;
+    if (isBeside && topic !== ownTopic && !byTopic.has(topic)) byTopic.set(topic, warning);
+  }
+  return [...byTopic.values()].sort(effectsLast).slice(0, QUOTES_MAX - 1);
+}
+
+/** Quotes the worst open line of each text but one. `warnings` has the worst first. */
+export function quotesOutside(name: string, warnings: readonly LoggedWarning[]): Message[] {
+  const byText = groupBy(
+    warnings.filter((each) => mayBeClue(each) && each.level !== "DEBUG"),
+    ({ first }) => first.from,
+  );
+  return [...byText].flatMap(([from, own]) => (from === name ? [] : own.slice(0, 1).map(quoted)));
+}
+
+function mayBeClue(warning: LoggedWarning): boolean {
+  return warning.end === undefined && warning.level !== "INFO" && !isAboutSetting(warning);
+}
+
+/** "BootstrapExpect is set to 1" comes with each start. Nothing has failed, so it is no clue. */
+function isAboutSetting({ severity, shows, topic, key }: LoggedWarning): boolean {
+  return severity === "notice" && shows === "cause" && topic === key;
+}
+
+function effectsLast(a: LoggedWarning, b: LoggedWarning): number {
+  return Number(a.shows === "effect") - Number(b.shows === "effect");
+}
+
+/** A message without its fields: "failed to heartbeat to". */
+export function wordsOf({ first }: LoggedWarning): string {
+  return first.text.replace(/:? [\w-]+=.*/, "");
+}

@@ -1,0 +1,82 @@
+/** Decides what to do first: the step of each finding, and their order. */
+import { msg, type Message } from "../../base/message.ts";
+import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
+import {
+  forbidsCut,
+  KINDS,
+  type FindingKind,
+  type FirstStep,
+  type KindRow,
+} from "../../view/findingKinds.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import type { Brief } from "../../view/report/parts.ts";
+import {
+  compareCertainty,
+  isRaftAtRisk,
+  type Candidate,
+  type Finding,
+  type Situation,
+} from "../model/finding.ts";
+import { FIRST } from "./steps.ts";
+import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts.ts";
+
+const ROWS: Readonly<Record<FindingKind, KindRow<FirstStep>>> = KINDS;
+
+const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
+const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
+
+/** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
+export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
+  // If firewall rules would make any merge worse, that finding's step replaces every step that leads to them.
+  const forbidding = candidates.find(forbidsCut);
+  return candidates
+    .map((candidate) => ({
+      candidate,
+      reason: leadsToCut(candidate) ? (forbidding ?? candidate) : candidate,
+    }))
+    .sort(
+      (a, b) =>
+        Number(isRaftAtRisk(b.reason)) - Number(isRaftAtRisk(a.reason)) ||
+        compareCertainty(a.candidate, b.candidate),
+    )
+    .map(({ candidate, reason }) => {
+      const { step, parts: own } = chooseStep(reason);
+      const mayBeMeant = SEPARATING.includes(step) && candidate.checks.includes("lanes");
+      const parts = mayBeMeant ? [UNLESS_MEANT, ...own] : own;
+      return {
+        ...candidate,
+        step,
+        firstStep: inFull(parts),
+        brief: briefOf(candidate, parts),
+      };
+    });
+}
+
+function briefOf({ members }: Candidate, parts: Parts): Brief {
+  return {
+    names: members.map(({ name, pod }) => pod ?? name).sort(compareNames),
+    step: inReport(parts),
+  };
+}
+
+export function chooseStep(situation: Situation): { readonly step: FirstStep; readonly parts: Parts } {
+  const row = ROWS[situation.kind];
+  const facts = new Map(Object.entries({ ...situation, program: familyOf(situation.program) }));
+  const rule = row.when?.find((each) =>
+    Object.entries(each).every(([name, value]) => name === "step" || facts.get(name) === value),
+  );
+  const { step } = rule ?? row;
+  const usually = (situation.usually ?? []).filter((text) => text !== "").map((text) => say(text));
+  return { step, parts: [...usually, ...partsOf(FIRST[step], situation)] };
+}
+
+/** The first step for a merged Raft, for use in texts other than findings. */
+export function stepForMergedRaft(kind: ProductId): Message {
+  const facts = { raft: "merged", certainty: "certain", platform: "unknown" } as const;
+  return inFull(chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).parts);
+}
+
+/** Whether the sides are to be cut apart: at once, or as soon as the merge is confirmed. */
+export function leadsToCut(candidate: Candidate): boolean {
+  return chooseStep({ ...candidate, certainty: "certain" }).step === "cut";
+}

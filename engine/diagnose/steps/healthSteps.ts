@@ -1,0 +1,260 @@
+/** The words of the steps for members that are down or unhealthy. */
+import { msg, term, type Message } from "../../base/message.ts";
+import {
+  agentProductOf,
+  hasForceLeave,
+  hasRaft,
+  hasWanPool,
+  poolKindOf,
+  raftProductOf,
+  type ProductId,
+} from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { isNodeId, peerName } from "../evidence/raft.ts";
+import { listPeers } from "../model/checks.ts";
+import type { Situation } from "../model/finding.ts";
+import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
+import { caution, detail, say, withTarget, type Part, type Parts, type StepWords } from "./stepParts.ts";
+import { namesOf } from "../model/words.ts";
+
+/** How to replace an agent's gossip key. Restarting with another `encrypt` isn't enough. */
+export function replaceKey(kind: ProductId): Message {
+  if (!hasRaft(kind)) return msg`To replace a key, also move the agent's keyring file away, if it has one.`;
+  const { files, commands } = raftProductOf(kind);
+  const file = `DATA_DIR${files.subfolder}/${files.keyring}`;
+  const twin = hasWanPool(kind) ? msg`${file} (on servers also remote.keyring)` : file;
+  return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
+}
+
+function gossipPort(port = 0): Message {
+  return port === 0 ? msg`the gossip port` : msg`port ${port}`;
+}
+
+const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
+
+/** Adds what must not be done while servers are missing. */
+function whileMissing(situation: Situation, ...step: Parts): Parts {
+  const { kind, whoCount = 0 } = situation;
+  if (kind === "quorumLost")
+    return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)];
+  return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
+}
+
+/** For a cluster that may have been recovered without these servers. `recover` has that warning already. */
+function ifRecovered({ kind }: Situation): Parts {
+  return kind === "quorumLost" ? [] : [detail(NEVER_RETURN)];
+}
+
+function start({ who = "", members = [], whoCount = members.length }: Situation): Part {
+  return say(msg`Start ${who} with ${whoCount}{its|their} data, or check ${whoCount}{its|their} network.`);
+}
+
+function startUnlessRecovered(situation: Situation): Part {
+  const { kind, who = "", members = [], whoCount = members.length } = situation;
+  // One old server can't form a quorum of its own.
+  if (kind === "serversDown" && members.length === 1) return start(situation);
+  return say(
+    msg`Start ${who} with ${whoCount}{its|their} data, unless you have already recovered with peers.json.`,
+  );
+}
+
+/** Nomad removes a peer only by its ID. */
+export function removePeer(condition: Message, situation: Situation): Parts {
+  const { program, deadPeer } = situation;
+  const command = raftProductOf(program).raft.removePeer;
+  return deadPeer !== undefined && isNodeId(deadPeer.id)
+    ? [say(condition, withTarget(command.replace(/ID$/, deadPeer.id), situation))]
+    : [
+        say(condition, withTarget(command, situation)),
+        say(msg`This shows its ID:`, withTarget(listPeers(program), situation)),
+      ];
+}
+
+/** `where` says which rules may be in the way. */
+export function openUdp({ scope, who = "", others, port }: Situation, where: Message): Parts {
+  if (scope !== "paths")
+    return [
+      say(msg`Open ${gossipPort(port)} for UDP to and from ${who}: ${where}.`),
+      detail(msg`If this began with a container restart, clear the host's conntrack entries.`),
+    ];
+
+  const ends = others === undefined ? msg`all members` : msg`${who} and ${others}`;
+  return [say(msg`Open ${gossipPort(port)} for UDP between ${ends}, in both directions: ${where}.`)];
+}
+
+export const HEALTH_STEPS = {
+  startPeers: (situation) => [
+    ...whileMissing(situation, start(situation)),
+    ...(situation.deadPeer === undefined
+      ? []
+      : removePeer(msg`If ${peerName(situation.deadPeer)} is gone for good:`, situation)),
+  ],
+  startUnlessRecovered: (situation) => [
+    ...whileMissing(situation, startUnlessRecovered(situation)),
+    ...ifRecovered(situation),
+  ],
+  startIfLeaderless: (situation) => {
+    const { program, host = "", who = "", members = [], whoCount = members.length } = situation;
+    return whileMissing(
+      situation,
+      say(msg`Ask ${host} who leads:`, withTarget(listPeers(program), situation)),
+      say(msg`Only if none does, start ${who} with ${whoCount}{its|their} data.`),
+      detail(msg`If one does, add empty servers instead, without \`bootstrap_expect\`.`),
+    );
+  },
+  addEmptyServers: ({ members = [], who = "" }) => [
+    say(
+      msg`Raft has gone on without ${members.length === 0 ? who : namesOf(members)}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`.`,
+    ),
+    caution(NEVER_RETURN),
+  ],
+  joinServers: (situation) => [
+    ...whileMissing(
+      situation,
+      say(
+        msg`If the cluster is new, start the missing servers, and check their ${setting(situation.program, "join")}.`,
+      ),
+    ),
+    ...ifRecovered(situation),
+  ],
+  checkZone: (situation) =>
+    whileMissing(situation, say(msg`Check the zone of ${situation.host ?? ""}, and the routes to it.`)),
+  reachServers: ({ who = "", port = 0 }) =>
+    msg`On ${who}, check the usual causes: no connection to the servers' TCP port ${port}, a rejected agent token, or blocked UDP.`,
+  tryWrite: () => msg`Try a write, and look for "Coordinate update" in the leader's log.`,
+  checkClients: ({ who = "" }) =>
+    msg`Check whether the hosts of ${who} still exist. If they do, run ${CLI.diagnose} on the log of one of them.`,
+  compareWithLan: ({ host = "", port }) => [
+    say(
+      msg`Run this in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP:`,
+      term("consul members"),
+    ),
+    detail(msg`Otherwise check that datacenter's LAN pool first.`),
+  ],
+  openRpc: (situation) => [
+    ...(situation.missing === "stopped" ? [startUnlessRecovered(situation)] : []),
+    say(msg`Check that all servers run and connect on TCP port ${situation.port ?? 0}.`),
+    detail(msg`If they do, run ${CLI.diagnose} on a server's log.`),
+    KEEP_SERVERS,
+  ],
+  holdFirstElection: ({ port = 0 }) => [
+    say(
+      msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them.`,
+    ),
+    caution(msg`If it isn't, start its old servers with their data. Don't use peers.json.`),
+  ],
+  correctPeers: (situation) =>
+    recover(
+      msg`If another server has a leader, join that one. Otherwise, with the URL of each server:`,
+      situation,
+    ),
+  restoreAddresses: (situation) =>
+    recover(msg`Give the servers their old addresses back. If they must keep the new ones:`, situation),
+  awaitAddresses: ({ port = 0 }) => [
+    say(
+      msg`Wait a minute: Consul follows servers that have moved. If \`consul info\` on them then shows no leader, open TCP port ${port} between them.`,
+    ),
+    KEEP_SERVERS,
+  ],
+  checkRpcPath: ({ who = "", others = "", port = 0 }) => [
+    say(msg`Check TCP port ${port} from ${who} to ${others}, then whether the servers run, and their load.`),
+    KEEP_SERVERS,
+  ],
+  freeFollowers: ({ who = "", port = 0 }) => [
+    say(msg`Check the disk and log of ${who}, then TCP port ${port} from the leader.`),
+    KEEP_SERVERS,
+  ],
+  steadyServers: ({ port = 0 }) => [
+    say(msg`Check the servers' disks and CPU, and TCP port ${port} between them.`),
+    KEEP_SERVERS,
+  ],
+  reachFollower: ({ who = "", port = 0 }) => [
+    say(
+      msg`Check TCP port ${port} between ${who} and the other servers, in both directions, then the log, certificate, and disk there.`,
+    ),
+    KEEP_OTHERS,
+  ],
+  reconnectMember: ({ who = "", port }) => [
+    say(msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}.`),
+    caution(msg`Don't force-leave the members that it lists as failed.`),
+  ],
+  reconnectSides: ({ who = "", port }) => [
+    say(
+      msg`Check routes and firewalls between ${who} and the others, for TCP and UDP on ${gossipPort(port)}.`,
+    ),
+    caution(msg`Don't force-leave the failed members: they are running.`),
+  ],
+  checkLink: ({ who = "", others = "", port }) =>
+    msg`Check routes and firewall rules between ${who} and ${others}, in both directions, for TCP and UDP on ${gossipPort(port)}.`,
+  joinSides: ({ program }) => {
+    const kind = poolKindOf(program);
+    const join = term(agentProductOf(kind).commands.join);
+    if (hasRaft(kind))
+      return [
+        say(msg`Compare the Raft peers first, on a server of each side:`, listPeers(program)),
+        caution(msg`If each side has its own leader, don't join them: one side would lose its data.`),
+        detail(msg`Otherwise, join them with \`${join}\` and set \`retry_join\`.`),
+      ];
+
+    return hasForceLeave(kind)
+      ? msg`If they should be one pool, join them with \`${join}\` and set \`retry_join\`.`
+      : msg`If they should be one pool, give both sides the same join addresses, and restart the smaller side, one member at a time.`;
+  },
+  compareViews: ({ port }) => [
+    say(
+      msg`Check that all members reach each other on ${gossipPort(port)}, and have the same gossip key or label.`,
+    ),
+    caution(msg`Don't force-leave or forget a member that others still see.`),
+  ],
+  giveKey: ({ who = "", program }) => [
+    say(
+      msg`If ${who} belongs to this pool, stop it, give it the pool's key, move its keyring files away, and start it.`,
+    ),
+    detail(replaceKey(program)),
+  ],
+  readLastLog: msg`Read its log from just before its last start. Look for an error, an out-of-memory kill, or a failed health check.`,
+  startAgain: msg`Start it again, unless you removed it on purpose.`,
+  readUptime: ({ who = "" }) =>
+    msg`Look at the uptime and the log of ${who}. Don't force-leave a member that keeps coming back.`,
+  advertiseHost: ({ program, port }) =>
+    msg`Set ${setting(program, "advertise", port)} to the host's address and publish ${gossipPort(port)} for TCP and UDP, or use host networking.`,
+  correctAddress: ({ who = "", program, port }) =>
+    msg`Correct ${setting(program, "advertise", port)} of ${who}. If it is right, open ${gossipPort(port)} for TCP and UDP.`,
+  openWanPort: ({ who = "", port }) =>
+    msg`If ${who} runs, open ${gossipPort(port)} for TCP and UDP to it from all servers, or correct its WAN advertise address.`,
+  checkRoute: (situation) =>
+    msg`Check the route to ${situation.host ?? ""}. All servers need, in both directions, ${wanPorts(situation)}.`,
+  checkWanLink: (situation) =>
+    msg`Check routes and firewall rules between ${situation.who ?? ""} and ${situation.others ?? ""}, in both directions: ${wanPorts(situation)}.`,
+  openUdp: (situation) =>
+    openUdp(situation, msg`in firewalls, security groups, network ACLs, and Docker's published ports`),
+  checkUdpAtBothEnds: ({ port }) =>
+    msg`Check that ${gossipPort(port)} is open for UDP on all members, and then the firewall and VPN of this machine.`,
+  openTcp: ({ who = "", port }) =>
+    msg`Open ${gossipPort(port)} for TCP to ${who}. Until then, no member can join through it or start a state exchange with it.`,
+  checkMtu: ({ who = "" }) => [
+    say(msg`Check the MTU of the interfaces and tunnels of ${who}: gossip packets have up to 1,400 bytes.`),
+    detail(msg`Its firewall must let fragments pass.`),
+  ],
+  checkLoad: ({ who = "" }) =>
+    msg`Check the host of ${who} for CPU starvation, CPU limits, swapping, and pauses of its VM.`,
+  checkLatency: ({ who = "" }) => [
+    say(msg`Check the path to ${who} for a saturated link, a tunnel, or a detour.`),
+    detail(msg`Members that are this far apart belong in separate pools.`),
+  ],
+  findDrops: ({ who = "" }) =>
+    msg`Check the network of ${who} for drops: interface errors, full UDP buffers (\`netstat -su\`), a full conntrack table, a saturated link.`,
+  findDropsOnPaths: ({ who = "" }) => [
+    say(
+      msg`Check the network between ${who} and the other members for drops: a tunnel, a router, a full conntrack table.`,
+    ),
+    detail(msg`It answers this machine, so begin with what differs on that path.`),
+  ],
+  checkThisMachine: msg`Check the firewall, VPN and routes between this machine and the pool.`,
+} as const satisfies Readonly<Record<string, StepWords>>;
+
+/** With only gossip open again, a link between two other datacenters would look healthy from here. */
+function wanPorts({ port, program }: Situation): Message {
+  const rpcPort = String(raftProductOf(poolKindOf(program)).raft.port);
+  return msg`${gossipPort(port)} for TCP and UDP, and the RPC port (${rpcPort})`;
+}

@@ -1,0 +1,229 @@
+/** The words of the steps for a layer that fails, with the settings and commands of one program. */
+import { msg, term, type Message } from "../../base/message.ts";
+import {
+  familyOf,
+  hasRaft,
+  PRODUCTS,
+  raftProductOf,
+  RING_PRODUCTS,
+  type ProductId,
+} from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { urlPlaceholder } from "../../view/subject.ts";
+import { isServer } from "../evidence/member.ts";
+import { askFor, listPeers } from "../model/checks.ts";
+import type { Situation } from "../model/finding.ts";
+import {
+  caution,
+  detail,
+  say,
+  targetOf,
+  whereToRun,
+  withTarget,
+  type Part,
+  type Parts,
+  type StepWords,
+} from "./stepParts.ts";
+
+/** Old servers form a quorum of their own, and then rejoin without what was written since. */
+export const NEVER_RETURN = msg`A server that is missing from peers.json must never return to that cluster with its old \`raft\` folder.`;
+
+const UNNAMED_SETTINGS = {
+  join: msg`the join addresses`,
+  bind: msg`the bind address`,
+  advertise: msg`the advertised address`,
+  label: msg`the cluster label`,
+};
+
+export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its data.`);
+
+/** The last resort, under its condition. */
+export function recover(condition: Message, situation: Situation): Parts {
+  const target = situation.isReadFromAfar ? targetOf(situation) : undefined;
+  return [
+    KEEP_SERVERS,
+    target === undefined
+      ? { ...say(condition, term("lanekeeper peers-json")), needsSource: true }
+      : say(condition, `lanekeeper peers-json ${urlPlaceholder(target)}`),
+    detail(NEVER_RETURN),
+  ];
+}
+
+/** A ring advertises one address for gossip and another for requests: `port` says which is meant. */
+export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS, port = 0): Message {
+  const { settings, gossipPort } = PRODUCTS[program];
+  if (which === "advertise" && familyOf(program) === "ring" && port !== 0 && port !== gossipPort)
+    return ringAddress(program);
+  return settings[which] === undefined ? UNNAMED_SETTINGS[which] : msg`\`${settings[which]}\``;
+}
+
+/** Names the setting for the ring address. It must be the right product's, or the member may not start. */
+export function ringAddress(program: ProductId): Message {
+  const name = PRODUCTS[program].settings.ingesterAddress;
+  const ofEach = RING_PRODUCTS.map(
+    (id) => `${PRODUCTS[id].name}: \`${PRODUCTS[id].settings.ingesterAddress}\``,
+  );
+  return name === undefined
+    ? msg`its ring address (for ingesters of ${ofEach.join(", ")})`
+    : msg`its ring address (for ingesters: \`${name}\`)`;
+}
+
+export function ingestersPage(program: ProductId): Message {
+  const { loki, mimir } = PRODUCTS;
+  return (
+    PRODUCTS[program].ingestersPage ?? msg`${mimir.ingestersPage ?? ""} (Loki: ${loki.ingestersPage ?? ""})`
+  );
+}
+
+export function ownAddress(program: ProductId, port = 0): Message {
+  return msg`On that member, set ${setting(program, "advertise", port)} to an address that the others can reach (in a container: the host's). Then restart it.`;
+}
+
+/** `POD.SERVICE.NAMESPACE.svc…`, `POD-0.SERVICE`, or `SERVICE`. */
+const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?([\w-]+)$/;
+
+function checkName({ program, host = "" }: Situation): Parts {
+  // Stays English: it is a command.
+  return [
+    say(msg`Run this where the agent runs:`, `getent hosts ${quoteIfNeeded(host || "NAME")}`),
+    say(msg`Correct the name in ${setting(program, "join")}, or the resolver.`),
+  ];
+}
+
+function checkService(situation: Situation): Parts {
+  const [, long, namespace = situation.namespace ?? "NAMESPACE", service = long] =
+    SERVICE.exec(situation.host ?? "") ?? [];
+  if (service === undefined) return checkName(situation);
+
+  return [
+    say(msg`List the Service's pods:`, `kubectl -n ${namespace} get endpoints ${service}`),
+    say(
+      msg`A headless Service lists only ready pods: start them, correct its selector, or set \`publishNotReadyAddresses: true\`.`,
+    ),
+  ];
+}
+
+function readPeers(situation: Situation): Part {
+  const { program } = situation;
+  return hasRaft(program)
+    ? say(msg`Run this on each server:`, withTarget(listPeers(program), situation))
+    : say(msg`List Raft's peers on each server, with \`-stale\`.`);
+}
+
+export const LAYER_STEPS = {
+  describePod: ({ host = "", namespace = "NAMESPACE" }) => [
+    say(
+      msg`Read the pod's events:`,
+      `kubectl -n ${quoteIfNeeded(namespace)} describe pod ${quoteIfNeeded(host)}`,
+    ),
+    detail(msg`A pod that is pending lacks a node or a volume; one that crashes says why in its log.`),
+  ],
+  checkName,
+  checkService,
+  checkResolver: msg`Check the name servers in this host's /etc/resolv.conf, and that port 53 is open to them.`,
+  checkClusterDns: [
+    say(msg`List the cluster's DNS pods:`, "kubectl -n kube-system get pods -l k8s-app=kube-dns"),
+    say(msg`If they run, check this pod's \`dnsPolicy\`, and that NetworkPolicies allow port 53.`),
+  ],
+  bindAddress: ({ program }) =>
+    msg`Set ${setting(program, "bind")} to this host's address in the network. A development agent (\`-dev\`) binds loopback.`,
+  ownAddress: ({ program, port, members }) => ownAddress(program, port ?? members?.[0]?.port),
+  advertiseRpc: msg`On those servers, set \`advertise.rpc\` to an address that clients can reach, with the same port. Restart them one at a time.`,
+  correctPort: ({ program, purpose }) => {
+    const { gossipPort, raft } = PRODUCTS[program];
+    return purpose === "rpc" && raft !== undefined
+      ? msg`Use port ${raft.port} for the servers: in this agent's list of them, and in the RPC address that they advertise.`
+      : msg`Use port ${gossipPort} in ${setting(program, "join")}.`;
+  },
+  exposePorts: msg`That looks like a pod's address. Set \`server.exposeGossipAndRPCPorts: true\` in the chart, or route the pods' network to this host.`,
+  findPods: ({ host = "" }) => [
+    say(
+      msg`In Kubernetes, see whether a pod has that address now:`,
+      `kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(host)}`,
+    ),
+  ],
+  testPort: ({ host = "", port = 0 }) => [
+    say(
+      msg`See whether the port answers now, from where this agent runs:`,
+      `nc -vz -w 3 ${quoteIfNeeded(host)} ${port}`,
+    ),
+  ],
+  correctJoin: ({ program, host = "" }) => [
+    say(
+      msg`Check ${setting(program, "join")}. If ${host} is meant, start the agent there or forward the port.`,
+    ),
+    // Stays English: it is a command.
+    detail(msg`Check each name in that list where the agent runs:`, term("getent hosts NAME")),
+  ],
+  checkCertificate: [
+    // Stays English: it is a command.
+    say(
+      msg`Compare the TLS settings and clocks of both ends. This shows a certificate's dates, names and issuer:`,
+      term("openssl x509 -noout -text -in FILE"),
+    ),
+  ],
+  readOtherLog: ({ host = "" }) =>
+    msg`Read the log of ${host} for the same time. The end that cuts a connection logs why.`,
+  reopenRpc: (situation) => [
+    { ...readPeers(situation), only: "inFull" },
+    say(
+      msg`Open port ${situation.port ?? 0} between the servers that run. If none has a leader, start the others again.`,
+    ),
+    ...recover(msg`Only if they are lost for good:`, situation),
+  ],
+  readPeers: (situation) => [
+    readPeers(situation),
+    say(msg`That shows whether the others have a leader, and who votes.`),
+    caution(msg`Don't delete any data.`),
+  ],
+  readRing: ({ program, ringPage = PRODUCTS[program].ingestersPage }) => [
+    say(
+      ringPage === undefined
+        ? msg`See which instances this member lists, and which are healthy (Loki: /ring):`
+        : msg`See which instances this member lists, and which are healthy:`,
+      `curl http://MEMBER${ringPage ?? "/ingester/ring"}`,
+    ),
+  ],
+  compareReplicas: msg`Compare the healthy instances with \`replication_factor\`: a write needs more than half of that number.`,
+  checkLive: ({ liveCheck = "" }) => [say(msg`See what fails now, from where this agent runs:`, liveCheck)],
+  readMembers: ({ program }) => [
+    say(msg`See which members this agent lists now:`, askFor(program).members.command),
+  ],
+  findCaller: ({ program }) => [
+    say(
+      msg`See whether the name that a client asks for has servers:`,
+      `${askFor(program).members.command}${program === "consul" ? " -wan" : ""}`,
+    ),
+  ],
+  chooseStore: msg`This member looks for a ring in Consul. Set \`kvstore.store: memberlist\` for each ring, or correct Consul's address.`,
+  startConsul: ({ host = "", port = 0 }) =>
+    msg`Start Consul's agent on ${host}, port ${port}, or correct \`consul { address }\` in Nomad's config. Without Consul, list Nomad's servers in \`server_join\`.`,
+  findApi: ({ program, port = 0 }) => {
+    const option = hasRaft(program)
+      ? `\`${raftProductOf(program).api.addressVariable}\``
+      : msg`the client's address`;
+    return [
+      say(msg`See what listens there:`, `ss -ltnp 'sport = :${port}'`),
+      say(msg`Start the agent, or set ${option} to where it listens. Then:`, askFor(program).members.command),
+    ];
+  },
+  removeOldName: (situation) => {
+    const { program, members: [old] = [] } = situation;
+    const { commands } = PRODUCTS[program];
+    // Stays English: it is a command.
+    return old === undefined || commands === undefined || isServer(old)
+      ? [
+          readPeers(situation),
+          caution(
+            msg`Force-leave the old name only if the other voters are a majority without this host: that can take the host out of Raft.`,
+          ),
+        ]
+      : [
+          say(
+            msg`Unless ${old.name} still runs on another host, run this in ${whereToRun(situation)}:`,
+            `${commands.forceLeave} -prune ${quoteIfNeeded(old.name)}`,
+          ),
+        ];
+  },
+  awaitMove: msg`Nothing, unless it lasts for minutes. In that case, check whether an agent with this name still runs at the old address.`,
+} as const satisfies Readonly<Record<string, StepWords>>;

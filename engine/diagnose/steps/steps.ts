@@ -1,0 +1,386 @@
+/**
+ * The words of each first step. `view/findingKinds.ts` says when it is given. Source: test/netns, on real
+ * agents.
+ */
+import { listed, msg, term, type Message } from "../../base/message.ts";
+import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { CLI } from "../../view/commandWords.ts";
+import type { FirstStep } from "../../view/findingKinds.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import type { Member } from "../evidence/member.ts";
+import { membersPath, type RingPage } from "../evidence/pods.ts";
+import { listPeers } from "../model/checks.ts";
+import { isRaftAtRisk, type Situation } from "../model/finding.ts";
+import { raftBetween } from "../model/raftGroups.ts";
+import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
+import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
+import { isRing, type Pool } from "../model/pools.ts";
+import {
+  caution,
+  detail,
+  inFull,
+  pointer,
+  say,
+  whereToRun,
+  type Part,
+  type Parts,
+  type StepWords,
+} from "./stepParts.ts";
+
+/** A port that no product uses, so that a request can't reach a service running on the user's machine. */
+const FORWARDED_PORT = 17_946;
+
+/**
+ * Copies Raft's folder, also while the server runs. Once the other side's leader has sent its snapshot, a
+ * side's own data is left only in an older snapshot there, which Raft deletes when it takes the next one.
+ */
+export function copyRaft(kind: ProductId): string {
+  const folder = `${raftProductOf(kind).files.subfolder}/raft`;
+  // Stays English: it is a command.
+  return `cp -a "\${DATA_DIR:?}${folder}" "$DATA_DIR${folder}.copy-$(date +%s)"`;
+}
+
+function copy(kind: ProductId, order = msg`Copy Raft's folder on every server, now:`): Parts {
+  const why = msg`DATA_DIR is the agent's data_dir. Minutes count: the next snapshot can delete one side's data.`;
+  const more = msg`Also copy server/keystore, and alloc on the clients: a merge can delete the disks of tasks.`;
+  const hasKeystore = raftProductOf(kind).files.keystore !== undefined;
+
+  return [say(order, copyRaft(kind)), say(why), ...(hasKeystore ? [say(more)] : [])].map((part) => ({
+    ...part,
+    caution: "urgent",
+  }));
+}
+
+function copyIfAtRisk(situation: Situation): Parts {
+  return isRaftAtRisk(situation) ? copy(situation.program) : [];
+}
+
+/** The first advice wherever servers may share Raft. */
+export function copyFirst(kind: ProductId): Message {
+  return inFull(copy(kind));
+}
+
+/** The same after a condition, for log lines that healthy clusters write too. */
+export function copyIfSo(kind: ProductId): Message {
+  return inFull(copy(kind, msg`In that case, copy Raft's folder on every server, now:`));
+}
+
+/**
+ * Saves the data of the server that it runs on. Without `-stale` the leader answers, and in a merged Raft
+ * that is the other side's data. The time in the name keeps a second run from replacing the first, better
+ * snapshot.
+ */
+function saveSnapshot(kind: ProductId): string {
+  // Stays English: it is a command.
+  return `${raftProductOf(kind).raft.snapshot} save -stale saved-$(date +%s).snap`;
+}
+
+const HOLD_STILL = caution(msg`Don't restart a server, apply firewall rules, or force-leave yet.`);
+const NO_RULES = detail(msg`No firewall rules are needed.`);
+
+export function saveRaft(kind: ProductId): Parts {
+  const save = kind === "nomad" ? `${NOMAD.raft.harmlessWrite}; ${saveSnapshot(kind)}` : saveSnapshot(kind);
+  return [...copy(kind), detail(msg`Only then run this on a server of each side:`, save), HOLD_STILL];
+}
+
+/** `without` are the settings that make a server elect itself. */
+function keepOneRaft(kind: ProductId, without: Message): Parts {
+  return [
+    ...copy(kind),
+    caution(msg`Don't apply firewall rules, because these servers belong together.`),
+    detail(msg`After the copy, run this on each of them:`, saveSnapshot(kind)),
+    say(msg`Then keep the server that has your data, and let the others rejoin it.`),
+    pointer(msg`${CLI.wholeFinding} has the steps.`),
+    detail(
+      msg`To do so, stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without ${without}, and with the kept server in ${setting(kind, "join")}.`,
+    ),
+  ];
+}
+
+function removeJoins(program: ProductId): Part {
+  return say(msg`Remove the other side's addresses from ${setting(program, "join")} and from scripts.`);
+}
+
+/** The advice for users who request a Serf-only remedy for a ring. */
+export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. Follow ${CLI.runbook} with the same pool and sides: it has the steps and checks each one.`;
+
+/** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
+export const FIRST = {
+  ...LAYER_STEPS,
+  ...HEALTH_STEPS,
+  cut: ({ program }) => [
+    removeJoins(program),
+    caution(msg`Don't force-leave any member yet.`),
+    detail(
+      msg`Firewall rules on all members of both sides come first, and the runbook writes them. Look for the addresses in \`start_join\` too.`,
+    ),
+  ],
+  confirm: [
+    say(msg`Don't change anything yet, because this may be harmless.`),
+    detail(msg`First make certain that pools have merged.`),
+  ],
+  readRaft: ({ raft }) => [
+    ...(raft === "otherNames" ? [] : copy("consul")),
+    HOLD_STILL,
+    say(msg`See whether they share Raft, on a server of each side:`, listPeers("consul")),
+  ],
+  readWan: (situation) => [
+    HOLD_STILL,
+    say(
+      msg`Run this on a server of ${whereToRun(situation)}, and diagnose its output:`,
+      term("consul members -wan -detailed"),
+    ),
+    detail(msg`It shows whether one agent joined or the whole LAN pool.`),
+  ],
+  ifTwoPools,
+  askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
+  saveRaft: saveRaft("consul"),
+  saveNomadRaft: saveRaft("nomad"),
+  keepOneRaft: keepOneRaft("consul", msg`\`bootstrap\` and \`bootstrap_expect\``),
+  keepOneNomadRaft: keepOneRaft("nomad", term("`bootstrap_expect`")),
+  checkPolicies: (situation) => openUdp(situation, msg`in NetworkPolicies, each hostPort, and firewalls`),
+  findPeers: ({ program }) => [
+    say(
+      msg`If it should have peers, check that they run, and on each of them ${setting(program, "join")}, ${setting(program, "advertise")}, and the firewall.`,
+    ),
+    detail(msg`Until then, each sends its own notifications.`),
+  ],
+  checkAgents: msg`Check that its agents run, and the network between them and the machine that observes them.`,
+  compareKeys: ({ program }) => [
+    say(msg`If the two belong to one cluster, give both the current key. If not, correct the join address.`),
+    detail(replaceKey(program)),
+  ],
+  findSender: [
+    say(msg`Find out which program connects.`),
+    caution(msg`Give the gossip key only to an agent of this pool.`),
+    say(
+      msg`Point a health check or scraper to the HTTP port, and correct the join list of another pool's agent.`,
+    ),
+  ],
+  removeJoin: ({ program }) => [
+    say(
+      msg`If the two agents belong to different pools, remove the address from ${setting(program, "join")} of the agent that asks.`,
+    ),
+    detail(msg`If not, give them one gossip key and one datacenter name.`),
+    NO_RULES,
+  ],
+  removeRingJoin: ({ program }) => [
+    say(
+      msg`Remove the names that lead to this pool from ${setting(program, "join")} of the member that asks.`,
+    ),
+    caution(msg`If both are one system, give them the same ${setting(program, "label")} instead.`),
+    ...(program === "alertmanager"
+      ? []
+      : [
+          caution(
+            msg`If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members.`,
+          ),
+        ]),
+    NO_RULES,
+  ],
+  forgetAddress: (situation) => [
+    say(
+      msg`If that member is coming back, start it now, to announce its new address. If it is gone for good, in ${whereToRun(situation)}:`,
+      `consul force-leave ${quoteIfNeeded(situation.members?.[0]?.name ?? "NAME")}`,
+    ),
+    detail(
+      msg`Agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`,
+    ),
+  ],
+  compareLabels: ({ program }) => [
+    say(
+      msg`Check that the two releases have different labels (${setting(program === "alertmanager" ? program : "ring", "label")}). If they do, the pools can't merge.`,
+    ),
+    detail(msg`If not, keep observing this pool, and plan to give each release its own label.`),
+    ...(program === "alertmanager"
+      ? []
+      : [
+          caution(
+            msg`Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
+          ),
+        ]),
+  ],
+  askRaftPeer: (situation) => [
+    say(msg`Find out whose server that was, and start it if it should run.`),
+    caution(
+      msg`Don't apply firewall rules. Remove it only if it is gone for good and the other voters are a majority.`,
+    ),
+    ...removePeer(msg`To remove it, on the leader:`, situation),
+  ],
+  compareRaftProtocols: msg`Check whether \`raft_protocol\` is the same on every server.`,
+  saveEachServer: ({ program }) => [
+    caution(msg`Restart no server: some writes are left only in its memory.`),
+    ...copy(program),
+    say(
+      msg`Then save each server's own data into files, and choose which to keep:`,
+      saveSnapshot(program),
+      raftProductOf(program).raft.exportData,
+    ),
+  ],
+  renewNodeId: ({ program }) => [
+    say(
+      msg`On the clone, stop the agent, move DATA_DIR${raftProductOf(program).files.subfolder}/node-id away, remove any \`node_id\` from its config, and start it.`,
+    ),
+    caution(msg`A cloned server needs an empty data directory.`),
+  ],
+  stopTogether: [
+    caution(
+      msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft.`,
+    ),
+    say(
+      msg`Plan a short outage: stop all agents of the datacenter. Only then delete serf/local.snapshot and serf/remote.snapshot on each. Start them again, servers first.`,
+    ),
+  ],
+  labelRings: [
+    removeJoins("ring"),
+    caution(msg`Each side needs its own \`cluster_label\`, but setting it in one step splits the ring.`),
+    detail(
+      msg`So restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/PAGE\`), or writes keep failing.`,
+    ),
+    NO_RULES,
+  ],
+  labelAlertmanagers: [
+    say(
+      msg`Remove the other cluster's addresses from \`--cluster.peer\`. Restart the peers one by one, each cluster with its own \`--cluster.label\`.`,
+    ),
+    detail(
+      msg`That needs Alertmanager 0.26 or later. Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,
+    ),
+  ],
+  readRings: ({ program }) => [
+    say(msg`Don't change anything yet. Open the page ${membersPath(program)} of one member of each side.`),
+    detail(msg`Check that it lists all members of its own cluster and no others.`),
+  ],
+  forgetInstances: ({ program }) => [
+    caution(msg`If such an instance is yours, start it again.`),
+    say(
+      msg`Only if it is another cluster's or gone for good, forget it on its ring's page, such as ${ingestersPage(program)}:`,
+      term("curl -d forget=NAME http://MEMBER/PAGE"),
+    ),
+  ],
+  startPods: ({ members: [member] = [], page }) =>
+    member === undefined
+      ? msg`Start the ingesters, and check that they have the same \`join_members\` as the distributors. If none is missing, \`replication_factor\` is too high for this ring.`
+      : [
+          say(
+            msg`Start the instances again, with their data. This shows why a pod doesn't run:`,
+            kubectl(page, "describe", "pod", member.name),
+          ),
+          caution(msg`Restart no other until they are active.`),
+        ],
+  startOrForget: ({ members: [member] = [], page }) => [
+    caution(
+      msg`If such an instance is yours, start it again: its volume may have data that was never flushed.`,
+    ),
+    say(
+      msg`Only if it is another cluster's or gone for good, run these side by side:`,
+      forwardCommand(page),
+      forgetCommand(page, member?.name),
+    ),
+  ],
+  correctSelector: msg`Make the Service's selector match this installation's pods and no others. If it does, delete its EndpointSlices, which Kubernetes then writes again.`,
+  renameInRing: ({ program }) => [
+    say(
+      program === "alertmanager"
+        ? msg`Give each peer its own \`--cluster.peer-name\`.`
+        : msg`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`.`,
+    ),
+    detail(msg`If the two belong to different clusters, give each cluster its own label too.`),
+  ],
+  labelOrCut: [
+    say(msg`First check what runs on these members.`),
+    pointer(CLI.ringOrNot),
+    detail(
+      msg`Loki, Tempo, and Mimir need a \`cluster_label\` for each side: ${CLI.ringRunbook} has the steps in their order. Serf agents need firewall rules${CLI.noRing}.`,
+    ),
+  ],
+  correctSetting: (situation) => [
+    ...copyIfAtRisk(situation),
+    say(
+      situation.program !== "consul"
+        ? msg`Correct what lets only one side in: the gossip keys, or ${setting(situation.program, "join")}.`
+        : msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join).`,
+    ),
+    NO_RULES,
+  ],
+  stopBridge: ({ members = [] }) => [
+    say(
+      msg`Stop ${listed(members.map(({ name }) => name)) || msg`that agent`} on its host, and keep it from starting again. Only then remove it from each pool.`,
+    ),
+    NO_RULES,
+  ],
+  removeWanJoins: msg`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,
+  removeNomadJoins: msg`If these regions shouldn't be federated, remove the other region's servers from \`server_join\` on the servers of both. Don't do anything else yet.`,
+  renameOne: [
+    say(msg`If one agent only moved, wait until its old address has failed. If both run, rename one.`),
+    caution(msg`Don't force-leave the shared name: that can hit either agent.`),
+  ],
+  readLogLine: ({ todo = "" }) => todo,
+  askKeepers: msg`Force-leave this name on each agent that still lists it, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
+} as const satisfies Readonly<Record<FirstStep, StepWords>>;
+
+/** No finding has these steps any more, but the schema still accepts the JSON of earlier releases. */
+export const FORMER_STEPS = [
+  "checkBothEnds",
+  "checkJoinList",
+  "checkPort",
+  "checkSidecar",
+  "checkThisHost",
+  "openPort",
+  "publishPort",
+  "startAgent",
+];
+
+/** JSON has one released name for all steps about health. */
+export function toPublicStep(step: string): string {
+  return step in HEALTH_STEPS ? "checkHealth" : step;
+}
+
+/** Builds a `kubectl` command. It names the context, because another cluster may have a pod of the same name. */
+function kubectl(page: RingPage | undefined, ...words: readonly string[]): string {
+  const context = page === undefined || page.context === "" ? [] : ["--context", page.context];
+  return ["kubectl", ...context, "-n", page?.pod.namespace ?? "NAMESPACE", ...words]
+    .map(quoteIfNeeded)
+    .join(" ");
+}
+
+function forwardCommand(page: RingPage | undefined): string {
+  return kubectl(
+    page,
+    "port-forward",
+    page?.pod.name ?? "POD",
+    `${FORWARDED_PORT}:${page?.pod.agent?.api.port ?? "PORT"}`,
+  );
+}
+
+function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
+  const { isTls = false, pathPrefix = "" } = page?.pod.agent?.api ?? {};
+  const url = `${isTls ? "-k https" : "http"}://127.0.0.1:${FORWARDED_PORT}${pathPrefix}${page?.path ?? "/PAGE"}`;
+  return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)} ${url}`;
+}
+
+function ifTwoPools(situation: Situation): Parts {
+  const { program, source = "" } = situation;
+  if (isRing(situation))
+    return [
+      caution(msg`If they should be two pools:`),
+      ...(program === "alertmanager" ? FIRST.labelAlertmanagers : FIRST.labelRings),
+    ];
+
+  return [
+    ...copyIfAtRisk(situation),
+    caution(msg`If they should be two pools, don't force-leave any member yet.`),
+    say(msg`This shows what to do first:`, `lanekeeper unmix plan --a RANGE --b RANGE ${source} -o unmix`),
+  ];
+}
+
+/** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */
+export function copyAdvice(
+  pool: Pool,
+  own: readonly Member[],
+  other: readonly Member[],
+  raft: readonly RaftConfiguration[] = [],
+): Message {
+  return isRaftAtRisk({ raft: raftBetween(pool, own, other, raft) }) ? copyFirst(pool.product) : "";
+}
