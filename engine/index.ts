@@ -76,8 +76,8 @@ export type * from "./view/cluster.ts";
 export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/sameCluster.ts";
-export { namedIn, testClusterOf, type ObservedCluster } from "./observe/cluster/clusterFinder.ts";
-export { ClusterWatch } from "./observe/cluster/clusterWatch.ts";
+export { namedIn, testClusterOf } from "./observe/cluster/clusterFinder.ts";
+export { ClusterWatch, type ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
   isNamed,
   namedId,

@@ -6,13 +6,12 @@
 import { msg, type Message } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
 import { hasWanNames, isWanOff } from "../view/federation.ts";
-import type { EarlierPings, Examined, Gap, Hints } from "../view/report/inputs.ts";
+import type { EarlierPings, Examined, Hints, LiveReadings } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
 import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
-import { isTest, type PoolProblem, type PoolView } from "../view/view.ts";
-import type { WholeCluster } from "../view/wholeCluster.ts";
+import { isTest, type PoolView } from "../view/view.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { headlineOf } from "./headline.ts";
 import { nextStep } from "./nextStep.ts";
@@ -24,19 +23,12 @@ import { isCalm, rate } from "./severity.ts";
 import { shareFor } from "./shares.ts";
 import { gatherWatched } from "./watched.ts";
 
-export interface Readings {
-  /** The watched or recorded pools. Undefined before the first answer. */
-  readonly cluster?: WholeCluster | undefined;
-  /** There has been no answer, and a problem keeps the observer from asking. */
-  readonly isFailing?: boolean | undefined;
-  readonly cause?: PoolProblem | undefined;
+export interface Readings extends LiveReadings {
   /** Pasted text, or pings of the cluster's own pool that have just ended. */
   readonly examined?: Examined | undefined;
   /** Pings between the datacenters, of a WAN pool that wasn't checked otherwise. */
   readonly links?: Examined | undefined;
   readonly pings?: EarlierPings | undefined;
-  /** The ways into the cluster that couldn't be read. */
-  readonly gaps?: readonly Gap[] | undefined;
 }
 
 export function makeReport(readings: Readings, given: Hints = {}): Report {
@@ -85,6 +77,7 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     rows,
     problems,
     notes,
+    explained: [],
     step: nextStep(problems, seen, isListRead, hints),
     steps: new Map(problems.map((first) => [first, nextStep([first, ...problems], seen, isListRead, hints)])),
     isRead:

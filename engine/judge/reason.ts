@@ -10,8 +10,7 @@ import type { DownMember, Seen } from "../view/seen.ts";
 import { datacentersIn, distinctDatacenters } from "../view/subject.ts";
 import { shownName, type MemberId, type PoolView } from "../view/view.ts";
 
-export interface Reason
-  extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "label" | "tone" | "cause">> {
+export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause">> {
   /** The watched pool that it comes from, unless it comes from the combined member list. */
   readonly pool?: PoolView;
 }

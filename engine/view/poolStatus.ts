@@ -33,7 +33,7 @@ export interface PoolStatus {
   readonly isEncrypted: boolean | undefined;
   /** Inputs of the report that no view has. A page needs them to come to the same report. */
   readonly compared?: readonly FindingRow[];
-  readonly awaited?: readonly Gap[];
+  readonly gaps?: readonly Gap[];
   readonly pings?: EarlierPings | undefined;
   /** What has happened to its cluster; only the main pool has it. */
   readonly story?: readonly StoryEntry[];
@@ -63,7 +63,7 @@ export type PoolTitle = Pick<
   | "environment"
   | "meant"
   | "compared"
-  | "awaited"
+  | "gaps"
   | "pings"
   | "story"
   | "partOf"

@@ -123,14 +123,9 @@ export class PoolStatuses implements vscode.Disposable {
     this.changes.fire();
   }
 
-  private reportOn(cluster: ClusterOf<PoolSession>): Report {
-    const { main, whole } = cluster;
-    const gaps = whole && this.watch.awaitedIn(cluster);
+  private reportOn({ main, readings }: ClusterOf<PoolSession>): Report {
     const hints = main.pool.api === undefined ? { network: msg`run ${CLI.checkPool}` } : {};
-    return makeReport(
-      { cluster: whole, isFailing: main.isFailing, pings: this.pings.get(main.pool.id), gaps },
-      hints,
-    );
+    return makeReport({ ...readings, pings: this.pings.get(main.pool.id) }, hints);
   }
 
   private continueStories(): ClusterEvent[] {

@@ -9,6 +9,7 @@ export function allClear(clusters: readonly string[]): Report {
     rows: [],
     problems: [],
     notes: [],
+    explained: [],
     step: [],
     steps: new Map(),
     isRead: true,

@@ -1,4 +1,5 @@
 /** Gives one cluster's readings to every output. No other file of this folder calls code that judges or shows. */
+import assert from "node:assert";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { vi } from "vitest";
@@ -16,10 +17,11 @@ import { PoolComparison } from "../../engine/observe/cluster/poolComparison.ts";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../engine/observe/metrics/poolMeter.ts";
 import { poolStatus } from "../../engine/view/poolStatus.ts";
+import type { LiveReadings } from "../../engine/view/report/inputs.ts";
 import { toObserveCode } from "../../engine/view/report/released.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import type { PoolView } from "../../engine/view/view.ts";
-import { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { interruptionFor, outageText } from "../../extension/interruptions.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolRow } from "../../extension/trees/poolRows.ts";
@@ -32,26 +34,28 @@ import { KNOWN_POOL } from "../extension/samplePool.ts";
 import type { Readings } from "./case.ts";
 import type { CheckOutput, Outputs, VerdictJson } from "./said.ts";
 import * as checking from "../../engine/cli/input/checkCluster.ts";
+import { readAll } from "./watch.ts";
 
 const OPTIONS = { poolType: "lan", cidr: [], output: "text" } as const;
 
 export async function outputsOf(readings: Readings): Promise<Outputs> {
   const { own, others, second } = readings;
-  const parts = others.map((view) => ({ view }));
   const [compared = []] = new PoolComparison(true).update([own, second ?? []].flat().map(named), own.atMs);
-  const whole = new WholeCluster({ view: own, compared }, parts);
-  const report = makeReport({ cluster: whole });
+  const live = readAll(readings, compared);
+  const whole = live.cluster;
+  assert(whole);
+  const report = makeReport(live);
 
   const pools = [own, ...others].map((view) => ({ view, report }));
   if (second !== undefined) pools.push({ view: second, report: reportOn({ view: second, compared }) });
 
   return {
-    check: second === undefined ? await checkPool(whole) : undefined,
+    check: second === undefined ? await checkPool(whole, live) : undefined,
     observe: { code: toObserveCode(report), alarmOnTroubleCode: toObserveCode(report, "trouble") },
     json: observeJson(whole, report),
     metrics: metrics(pools),
     alarms: await alarms(report),
-    ...page(whole, makeReport({ cluster: whole }, pageHints(whole))),
+    ...page(whole, makeReport(live, pageHints(whole))),
     ...bars(whole, report),
   };
 }
@@ -67,8 +71,8 @@ function printed(value: unknown): unknown {
 }
 
 /** Runs the command itself, with the readings in place of the network. */
-async function checkPool(whole: WholeCluster): Promise<CheckOutput> {
-  const checked = { run: apiRun(whole, 0), readings: { cluster: whole } };
+async function checkPool(whole: WholeCluster, readings: LiveReadings): Promise<CheckOutput> {
+  const checked = { run: apiRun(whole, 0), readings };
   const reading = vi.spyOn(checking, "checkCluster").mockResolvedValue(ok(checked));
   try {
     const plain = await runCheck(OPTIONS);

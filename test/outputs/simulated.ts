@@ -1,7 +1,7 @@
 /** Test clusters with one fault each, read from every datacenter at several moments. */
 import { SeededRandom } from "../../engine/base/random.ts";
 import { READ_EVERY_MS } from "./agentApi.ts";
-import type { Case, Situation, Truth } from "./case.ts";
+import type { Case, Readings, Situation, Truth } from "./case.ts";
 import { FAULTS, STRANGER, type Fault } from "./faults.ts";
 import { readersIn, type Reader } from "./readers.ts";
 import { startCluster } from "./testCluster.ts";
@@ -28,15 +28,51 @@ export const SIMULATED: Situation[] = FAULTS.flatMap((fault, at) =>
   }),
 );
 
+export interface PlacedFault {
+  readonly fault: Fault;
+  readonly victim: string;
+}
+
 function play(plan: Plan): Case[] {
-  const { fault, seed, names, victim } = plan;
+  const { readers, watchFor } = startWith([plan], plan.names, plan.names, plan.seed);
+
+  return MOMENTS_S.flatMap((seconds) => {
+    watchFor(seconds);
+    const isSettled = seconds === SETTLED_S;
+    return readers.map((reader) => ({
+      name: `from ${reader.datacenter} by ${reader.way} at ${seconds} s`,
+      readings: reader.readings(),
+      truth: truthOf(plan, reader, isSettled),
+      isSettled,
+    }));
+  });
+}
+
+/** What each way of reading shows from `home`, once the cluster has stopped changing. */
+export function settledReadings(
+  faults: readonly PlacedFault[],
+  names: readonly string[],
+  home: string,
+): Map<string, Readings> {
+  const { readers, watchFor } = startWith(faults, names, [home], 1);
+  watchFor(2 * SETTLED_S);
+  return new Map(readers.map(({ way, readings }) => [way, readings()]));
+}
+
+/** Starts a cluster with readers in `homes`, and injects the faults. `watchFor` counts its seconds from then. */
+function startWith(
+  faults: readonly PlacedFault[],
+  names: readonly string[],
+  homes: readonly string[],
+  seed: number,
+) {
   const stranger = { name: STRANGER, servers: 0, clients: 3, product: "serf" } as const;
   const datacenters = [
     ...names.map((name) => ({ name, servers: 3, clients: 2 })),
-    ...(fault.inside === "merge" ? [stranger] : []),
+    ...(faults.some(({ fault }) => fault.inside === "merge") ? [stranger] : []),
   ];
   const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed });
-  const readers = names.flatMap((name) => readersIn(cluster, name));
+  const readers = homes.flatMap((name) => readersIn(cluster, name));
   const watchUntil = (endMs: number, cutOff?: string): void => {
     while (runtime.now < endMs) {
       runtime.run(Math.min(endMs, runtime.now + READ_EVERY_MS));
@@ -46,18 +82,10 @@ function play(plan: Plan): Case[] {
 
   const faultAtMs = BEFORE_FAULT_S * 1_000;
   watchUntil(faultAtMs);
-  fault.inject(cluster, victim);
+  for (const { fault, victim } of faults) fault.inject(cluster, victim);
 
-  return MOMENTS_S.flatMap((seconds) => {
-    watchUntil(faultAtMs + seconds * 1_000, fault.wan === "cut" ? victim : undefined);
-    const isSettled = seconds === SETTLED_S;
-    return readers.map((reader) => ({
-      name: `from ${reader.datacenter} by ${reader.way} at ${seconds} s`,
-      readings: reader.readings(),
-      truth: truthOf(plan, reader, isSettled),
-      isSettled,
-    }));
-  });
+  const cutOff = faults.find(({ fault }) => fault.wan === "cut")?.victim;
+  return { readers, watchFor: (seconds: number) => watchUntil(faultAtMs + seconds * 1_000, cutOff) };
 }
 
 function truthOf({ fault, names, victim }: Plan, { datacenter, way }: Reader, isSettled: boolean): Truth {

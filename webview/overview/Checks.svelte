@@ -41,7 +41,9 @@
 
   /** Its first answer may be on the way. */
   function isAddedAlready(action: CheckAction): boolean {
-    const isWayAwaited = statuses[0]?.awaited?.some(({ effect }) => effect?.check !== "wan") === true;
+    const isWayAwaited = report.problems.some(
+      ({ subkind, check }) => subkind === "awaited" && check !== "wan",
+    );
     return isWayAwaited && (action === "addApi" || action === "addGossip");
   }
 </script>

@@ -11,17 +11,15 @@ import {
 } from "../../io/network/clusterAccess.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
-import { gap, UNLISTED } from "../../observe/check/gaps.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
-import { asOnePool } from "../../view/meant.ts";
+import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/poolFacts.ts";
-import type { Gap } from "../../view/report/inputs.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, streams, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
+import type { LocalSession } from "./localSession.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess {
@@ -34,13 +32,6 @@ export interface CheckPoolOptions extends PoolAccess {
 export interface CheckedCluster {
   readonly run: CheckRun;
   readonly readings: Readings;
-}
-
-/** What the sessions show, apart from any pings. */
-interface SessionReadings {
-  readonly whole: WholeCluster;
-  readonly raft: readonly RaftAnswer[];
-  readonly gaps: readonly Gap[];
 }
 
 /** A check by API starts sooner without this code. */
@@ -79,31 +70,32 @@ export async function checkCluster(
     return { run: links ? withLinkRun(run, links) : run, readings: { ...readings, links: links?.examined } };
   };
 
-  const cluster = await openWithApis(access.value);
+  const cluster = await openWithApis(access.value, options);
   try {
-    const readBeside = () => cluster && readSessions(cluster, options);
+    const readBeside = () => cluster && readSessions(cluster);
     const reading = readBeside();
-    for (const note of cluster === undefined ? [] : notesOn(cluster, reading)) warn(note);
+    for (const note of cluster === undefined ? [] : notesOn(cluster, reading?.whole)) warn(note);
 
     // There is no gossip address, or none answers.
-    if (reading?.whole.own.info.attach === "api") {
-      const { whole, gaps } = reading;
-      return ok(
-        await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings: { cluster: whole, gaps } }),
-      );
+    if (reading?.whole?.own.info.attach === "api") {
+      const { whole, readings } = reading;
+      return ok(await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings }));
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
+    const readRaft = () => {
+      const main = readBeside()?.main;
+      return main && cluster?.watch.raftFor(main).answers;
+    };
     const { checkPool } = await loadPings();
     const run = await checkPool(
-      { ...pings, readRaft: () => readBeside()?.raft, onProgress },
+      { ...pings, readRaft, onProgress },
       stopped,
       options.output === "text" ? firstLookPrinter() : undefined,
     );
     if (!run.ok) return fail(problemText(run.error));
 
-    const { whole, gaps } = readBeside() ?? {};
-    const checked = { run: run.value, readings: { cluster: whole, examined: run.value.examined, gaps } };
+    const checked = { run: run.value, readings: { ...readBeside()?.readings, examined: run.value.examined } };
     return ok(pings.poolType === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
   } finally {
     await cluster?.end();
@@ -111,9 +103,13 @@ export async function checkCluster(
 }
 
 /** Undefined if there is no API: the pings read the members' lists by themselves. */
-function openWithApis(access: ClusterAccess): Promise<WatchedCluster> | undefined {
+function openWithApis(
+  access: ClusterAccess,
+  { onePool }: CheckPoolOptions,
+): Promise<WatchedCluster> | undefined {
   if (access.spareApis.length === 0 && access.ways.every(({ api }) => api === undefined)) return undefined;
   return WatchedCluster.open(access, {
+    isOnePool: onePool === true,
     wantsFederation: ({ api }) => api?.kind === "consulHttp",
     // A guest only shows which APIs are of its cluster, so it leaves the other members to the pings.
     attach: (request) => attachPool(request.api === undefined ? { ...request, confirmedCidrs: [] } : request),
@@ -121,56 +117,36 @@ function openWithApis(access: ClusterAccess): Promise<WatchedCluster> | undefine
 }
 
 /** What the cluster's sessions show now. Undefined if none has answered. */
-function readSessions(cluster: WatchedCluster, { onePool }: CheckPoolOptions): SessionReadings | undefined {
-  const answering = cluster.watch.clusters().filter(({ whole }) => whole !== undefined);
+function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
+  const answering = watch.clusters().filter(({ whole }) => whole !== undefined);
   const guests = answering.filter(({ main }) => main.pool.api === undefined);
   const found = guests.find(({ parts }) => parts.length > 0) ?? guests[0] ?? answering[0];
   if (found === undefined) return undefined;
 
-  const { main, parts } = found;
-  const [own, ...others] = [main, ...parts].flatMap(({ view }) =>
-    view === undefined ? [] : { view: onePool === true ? asOnePool(view) : view, nowMs: Date.now() },
-  );
-  const strangers = answering.filter((each) => each !== found && !guests.includes(each));
-  const unread = [main, ...parts].flatMap((session) => cluster.watch.unreadOf(session));
-  const gaps = [
-    ...cluster.gaps,
-    ...failuresIn(cluster, guests.length > 0).map((problem) =>
-      gap(
-        problemText(problem),
-        { check: own?.view.servers?.length ? "servers" : "members", status: "unchecked" },
-        problem,
-      ),
-    ),
-    ...strangers.map((each) =>
-      gap(t`${each.main.pool.name} isn't in the cluster of ${main.pool.name}. Check it by itself.`, UNLISTED),
-    ),
-    ...unread
-      .filter(({ cause }) => cause === "failed")
-      .map(({ sentence }) => gap(sentence, { check: "wan", status: "unchecked" })),
-  ];
-  return own && { whole: new WholeCluster(own, others), raft: cluster.watch.raftFor(main).answers, gaps };
+  // If any gossip address answers, the pings report on all of them.
+  const isPinged = ({ pool }: LocalSession): boolean => guests.length > 0 && pool.api === undefined;
+  const unanswered = named.filter((session) => session.view === undefined && !isPinged(session));
+  const strangers = answering
+    .map(({ main }) => main)
+    .filter((main) => main !== found.main && !isPinged(main));
+  return watch.read({ main: found.main, parts: [...found.parts, ...unanswered], strangers });
 }
 
-/** Why addresses that the user gave didn't answer. The pings report on gossip addresses by themselves. */
-function failuresIn(cluster: WatchedCluster | undefined, isPinged = false): PoolProblem[] {
-  const sessions = cluster?.named.filter(({ pool }) => !isPinged || pool.api !== undefined) ?? [];
-  return sessions.flatMap(({ problem }) => problem ?? []);
+/** Why the addresses that the user gave didn't answer. */
+function failuresIn(cluster: WatchedCluster | undefined): PoolProblem[] {
+  return cluster?.named.flatMap(({ problem }) => problem ?? []) ?? [];
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ named, notes, gaps }: WatchedCluster, reading: SessionReadings | undefined): string[] {
+function notesOn({ named, notes }: WatchedCluster, whole: WholeCluster | undefined): string[] {
   const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
-    if (isRaftOnly(view) && reading?.whole.own.info.attach !== "api") return [];
+    if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
     return view.problems.filter(
       ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || mayLackMembers(view)),
     );
   });
-  return [
-    ...notes.filter((note) => !gaps.some(({ sentence }) => sentence === note)),
-    ...problems.map(problemText),
-  ];
+  return [...notes, ...problems.map(problemText)];
 }
 
 /** Prints each trouble once, as soon as it is known. */

@@ -2,15 +2,14 @@
 import { t } from "../../base/message.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/clusterAccess.ts";
-import { gap } from "../../observe/check/gaps.ts";
-import type { Gap } from "../../view/report/inputs.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../view/view.ts";
 import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
 
-export interface WatchOptions {
+export interface WatchOptions extends Pick<SessionHost<LocalSession>, "requiresWan" | "isOnePool"> {
   /** Whether to read the WAN pool, and by gossip the other datacenters, along with this pool. */
   readonly wantsFederation?: (request: AttachRequest) => boolean;
   /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
@@ -29,15 +28,15 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   readonly watch = new ClusterWatch(this, Date.now);
   /** One for each address of the `ClusterAccess`, in its order. */
   readonly named: readonly LocalSession[];
-  /** Why an API that the variables name couldn't tell who leads. */
+  /** Why an API that the variables name couldn't tell who leads, unless the report says so. */
   readonly notes: string[] = [];
-  /** Those of the `notes` that are about a server of this very cluster. They rule out an all-clear. */
-  readonly gaps: Gap[] = [];
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
 
   private adopted: readonly LocalSession[] = [];
   private readonly spares: LocalSession[] = [];
+  /** The spare APIs that have failed, although they are at a server of the pool that `guest` reads. */
+  private readonly failedSpares: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
   private started: readonly LocalSession[] = [];
   private state: "opening" | "open" | "ended" = "opening";
   private timer: NodeJS.Timeout | undefined;
@@ -86,6 +85,18 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     return this.spares;
   }
 
+  failedReadersOf(named: LocalSession): Pick<LocalSession, "pool" | "problem">[] {
+    return this.failedSpares.filter(({ guest }) => guest === named);
+  }
+
+  get requiresWan(): boolean {
+    return this.options.requiresWan === true;
+  }
+
+  get isOnePool(): boolean {
+    return this.options.isOnePool === true;
+  }
+
   wantsFederation({ request }: LocalSession): boolean {
     return this.options.wantsFederation?.(request) === true;
   }
@@ -128,9 +139,10 @@ export class WatchedCluster implements SessionHost<LocalSession> {
 
   /** Servers that need TLS tell a guest nothing. An API that the user has named elsewhere may. */
   private async addSpareApi(): Promise<void> {
-    const view = this.named.find((session) => session.view !== undefined)?.view;
+    const guest = this.named.find((session) => session.view !== undefined);
+    const view = guest?.view;
     const product = view && productBehindTls(view);
-    if (view === undefined || product === undefined) return;
+    if (guest === undefined || view === undefined || product === undefined) return;
 
     for (const spare of this.access.spareApis.filter((each) => (each.product ?? product) === product)) {
       const request = await spareRequest(this.access, spare);
@@ -143,11 +155,10 @@ export class WatchedCluster implements SessionHost<LocalSession> {
       await api.settled();
       if (api.view !== undefined && isProvenApiOf(view, api.view)) return void this.spares.push(api);
 
-      const why = api.problem?.message ?? t`Nothing shows that it belongs to this cluster.`;
-      const note = t`${api.pool.name} didn't say who leads: ${why}`;
-      this.notes.push(note);
-      if (isServerHost(view, api.pool.host))
-        this.gaps.push(gap(note, { check: "leader", status: "unchecked" }, api.problem));
+      const message = t`Nothing shows that it belongs to this cluster.`;
+      const { pool, problem = { kind: "refused", message, advice: "" } } = api;
+      if (isServerHost(view, pool.host)) this.failedSpares.push({ guest, pool, problem });
+      else this.notes.push(t`${pool.name} didn't say who leads: ${problem.message}`);
       await api.end();
     }
   }

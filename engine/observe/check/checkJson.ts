@@ -31,6 +31,7 @@ function toPublicFinding({
   brief: _brief,
   subject: _subject,
   isByLooks: _isByLooks,
+  loggedIn: _loggedIn,
   ...finding
 }: PlainFinding): PlainFinding {
   return {

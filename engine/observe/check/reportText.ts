@@ -8,7 +8,7 @@ import { makeReport } from "../../judge/makeReport.ts";
 import { toPage, type PingResult } from "../../view/checkResult.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { gapsIn } from "../../view/report/released.ts";
-import { findingsIn, reportDocument, type Report } from "../../view/report/report.ts";
+import { explainedBlocks, findingsIn, reportDocument, type Report } from "../../view/report/report.ts";
 import type { CheckRun, PingCount, PingRun } from "./checkRun.ts";
 import type { CheckedPair } from "./results.ts";
 
@@ -76,6 +76,7 @@ function documentOf(run: CheckRun, report: Report, isVerbose: boolean): Document
     ...summary,
     ...findingParts(findingsIn(report)),
     list(gapsIn(report).map(({ sentence }) => sentence)),
+    ...explainedBlocks(report),
     matrix,
     paragraph(...run.scope, cost),
   ];

@@ -4,17 +4,19 @@ import { areLinked } from "../../view/federation.ts";
 import { isObserver } from "../../view/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
 import { isTest, type FindingRow } from "../../view/view.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import { isNamed, isReachedAlike, namedId, type PoolAddress, type Session } from "./session.ts";
 
-export interface ObservedCluster<Own extends Session> {
+/** The sessions that read one cluster. */
+export interface SessionGroup<Own extends Session> {
   /** The pool that represents the cluster in lists and on the dashboard. */
   readonly main: Own;
   readonly parts: readonly Own[];
-  /** Undefined until `main` has answered. */
-  readonly whole: WholeCluster | undefined;
+  /** What comparing `main` with the main pools of other clusters has shown. */
+  readonly compared?: readonly FindingRow[];
+  /** The user gave these for the same cluster, but another cluster has answered there. */
+  readonly strangers?: readonly Own[];
 }
 
 export class ClusterFinder {
@@ -28,7 +30,7 @@ export class ClusterFinder {
   constructor(private readonly areStoredAsOne: (a: string, b: string) => boolean = () => false) {}
 
   /** Each session is the main pool or a part of exactly one cluster. */
-  find<Own extends Session>(all: readonly Own[], nowMs: number): ObservedCluster<Own>[] {
+  find<Own extends Session>(all: readonly Own[], nowMs: number): SessionGroup<Own>[] {
     const clusters: Own[][] = [];
     for (const session of [...all].sort((a, b) => precedence(a) - precedence(b))) {
       const cluster = clusters.find((pools) => this.belongsTo(session, pools, all));
@@ -46,7 +48,7 @@ export class ClusterFinder {
     return mains.map((main, at) => {
       const parts = clusters[at]?.slice(1) ?? [];
       const compared = found[real.findIndex(({ view }) => view === main.view)] ?? [];
-      return { main, parts, whole: wholeOf(main, parts, compared, nowMs) };
+      return { main, parts, compared };
     });
   }
 
@@ -95,10 +97,7 @@ function mayBeOne(a: PoolAddress, b: PoolAddress): boolean {
 }
 
 /** The pool under which a cluster is stored. It is the main pool, unless only the other datacenters have answered. */
-export function namedIn<Own extends Session>({
-  main,
-  parts,
-}: Pick<ObservedCluster<Own>, "main" | "parts">): Own {
+export function namedIn<Own extends Session>({ main, parts }: SessionGroup<Own>): Own {
   return parts.find(({ pool }) => pool.id === namedId(main.pool.id)) ?? main;
 }
 
@@ -117,22 +116,6 @@ function isApi({ pool }: Session): boolean {
 
 function isWanOf(wan: Session, lan: Session): boolean {
   return wan.view !== undefined && lan.view !== undefined && areLinked(wan.view, lan.view);
-}
-
-function wholeOf(
-  main: Session,
-  parts: readonly Session[],
-  compared: readonly FindingRow[],
-  nowMs: number,
-): WholeCluster | undefined {
-  const [own, ...others] = [main, ...parts].flatMap((session) => {
-    const { view, aheadMs, problem, hasEnded } = session;
-    const isFailing = problem !== undefined || hasEnded;
-    return view === undefined
-      ? []
-      : { view, meant: meantIn(session, main), nowMs: nowMs + aheadMs, isFailing };
-  });
-  return main.view && own && new WholeCluster({ ...own, compared }, others);
 }
 
 /** The groups declared to be one pool. APIs and the WAN pool inherit them from `main`, whose members they share. */

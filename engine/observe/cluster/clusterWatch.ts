@@ -1,23 +1,25 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
-import { msg, t } from "../../base/message.ts";
-import { hasRaft } from "../../base/products.ts";
+import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
+import { asOnePool } from "../../view/meant.ts";
 import { isByGossip } from "../../view/poolFacts.ts";
 import type { PoolTitle } from "../../view/poolStatus.ts";
-import type { Gap } from "../../view/report/inputs.ts";
+import type { LiveReadings } from "../../view/report/inputs.ts";
 import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
-import { ClusterFinder, meantIn, namedIn, rangesLeftOut, type ObservedCluster } from "./clusterFinder.ts";
+import { ClusterFinder, meantIn, rangesLeftOut, type SessionGroup } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
-import {
-  isNamed,
-  isReachedAlike,
-  namedId,
-  type PoolAddress,
-  type Session,
-  type SessionHost,
-} from "./session.ts";
+import { isNamed, isReachedAlike, namedId, type Session, type SessionHost } from "./session.ts";
+import { readingsOf, type Source } from "./sources.ts";
+
+export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> {
+  /** The input of its report. */
+  readonly readings: LiveReadings;
+  /** Undefined until `main` has answered. */
+  readonly whole: WholeCluster | undefined;
+}
 
 const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 
@@ -42,7 +44,22 @@ export class ClusterWatch<Own extends Session> {
   }
 
   clusters(): ObservedCluster<Own>[] {
-    return this.finder.find(this.host.list(), this.clock());
+    return this.finder.find(this.host.list(), this.clock()).map((group) => this.read(group));
+  }
+
+  /** What the sessions of one cluster show now. Every report on a live cluster gets its input here. */
+  read(group: SessionGroup<Own>): ObservedCluster<Own> {
+    const { main, parts, strangers = [] } = group;
+    const sessions = [main, ...parts];
+    const failedReaders = sessions.flatMap((session) => this.host.failedReadersOf?.(session) ?? []);
+
+    const readings = readingsOf(this.sourceOf(main, group), [
+      ...parts.map((session) => this.sourceOf(session, group)),
+      ...sessions.flatMap((session) => this.federatedPools.missingSourcesOf(session)),
+      ...failedReaders.map((reader): Source => ({ ...reader, state: "failed", check: "leader" })),
+      ...strangers.map((session) => ofAnotherCluster(session, main)),
+    ]);
+    return { ...group, readings, whole: readings.cluster };
   }
 
   /** The pools of this cluster that aren't read. */
@@ -50,20 +67,11 @@ export class ClusterWatch<Own extends Session> {
     return this.federatedPools.unreadOf(named);
   }
 
-  /** What is known to belong to the cluster, but hasn't answered yet. It rules out an all-clear. */
-  awaitedIn({ main, parts }: Pick<ObservedCluster<Own>, "main" | "parts">): Gap[] {
-    const named = namedIn({ main, parts });
-    const isAwaited = (session: Own): boolean =>
-      session.view === undefined && (session.problem === undefined || (session === named && named !== main));
-    const pools = [main, ...parts].flatMap((session) =>
-      isAwaited(session) ? session.pool : this.federatedPools.awaitedBy(session),
-    );
-    // A guest and an API may both be asking for the WAN pool.
-    return [...new Map(pools.map((pool) => [pool.name, pool])).values()].map(noAnswerYet);
-  }
-
   /** What a dashboard has to know of a pool besides its view. */
-  titleOf(session: Own, { main, parts, whole }: ObservedCluster<Own>): Omit<PoolTitle, "name" | "address"> {
+  titleOf(
+    session: Own,
+    { main, parts, whole, readings }: ObservedCluster<Own>,
+  ): Omit<PoolTitle, "name" | "address"> {
     const idOf = ({ view, pool }: Own): string => view?.info.id ?? pool.id;
     const isMain = session === main;
     const dependence = dependenceOf(session, main);
@@ -76,7 +84,7 @@ export class ClusterWatch<Own extends Session> {
       isFailing: session.problem !== undefined || session.hasEnded,
       meant: meantIn(session, main),
       compared: whole?.pools.find(({ view }) => view.info.id === idOf(session))?.compared ?? [],
-      awaited: this.awaitedIn({ main, parts }),
+      gaps: readings.gaps ?? [],
       leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
       unread: [
         ...[...this.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
@@ -104,6 +112,22 @@ export class ClusterWatch<Own extends Session> {
     return api === undefined ? own : { configurations: [], answers: forwardedFor(view, api) };
   }
 
+  private sourceOf(session: Own, { main, compared = [] }: SessionGroup<Own>): Source {
+    const { pool, view, problem, hasEnded, aheadMs } = session;
+    const isFailing = problem !== undefined || hasEnded;
+    if (view === undefined)
+      return isFailing ? { state: "failed", pool, problem } : { state: "awaited", pool };
+
+    return {
+      state: "read",
+      view: this.host.isOnePool === true ? asOnePool(view) : view,
+      nowMs: this.clock() + aheadMs,
+      isFailing,
+      meant: meantIn(session, main),
+      compared: session === main ? compared : [],
+    };
+  }
+
   private shareRaftWith(session: Own): void {
     const raft = this.raftFor(session);
     const text = JSON.stringify(raft);
@@ -113,16 +137,10 @@ export class ClusterWatch<Own extends Session> {
   }
 }
 
-function noAnswerYet(pool: PoolAddress): Gap {
-  const along = pool.poolType === "wan" ? msg`The WAN pool` : pool.name;
-  const sentence = msg`${isNamed(pool) ? pool.host : along} hasn't answered yet.`;
-  const ownCheck = pool.api === undefined || !hasRaft(pool.kind) ? "members" : "servers";
-  return {
-    kind: "gap",
-    sentence,
-    effect: { check: isNamed(pool) ? ownCheck : "wan", status: "unchecked" },
-    step: [{ text: sentence }],
-  };
+function ofAnotherCluster({ pool }: Session, main: Session): Source {
+  const message = t`${pool.name} isn't in the cluster of ${main.pool.name}.`;
+  const problem = { kind: "refused", message, advice: t`Check it by itself.` } as const;
+  return { state: "failed", pool, problem, check: "members" };
 }
 
 /** A warning if the watch would go blind with its agent, and the ranges in which it could ask other servers. */

@@ -19,6 +19,7 @@ import {
   type Session,
   type SessionHost,
 } from "./session.ts";
+import type { UnreadSource } from "./sources.ts";
 
 /** So many servers are tried without a pause. Each that doesn't answer takes up to 30 s. */
 const TRIES_MAX = 3;
@@ -110,13 +111,17 @@ export class FederatedPools<Own extends Session> {
     return this.readersOf(wanted).every((reader) => reader === former);
   }
 
-  /** The pools that owe an answer: they are being asked for the first time, or answered an earlier watch. */
-  awaitedBy(named: Own): PoolAddress[] {
-    const isKnown = ({ pool, addresses }: Wanted): boolean =>
-      addresses.length > 0 && this.sessions.memoryOf(pool.id) !== undefined;
-    return this.withoutReader(named)
-      .filter(({ tries, problem, wanted }) => tries > 0 && (problem === undefined || isKnown(wanted)))
-      .map(({ wanted }) => wanted.pool);
+  /** The pools that are wanted along with this one, and that no session reads. */
+  missingSourcesOf(named: Own): UnreadSource[] {
+    return this.withoutReader(named).flatMap((search): UnreadSource | [] => {
+      const { pool, fits } = search.wanted;
+      const why = this.whyUnread(search);
+      if (why === undefined) return search.tries > 0 ? { state: "awaited", pool } : [];
+
+      const isReadByApi = this.sessions.list().some(({ view }) => view !== undefined && fits(view));
+      if (isReadByApi || (why.cause !== "failed" && this.sessions.requiresWan !== true)) return [];
+      return { state: "failed", pool, problem: search.problem ?? whyNotAsked(why) };
+    });
   }
 
   /** Skips datacenters outside the allowed IP ranges: the verdict says that only their servers are seen. */
@@ -236,6 +241,16 @@ export class FederatedPools<Own extends Session> {
     search.dueAtMs = this.clock() + (hasUntriedSeed ? 0 : RETRY_MS);
     search.session = undefined;
   }
+}
+
+function whyNotAsked({ ranges }: Unread): PoolProblem {
+  return ranges === undefined
+    ? { kind: "notAgent", message: t`Only a server's API lists it.`, advice: t`Give the URL of a server.` }
+    : {
+        kind: "refused",
+        message: t`No server is in the IP ranges that you allowed.`,
+        advice: t`Add --cidr ${ranges.join(",")}.`,
+      };
 }
 
 /** Whether what was read along with `before` may go on. A range that the user has taken back ends it at once. */

@@ -12,6 +12,8 @@ export interface PoolAddress {
   readonly name: string;
   readonly kind: PoolKind;
   readonly poolType: PoolType;
+  /** Set for the LAN pool of another datacenter, whose name is known before it answers. */
+  readonly datacenter?: string;
   readonly host: string;
   readonly port: number;
   readonly confirmedCidrs: readonly string[];
@@ -56,6 +58,12 @@ export interface SessionHost<Own extends Session> {
   raftReaders(): readonly Own[];
   /** Whether to read the WAN pool and the other datacenters along with a pool that the user named. */
   wantsFederation(named: Own): boolean;
+  /** The user has asked for the WAN pool, so it is also a problem if no server may be asked for it. */
+  readonly requiresWan?: boolean;
+  /** The user has declared all members to be one pool. */
+  readonly isOnePool?: boolean;
+  /** The APIs that should have been `raftReaders` for this pool, but have failed. */
+  failedReadersOf?(named: Own): readonly Pick<Session, "pool" | "problem">[];
   /** Starts a session that isn't listed yet, with the secrets of the named pool. */
   observeUnlisted(pool: Own["pool"], namedId: string): Promise<Own>;
   adopt(session: Own): void;
@@ -73,7 +81,7 @@ export function wanPoolOf<Pool extends PoolAddress>(lan: Pool): Pool {
 /** Like `wanPoolOf`, for the LAN pool of another datacenter. */
 export function lanPoolOf<Pool extends PoolAddress>(named: Pool, datacenter: string): Pool {
   const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
-  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan" };
+  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan", datacenter };
 }
 
 /** Maps an id from `wanPoolOf` or `lanPoolOf` back to the pool that the user named. Other ids are unchanged. */

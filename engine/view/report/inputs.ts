@@ -2,20 +2,26 @@
 import type { Message } from "../../base/message.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";
-import type { FindingRow } from "../view.ts";
-import type { Effect, ProblemKind, Step } from "./parts.ts";
+import type { FindingRow, PoolProblem } from "../view.ts";
+import type { WholeCluster } from "../wholeCluster.ts";
+import type { Effect, ProblemKind, Step, Subkind } from "./parts.ts";
 
 /** A finding with its members by name. */
 export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
   readonly members: readonly string[];
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
+  /** The pasted text whose log lines are its evidence. */
+  readonly loggedIn?: string | undefined;
 }
 
 /** What rules out an all-clear without a finding: mostly something that wasn't read, or a question to the user. */
 export interface Gap {
   readonly kind: ProblemKind;
+  readonly subkind?: Subkind;
   readonly sentence: Message;
+  /** A few words for it, if its kind has none. */
+  readonly label?: Message;
   /** By default the source itself. */
   readonly subject?: Subject;
   /** Its row in the report, if its kind doesn't say. With the status `ok` it is only a note. */
@@ -30,6 +36,27 @@ export interface Examined {
   readonly findings: readonly PlainFinding[];
   readonly seen: Seen;
   readonly gaps: readonly Gap[];
+  readonly pasted?: Pasted;
+}
+
+export interface Pasted {
+  /** Without a member list, the text shows only what single agents saw. */
+  readonly hasList: boolean;
+  /** What the text proves if it has no problem: `Nothing wrong in these 80 lines.` */
+  readonly allClear: Message;
+  /** The sentence of the gap that says what a log line means. */
+  readonly clue: Message | undefined;
+}
+
+/** What the sources of a live cluster show. `ClusterWatch.read` builds it for the command line, the editor and the dashboard. */
+export interface LiveReadings {
+  /** The sources that have answered. Undefined before the first answer. */
+  readonly cluster?: WholeCluster | undefined;
+  /** The sources that are awaited, or have failed. */
+  readonly gaps?: readonly Gap[] | undefined;
+  /** There has been no answer, and a problem keeps the observer from asking. */
+  readonly isFailing?: boolean | undefined;
+  readonly cause?: PoolProblem | undefined;
 }
 
 /** A health check of a cluster that has been watched since. */

@@ -46,6 +46,17 @@ export const PROBLEM_KINDS = [
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 
+/** Finer kinds, for problems that JSON only calls a `gap` or a `doubt`. */
+export type Subkind =
+  /** A source is being asked for the first time. */
+  | "awaited"
+  /** A source was asked, and has never answered. */
+  | "unreached"
+  /** One request to a datacenter's leader has failed. It takes several to make a finding. */
+  | "requestFailed"
+  /** Fewer servers run than a datacenter should have, and no list names the missing ones. */
+  | "fewServers";
+
 /** What a problem means for one row. */
 export interface Effect {
   readonly check: Check;

@@ -1,8 +1,8 @@
 /** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
-import { areOneCut, datacentersIn, type Subject } from "../subject.ts";
+import { datacentersIn, type Subject } from "../subject.ts";
 import { shownName, type MemberId, type PoolView } from "../view.ts";
 import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
-import { isUrgent, type ProblemKind } from "./parts.ts";
+import type { ProblemKind } from "./parts.ts";
 import { problemsIn, shareOf, type Problem, type Report } from "./report.ts";
 
 /** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */
@@ -91,18 +91,9 @@ export function liveAmong(problems: readonly Problem[]): LiveProblem[] {
   return problems.filter((problem): problem is LiveProblem => problem.live !== undefined);
 }
 
-/** The findings besides the headline's. Those that tell the same trouble in other words stay under their checks. */
+/** The findings besides the headline's. Those that it explains stay under their checks. */
 export function otherFindings({ problems: [lead, ...rest], notes }: Report): LiveProblem[] {
-  return liveAmong([...rest.filter((each) => lead === undefined || !repeats(each, lead)), ...notes]);
-}
-
-function repeats({ subject, check, tone, step = [] }: Problem, lead: Problem): boolean {
-  if (check === "merges" || step.some(isUrgent)) return false;
-
-  const isSamePlace =
-    areOneCut(subject, lead.subject) || JSON.stringify(subject) === JSON.stringify(lead.subject);
-  const isSameLayer = (check === "wan") === (lead.check === "wan");
-  return isSamePlace && isSameLayer && tone === "outage" && lead.tone === "outage";
+  return liveAmong([...rest.filter(({ explainedBy }) => explainedBy !== lead), ...notes]);
 }
 
 /** Whether it comes from comparing two observed pools. Then it has no sides, and no command can look it up. */

@@ -103,10 +103,18 @@ export const OBSERVE_CODES = { healthy: 0, unread: 1, merged: 3, problem: 4, unk
 /** The exit code of `observe --once`. */
 export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "merge"): number {
   if (mergesIn(report).length > 0) return OBSERVE_CODES.merged;
-  if (alarmOn === "trouble") return OBSERVE_CODES[toCheckVerdict(report)];
+
+  const verdict = alarmOn === "trouble" ? toCheckVerdict(report) : undefined;
+  if (verdict !== "problem" && isWanUnreached(report)) return OBSERVE_CODES.unread;
+  if (verdict !== undefined) return OBSERVE_CODES[verdict];
 
   // In an outage, an API may say who leads, but give no members.
   return report.seen.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;
+}
+
+/** Whether the WAN pool was asked for, and has never answered. */
+export function isWanUnreached({ problems }: Report): boolean {
+  return problems.some(({ subkind, check }) => subkind === "unreached" && check === "wan");
 }
 
 export const DIAGNOSE_CODES = { apart: 0, mix: 1, problem: 1, unknown: 2 } as const;

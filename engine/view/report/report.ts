@@ -6,14 +6,23 @@
  *       ! Members   41 alive; web-7 failed
  *       ✔ Leader    fra-server-2
  */
-import { command, marked, paragraph, type Document, type Mark } from "../../base/document.ts";
-import { msg, textOf, type Message } from "../../base/message.ts";
+import {
+  command,
+  marked,
+  paragraph,
+  section,
+  title,
+  type Block,
+  type Document,
+  type Mark,
+} from "../../base/document.ts";
+import { msg, t, textOf, type Message } from "../../base/message.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
 import type { PoolProblem, PoolView } from "../view.ts";
 import type { PoolFinding } from "../wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
-import type { Check, Effect, ProblemKind, Step } from "./parts.ts";
+import type { Check, Effect, ProblemKind, Step, Subkind } from "./parts.ts";
 
 export interface Report {
   /** It can be `ok` while the WAN or the network weren't checked. */
@@ -22,8 +31,10 @@ export interface Report {
   readonly rows: readonly CheckRow[];
   /** The worst first. The headline and the step are about that one. */
   readonly problems: readonly Problem[];
-  /** What marks no row: it is out of date, or only follows from a problem. */
+  /** What marks no row, because it is harmless or out of date. */
   readonly notes: readonly Problem[];
+  /** What marks no row, because the problem in its `explainedBy` says it all. */
+  readonly explained: readonly Problem[];
   readonly step: Step;
   /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
   readonly steps: ReadonlyMap<Problem, Step>;
@@ -42,6 +53,7 @@ export type Tone = (typeof TONES)[number];
 
 export interface Problem extends Effect {
   readonly kind: ProblemKind;
+  readonly subkind?: Subkind;
   readonly subject: Subject;
   readonly tone: Tone;
   /** A few words, such as `Quorum lost in ams` or `web-7 failed`. */
@@ -55,6 +67,8 @@ export interface Problem extends Effect {
   readonly finding?: PlainFinding;
   /** The same finding in the pool that shows it, if that is watched. Buttons and alarms need it. */
   readonly live?: PoolFinding;
+  /** The problem that causes this one, by the table in `judge/explanations.ts`. */
+  readonly explainedBy?: Problem;
 }
 
 export interface CheckRow extends Effect {
@@ -115,4 +129,12 @@ export function reportDocument({ status, headline, rows, step }: Report): Docume
       ...commands.map((line) => command(textOf(line))),
     ]),
   ];
+}
+
+/** For `--verbose`: each problem that another one explains, with that cause. */
+export function explainedBlocks({ problems, explained }: Report): Block[] {
+  const lines = [...problems, ...explained].flatMap(({ sentence, explainedBy }) =>
+    explainedBy === undefined ? [] : msg`${sentence} Explained by: ${explainedBy.label}.`,
+  );
+  return section(title(t`Effects of other problems`), lines);
 }

@@ -62,6 +62,7 @@ export async function runDashboard(
 
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,
+    requiresWan: options.federation === true,
     keepsTrying: true,
     wantsFederation: () => options.federation === true || cluster !== undefined,
   });

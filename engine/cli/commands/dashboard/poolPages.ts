@@ -115,13 +115,13 @@ export class PoolPages {
 
       const { whole } = cluster;
       const name = main === this.main ? ((whole && federationName(whole)) ?? this.info.name) : main.pool.name;
-      const report = makeReport({ cluster: whole, gaps: whole && watch.awaitedIn(cluster) });
+      const report = makeReport(cluster.readings);
       if (main === this.main) this.story = continueStory(this.story, report, Date.now()).story;
 
       return sessions.map((session) => {
         const story = session === this.main ? this.story.entries : [];
         return poolStatus(
-          { ...watch.titleOf(session, { main, parts, whole }), name, address: "", story },
+          { ...watch.titleOf(session, { ...cluster, main, parts }), name, address: "", story },
           whole,
           report,
         );

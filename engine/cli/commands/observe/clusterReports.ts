@@ -4,15 +4,17 @@ import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
 import { asOnePool } from "../../../view/meant.ts";
+import type { LiveReadings } from "../../../view/report/inputs.ts";
 import type { Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/view.ts";
-import { WholeCluster } from "../../../view/wholeCluster.ts";
+import type { WholeCluster } from "../../../view/wholeCluster.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 
 export interface ReportedCluster {
   readonly whole: WholeCluster;
+  readonly readings: LiveReadings;
   readonly report: Report;
 }
 
@@ -33,10 +35,7 @@ export class ClusterReports {
   private current = new Map<LocalSession, ReportedCluster>();
   private madeFrom = { atMs: -Infinity, views: new Set<PoolView | undefined>() };
 
-  constructor(
-    private readonly cluster: WatchedCluster,
-    private readonly isOnePool: boolean,
-  ) {}
+  constructor(private readonly cluster: WatchedCluster) {}
 
   /** Adds a pool that the user has named, once it has answered. */
   add(pool: TypedPool): void {
@@ -62,13 +61,13 @@ export class ClusterReports {
 
   viewOf({ view, pool }: LocalSession): PoolView {
     assert(view !== undefined, `${pool.name} hasn't answered`);
-    return this.isOnePool ? asOnePool(view) : view;
+    return this.cluster.isOnePool ? asOnePool(view) : view;
   }
 
   /** A cluster's report, even before its first answer. Of two addresses that are one pool, the second reports that. */
   toTrack(main: LocalSession): Report {
     const own = this.all().get(main);
-    if (own === undefined) return makeReport({ isFailing: main.problem !== undefined, cause: main.problem });
+    if (own === undefined) return makeReport(this.cluster.watch.read({ main, parts: [] }).readings);
 
     const all = [...this.all().values()];
     const problems = own.report.problems.filter(({ live }) => {
@@ -110,15 +109,15 @@ export class ClusterReports {
         const parts = this.cluster
           .list()
           .filter((each) => each !== main.session && this.mainOf(each) === main.session);
-        const others = parts.flatMap((part) =>
-          part.view === undefined ? [] : { view: this.viewOf(part), nowMs },
-        );
-        const whole = new WholeCluster(
-          { view: this.viewOf(main.session), nowMs, compared: found[at] ?? [] },
-          others,
-        );
+        const { whole, readings } = this.cluster.watch.read({
+          main: main.session,
+          parts,
+          compared: found[at] ?? [],
+        });
+        assert(whole !== undefined, `${main.name} hasn't answered`);
+
         const { source = "" } = main.words.hints();
-        return [main.session, { whole, report: makeReport({ cluster: whole }, { source }) }];
+        return [main.session, { whole, readings, report: makeReport(readings, { source }) }];
       }),
     );
   }

@@ -6,7 +6,7 @@ import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
 import { wanAddressesOf } from "../../../view/federation.ts";
-import { OBSERVE_CODES, toObserveCode } from "../../../view/report/released.ts";
+import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/released.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -77,7 +77,7 @@ export class Observation {
     private readonly options: ObserveOptions,
     private readonly receivers: Receivers,
   ) {
-    this.reports = new ClusterReports(cluster, options.onePool === true);
+    this.reports = new ClusterReports(cluster);
     this.comparisons = new ComparisonPrinter(options);
     if (options.once !== true)
       this.incidents = new WatchedIncidents(cluster, this.reports, this, options, receivers.webhook);
@@ -101,6 +101,7 @@ export class Observation {
       reports.add({ session, name: this.nameOf(session), words: this.wordsOf(session) });
 
     for (const session of answered) this.follow(session);
+    if (this.isWanUnreached) this.receivers.metrics?.add(this.wanName);
     if (cluster.named.length > 1)
       this.comparisons.printNew(
         [...reports.all().values()].flatMap(({ whole }) => whole.pools[0]?.compared ?? []),
@@ -114,8 +115,8 @@ export class Observation {
     this.recording?.stop();
 
     const { attach, yesJoin } = this.options;
-    const isUnread = (named: LocalSession): boolean => named.view === undefined || this.isWanUnread(named);
-    if (this.cluster.named.some(isUnread))
+    if (this.isWanUnreached) this.codes.push(OBSERVE_CODES.unread);
+    if (this.cluster.named.some(({ view }) => view === undefined))
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
     if (this.recording?.hasFailed() === true) this.codes.push(2);
     return WORST_FIRST.find((code) => this.codes.includes(code)) ?? 0;
@@ -212,8 +213,9 @@ export class Observation {
     return `${this.given[0]?.name ?? ""} WAN`;
   }
 
-  private isWanUnread(named: LocalSession): boolean {
-    return this.cluster.watch.unreadOf(named).some(({ poolType }) => poolType === "wan");
+  private get isWanUnreached(): boolean {
+    if (this.options.federation !== true) return false;
+    return [...this.reports.all().values()].some(({ report }) => isWanUnreached(report));
   }
 
   private warnAbout(session: LocalSession): void {
@@ -222,10 +224,6 @@ export class Observation {
     if (problem !== undefined) this.warnOnce(`${problemText(problem)} ${retry}`);
 
     const unread = this.cluster.watch.unreadOf(session);
-    // Its metrics say that it is down.
-    if (unread.some(({ poolType, cause }) => poolType === "wan" && cause === "failed"))
-      this.receivers.metrics?.add(this.wanName);
-
     const isWatchStarting = this.options.once !== true && !this.followed.has(session);
     const dependence = isWatchStarting ? dependenceOf(session) : undefined;
     for (const { sentence, ranges = [] } of dependence === undefined ? unread : [...unread, dependence])

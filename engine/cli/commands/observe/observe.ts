@@ -73,6 +73,8 @@ async function observe(
   const hasGuest = given.some(({ api }) => api === undefined);
   const cluster = await WatchedCluster.open(access.value, {
     wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
+    requiresWan: options.federation === true,
+    isOnePool: options.onePool === true,
     keepsTrying: !isJoining && (options.metrics ?? receivers.webhook) !== undefined,
     ...(isJoining && { attach: (request) => joinPool(request, options) }),
   });

@@ -18,12 +18,18 @@ import { leadershipIn } from "../../../view/poolFacts.ts";
 import { publicKindOf } from "../../../view/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
-import { findingsIn, hasProblem, reportDocument, shareOf, type Report } from "../../../view/report/report.ts";
+import {
+  explainedBlocks,
+  findingsIn,
+  hasProblem,
+  reportDocument,
+  shareOf,
+  type Report,
+} from "../../../view/report/report.ts";
 import { isRingView } from "../../../view/ring.ts";
 import { isLastElected } from "../../../view/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/servers.ts";
 import { memberName, type FindingRow, type PoolView } from "../../../view/view.ts";
-import type { WholeCluster } from "../../../view/wholeCluster.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import {
   censusPart,
@@ -279,27 +285,25 @@ export function printFirst(shown: ShownPool, options: PrintOptions): void {
   print(`${toTerminal(document, terminalOf(streams().stdout))}${plan}`.trimEnd());
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
 
-  printReport(whole, options, shown);
+  printReport(shown, options);
   if (isAlone && options.once === true && streams().stdout.isTTY !== true)
     printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(outcomeOf(report))}`)]);
 }
 
-function printReport(
-  cluster: WholeCluster,
-  options: PrintOptions,
-  { title, words, isCompared }: ShownPool,
-): void {
-  const { own } = cluster;
+function printReport({ title, words, isCompared, cluster }: ShownPool, options: PrintOptions): void {
+  const { whole, readings } = cluster();
+  const { own } = whole;
   const wan = options.federation !== true && {
     wan: isCompared ? t`observe it by itself, with --federation` : t`add --federation`,
   };
   const onePool = `lanekeeper observe ${words.observing()}${options.once === true ? " --once" : ""} --one-pool`;
-  const report = makeReport({ cluster }, { ...words.hints(own), ...separation(own, words), ...wan, onePool });
+  const report = makeReport(readings, { ...words.hints(own), ...separation(own, words), ...wan, onePool });
   const others =
     options.verbose === true ? report.problems.filter(({ finding }) => finding === undefined) : [];
   printBelow([
     paragraph(isCompared ? title : ""),
     list(others.map(({ sentence }) => sentence)),
+    ...(options.verbose === true ? explainedBlocks(report) : []),
     ...reportDocument(report),
   ]);
 }

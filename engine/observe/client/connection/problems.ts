@@ -322,7 +322,7 @@ export function outOfReach(kind: PoolProblem["kind"], message: Message, advice: 
 
 /** The advice for the command line, which names a flag where the editor would offer a button. */
 export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
-  return mayNeedVia ? msg`${advice} Behind a bastion, use \`--via ssh://BASTION\`.` : advice;
+  return mayNeedVia ? msg`${advice}${CLI.via}` : advice;
 }
 
 export interface PoolProblemsChanged {

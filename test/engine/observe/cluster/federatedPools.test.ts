@@ -47,7 +47,7 @@ function windowWith(confirmedCidrs: string[], answer: PoolView | PoolProblem["ki
   return Object.assign(state, {
     run,
     lan,
-    awaited: () => pools.awaitedBy(lan).map(({ name }) => name),
+    missing: () => pools.missingSourcesOf(lan).map(({ pool, state }) => `${pool.name} ${state}`),
     note: () =>
       pools
         .unreadOf(lan)
@@ -127,9 +127,9 @@ it("awaits the WAN pool until its first answer or failure", async () => {
   for (const answer of [WAN, "noListener"] as const) {
     const window = windowWith(["10.1.0.2/32"], answer);
     const running = window.run();
-    expect(window.awaited()).toEqual(["dc1 WAN"]);
+    expect(window.missing()).toEqual(["dc1 WAN awaited"]);
     await running;
-    expect(window.awaited()).toEqual([]);
+    expect(window.missing()).toEqual(answer === WAN ? [] : ["dc1 WAN failed"]);
   }
 });
 

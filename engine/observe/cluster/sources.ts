@@ -1,0 +1,86 @@
+/** Turns the sources of a cluster into the input of its report. Each source is read, awaited, or has failed. */
+import { msg, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
+import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
+import type { Check } from "../../view/report/parts.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
+import { adviceWithFlags } from "../client/connection/problems.ts";
+import { isNamed, type PoolAddress } from "./session.ts";
+
+/** A source that has answered once stays `read`. Its view then says how old that answer is. */
+export type Source = ({ readonly state: "read" } & ObservedPool) | UnreadSource;
+
+export type UnreadSource =
+  | { readonly state: "awaited"; readonly pool: PoolAddress }
+  | {
+      readonly state: "failed";
+      readonly pool: PoolAddress;
+      readonly problem: PoolProblem | undefined;
+      /** The row that it leaves unchecked, if its pool doesn't say. */
+      readonly check?: Check;
+    };
+
+/** The first source is the cluster's main pool. */
+export function readingsOf(main: Source, others: readonly Source[]): LiveReadings {
+  if (main.state === "awaited") return {};
+  if (main.state === "failed") return { isFailing: true, cause: main.problem };
+
+  const cluster = new WholeCluster(
+    main,
+    others.filter((source) => source.state === "read"),
+  );
+
+  // A guest and an API may both be asking for the WAN pool.
+  const unread = others.filter((source) => source.state !== "read");
+  const distinct = new Map(unread.map((each) => [isWanAlong(each.pool) ? "wan" : each.pool.id, each]));
+  return { cluster, gaps: [...distinct.values()].map((source) => gapOf(source, cluster)) };
+}
+
+function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {
+  const { pool } = source;
+  const name = nameOf(pool);
+  const gap = {
+    kind: "gap",
+    subject: { kind: "source", address: pool.name, datacenter: pool.datacenter ?? "" },
+    effect: { check: rowOf(source, cluster), status: "unchecked" },
+  } as const;
+
+  if (source.state === "awaited") {
+    const sentence = msg`${name} hasn't answered yet.`;
+    return { ...gap, subkind: "awaited", sentence, step: [{ text: sentence }] };
+  }
+
+  const { problem } = source;
+  const advice = problem === undefined ? "" : adviceWithFlags(problem);
+  return {
+    ...gap,
+    subkind: "unreached",
+    sentence: problem === undefined ? msg`${name} isn't read.` : msg`${name} isn't read: ${problem.message}`,
+    label: msg`no answer from ${isWanAlong(pool) ? msg`the WAN pool` : name}`,
+    step: advice === "" ? undefined : [{ text: advice }],
+  };
+}
+
+function nameOf(pool: PoolAddress): Message {
+  if (isWanAlong(pool)) return msg`The WAN pool`;
+  if (!isNamed(pool)) return pool.name;
+  return pool.api === undefined ? msg`Gossip at ${pool.host}` : msg`The API at ${pool.host}`;
+}
+
+/** The row of the report that this source would have filled. */
+function rowOf(source: UnreadSource, { own }: WholeCluster): Check {
+  const { pool } = source;
+  if (source.state === "failed" && source.check !== undefined) return source.check;
+  if (isWanAlong(pool)) return "wan";
+
+  const hasServers = hasRaft(pool.kind) || Boolean(own.servers?.length);
+  // Another source has the members of a datacenter that the user has named twice.
+  const isSecondWay = isNamed(pool) && (pool.api !== undefined || own.info.attach === "api");
+  return isSecondWay && hasServers ? "servers" : "members";
+}
+
+/** Whether it is the WAN pool that is read along with a pool that the user has named. */
+function isWanAlong(pool: PoolAddress): boolean {
+  return pool.poolType === "wan" && !isNamed(pool);
+}

@@ -1,0 +1,92 @@
+/** Passes views through the product's own `ClusterWatch`, with stand-ins for the sessions that would have read them. */
+import assert from "node:assert";
+import { ClusterWatch } from "../../engine/observe/cluster/clusterWatch.ts";
+import type { PoolAddress, Session, SessionHost } from "../../engine/observe/cluster/session.ts";
+import { ownDatacenter } from "../../engine/view/datacenters.ts";
+import type { LiveReadings } from "../../engine/view/report/inputs.ts";
+import type { FindingRow, PoolView } from "../../engine/view/view.ts";
+import type { Readings } from "./case.ts";
+
+export interface Obstacles {
+  /** This pool has answered, and no longer does. */
+  readonly lost?: PoolView;
+  /** This pool has never answered. */
+  readonly unreached?: PoolView;
+}
+
+const TIMEOUT = { kind: "timeout", message: "No answer in time.", advice: "Check the firewall." } as const;
+
+/** The user has named every pool. */
+export function readAll({ own, others }: Readings, compared: readonly FindingRow[]): LiveReadings {
+  const main = sessionOf(addressOf(own), own);
+  const parts = others.map((view) => sessionOf(addressOf(view), view));
+  const watch = new ClusterWatch(hostOf([main, ...parts], [], {}), () => own.atMs);
+  return watch.read({ main, parts, compared }).readings;
+}
+
+/** The user has named one pool, and the watch finds the others, as with `--federation`. */
+export async function readFederation(
+  { own, others }: Readings,
+  obstacles: Obstacles = {},
+): Promise<LiveReadings> {
+  const host = hostOf([sessionOf(addressOf(own), own, obstacles)], others, obstacles);
+  const watch = new ClusterWatch(host, () => own.atMs);
+  while (await watch.renew());
+
+  const [cluster, second] = watch.clusters();
+  assert(cluster !== undefined && second === undefined);
+  return cluster.readings;
+}
+
+function hostOf(
+  sessions: Session[],
+  reachable: readonly PoolView[],
+  obstacles: Obstacles,
+): SessionHost<Session> {
+  const viewAt = ({ poolType, datacenter }: PoolAddress): PoolView | undefined =>
+    reachable.find(
+      (view) => view.info.poolType === poolType && (poolType === "wan" || ownDatacenter(view) === datacenter),
+    );
+
+  return {
+    list: () => sessions,
+    raftReaders: () => [],
+    wantsFederation: () => true,
+    observeUnlisted: (pool) => Promise.resolve(sessionOf(pool, viewAt(pool), obstacles)),
+    adopt: (session) => void sessions.push(session),
+    memoryOf: () => undefined,
+  };
+}
+
+function addressOf({ info: { id, name, kind, poolType, attach } }: PoolView): PoolAddress {
+  const address = {
+    id,
+    name,
+    kind,
+    poolType,
+    host: "127.77.1.1",
+    port: 8301,
+    confirmedCidrs: ["127.77.0.0/16"],
+  };
+  return attach === "api" ? { ...address, api: { kind: "consulHttp" } } : address;
+}
+
+function sessionOf(
+  pool: PoolAddress,
+  view: PoolView | undefined,
+  { lost, unreached }: Obstacles = {},
+): Session {
+  return {
+    pool,
+    role: "guest",
+    view: view === unreached ? undefined : view,
+    problem: [undefined, lost, unreached].includes(view) ? TIMEOUT : undefined,
+    hasEnded: false,
+    meant: [],
+    aheadMs: 0,
+    observation: {},
+    settled: () => Promise.resolve(),
+    shareRaft: () => undefined,
+    end: () => Promise.resolve(),
+  };
+}
