@@ -3,80 +3,83 @@ import { joinMessages, msg, type Message } from "../base/message.ts";
 import { clockText } from "../view/formatting.ts";
 import type { EarlierPings, Examined } from "../view/report/inputs.ts";
 import type { Seen } from "../view/seen.ts";
-import { areOneCut } from "../view/subject.ts";
+import { distinctDatacenters } from "../view/subject.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
-import { ofDown, ofFinding, type Gathered, type Reason } from "./reason.ts";
+import { isSameProblem } from "./duplicates.ts";
+import { joinStates, statesInList } from "./memberStates.ts";
+import { ofFinding, type Gathered, type Reason } from "./reason.ts";
 import { rate } from "./severity.ts";
 
 export function gatherExamined({ findings, seen, gaps }: Examined): Gathered {
-  return { reasons: [...findings.map((finding) => ofFinding(finding)), ...ofDown(seen), ...gaps], seen };
-}
-
-/** Pings that have just ended speak for the cluster's own pool, and the watch for all else. */
-export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
-  const isNew = ({ kind }: Reason): boolean => !pinged.reasons.some((each) => each.kind === kind);
-  const adds = (reason: Reason): boolean => {
-    const { kind, pool, finding } = reason;
-    if (kind === "merge" && isNew(reason)) return true;
-    if (pool === undefined) return kind === "offWan" || (kind === "failed" && isNew(reason));
-    if (pool === own) return false;
-    return finding === undefined ? kind === "gap" || isNew(reason) : pool.info.poolType !== own.info.poolType;
-  };
-
   return {
-    reasons: [...pinged.reasons, ...watched.reasons.filter(adds)],
-    seen: pools.length === 1 ? pinged.seen : withFederation(pinged.seen, watched.seen),
+    reasons: [...findings.map((finding) => ofFinding(finding)), ...statesInList(seen), ...gaps],
+    seen,
   };
 }
 
-/** A cut that an API's list shows too is one problem. The pings speak for it, unless the list is surer. */
+/** Joins a check's pings with the other sources. They replace the guest's view of the same pool, which is older. */
+export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
+  const isReplaced = ({ kind, pool }: Reason): boolean =>
+    pool === own && own.info.attach !== "api" && kind !== "merge" && kind !== "offWan";
+  return {
+    reasons: [
+      ...pinged.reasons.map((reason): Reason => ({ ...reason, pool: own, isPinged: true })),
+      ...watched.reasons.filter((reason) => !isReplaced(reason)),
+    ],
+    seen: pools.length === 1 ? pinged.seen : withOtherSources(pinged.seen, watched.seen),
+  };
+}
+
+/** Adds the pings between datacenters. They come first, so that they speak for a cut that a list shows no better. */
 export function withLinks({ reasons, seen }: Gathered, links: Examined | undefined): Gathered {
   if (links === undefined) return { reasons, seen };
-  const isAmong = (others: readonly Reason[], one: Reason): boolean =>
-    others.some(
-      (other) => other.finding?.kind === one.finding?.kind && areOneCut(other.subject, one.subject),
-    );
 
-  const pinged = links.findings.map((finding) => ofFinding(finding));
-  const kept = reasons.filter(
-    (reason) => reason.finding?.certainty !== "possible" || !isAmong(pinged, reason),
-  );
-  return {
-    reasons: [...kept, ...pinged.filter((reason) => !isAmong(kept, reason)), ...links.gaps],
-    seen: { ...seen, links: links.seen.links },
-  };
+  const cuts = links.findings.map((finding): Reason => ({ ...ofFinding(finding), isPinged: true }));
+  return { reasons: [...cuts, ...reasons, ...links.gaps], seen: { ...seen, links: links.seen.links } };
 }
 
-function withFederation(own: Seen, all: Seen): Seen {
-  const { poolTypes, remote, withoutClients } = all;
-  const isRemote = ({ cluster }: { readonly cluster: string }): boolean => remote.includes(cluster);
-  const servers = [...own.servers.filter((each) => !isRemote(each)), ...all.servers.filter(isRemote)];
-  const down = [...own.down, ...all.down.filter(isRemote)];
-  return { ...own, poolTypes, remote, withoutClients, servers, down };
+/** What the pings saw of their own pool, and the other sources of all else. */
+function withOtherSources(own: Seen, all: Seen): Seen {
+  const { poolTypes, clusters, remote, withoutClients } = all;
+  const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];
+  const isElsewhere = ({ cluster }: { readonly cluster: string }): boolean => others.includes(cluster);
+
+  const servers = [...own.servers.filter((each) => !isElsewhere(each)), ...all.servers.filter(isElsewhere)];
+  const down = [...own.down, ...all.down.filter(isElsewhere)];
+  return {
+    ...own,
+    poolTypes,
+    clusters: distinctDatacenters([...own.clusters, ...clusters]),
+    remote,
+    withoutClients,
+    servers,
+    down,
+  };
 }
 
 /**
- * Pings see more than a watch, so what they found rules out an all-clear. It may have been mended since, so it is only
- * a warning, and gives way to what the watch sees now, except in the Network row.
+ * Adds what an earlier check has found, unless the watch reports the same problem. It may have been repaired since, so
+ * it is only a warning.
  */
 export function withEarlierPings(
   { reasons, seen }: Gathered,
   { atMs, pools, skipped }: EarlierPings,
 ): Gathered {
   const dated = (text: Message): Message => msg`Checked at ${clockText(atMs)}: ${text}`;
-  const found = pools.flatMap((pool) => rate(gatherExamined(pool)).problems);
+  const found = pools.map(gatherExamined).flatMap((pool) => {
+    const news = pool.reasons.filter((reason) => !reasons.some((known) => isSameProblem(reason, known)));
+    return rate({ ...pool, reasons: joinStates(news) }).problems;
+  });
 
-  const doubts = found
-    .filter(({ check }) => check === "network" || reasons.length === 0)
-    .map(({ check, status, subject, label, sentence }): Reason => ({
-      kind: "doubt",
-      tone: status === "error" ? "trouble" : "doubt",
-      subject,
-      label: msg`${label} (at ${clockText(atMs)})`,
-      sentence: dated(sentence),
-      effect: { check, status: status === "error" ? "warning" : status },
-      step: [{ text: msg`See the result of the check, below the picture.` }],
-    }));
+  const doubts = found.map(({ check, status, subject, label, sentence }): Reason => ({
+    kind: "doubt",
+    tone: status === "error" ? "trouble" : "doubt",
+    subject,
+    label: msg`${label} (at ${clockText(atMs)})`,
+    sentence: dated(sentence),
+    effect: { check, status: status === "error" ? "warning" : status },
+    step: [{ text: msg`See the result of the check, below the picture.` }],
+  }));
 
   const proofs = pools.flatMap(({ name, seen: { pinged } }) =>
     pinged === undefined ? [] : msg`${name}: ${pinged}`,

@@ -12,12 +12,18 @@ import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { isTest, type PoolView } from "../view/view.ts";
+import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
+import { explain } from "./explain.ts";
 import { headlineOf } from "./headline.ts";
+import { joinStates } from "./memberStates.ts";
 import { nextStep } from "./nextStep.ts";
+import { withoutBlame } from "./offWan.ts";
+import { withPastedHeadline } from "./pastedHeadline.ts";
 import { NO_ANSWER } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
 import { hidesMembers, rowsOf } from "./rows.ts";
+import { seenIn } from "./seenInPools.ts";
 import { withServers } from "./servers.ts";
 import { isCalm, rate } from "./severity.ts";
 import { shareFor } from "./shares.ts";
@@ -32,12 +38,12 @@ export interface Readings extends LiveReadings {
 }
 
 export function makeReport(readings: Readings, given: Hints = {}): Report {
-  const { cluster, pings, gaps = [] } = readings;
+  const { cluster, examined } = readings;
   const hints =
     cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: whyNoWan(cluster.own) } : given;
-  const { reasons, seen } = withServers(withLinks(gather(readings), readings.links));
-  const current = { reasons: [...reasons, ...gaps], seen };
-  const all = pings === undefined ? current : withEarlierPings(current, pings);
+  const { reasons, seen } = gather(readings);
+  const explained = explain(withoutDuplicates(reasons, cluster));
+  const all = { reasons: joinStates(explained).map(withoutBlame), seen };
 
   // A test cluster has no Raft.
   const without = cluster !== undefined && isTest(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
@@ -46,10 +52,20 @@ export function makeReport(readings: Readings, given: Hints = {}): Report {
     for (const pool of cluster.pools)
       shares.set(pool.view.info.id, compose(shareFor(pool, all.reasons, cluster), hints, without));
 
-  return { ...compose(all, hints, without), shares };
+  const report = { ...compose(all, hints, without), shares };
+  return examined?.pasted === undefined ? report : withPastedHeadline(report, examined.pasted);
 }
 
-function gather({ cluster, examined, isFailing, cause }: Readings): Gathered {
+function gather(readings: Readings): Gathered {
+  const { cluster, links, pings, gaps = [] } = readings;
+  const read = withLinks(gatherMembers(readings), links);
+  const home = (cluster === undefined ? read.seen : seenIn(cluster.own)).clusters;
+
+  const current = withServers({ ...read, reasons: [...read.reasons, ...gaps] }, home);
+  return pings === undefined ? current : withEarlierPings(current, pings);
+}
+
+function gatherMembers({ cluster, examined, isFailing, cause }: Readings): Gathered {
   if (cluster !== undefined) {
     const watched = gatherWatched(cluster);
     return examined === undefined ? watched : withPings(watched, gatherExamined(examined), cluster);
@@ -68,7 +84,7 @@ function gather({ cluster, examined, isFailing, cause }: Readings): Gathered {
 
 function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): Report {
   const { seen } = gathered;
-  const { problems, notes } = rate(gathered);
+  const { problems, notes, explained } = rate(gathered);
   const rows = rowsOf(problems, seen, hints, without);
   const isListRead = seen.alive > 0 && !problems.some(hidesMembers);
 
@@ -77,7 +93,7 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     rows,
     problems,
     notes,
-    explained: [],
+    explained,
     step: nextStep(problems, seen, isListRead, hints),
     steps: new Map(problems.map((first) => [first, nextStep([first, ...problems], seen, isListRead, hints)])),
     isRead:

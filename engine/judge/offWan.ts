@@ -3,54 +3,68 @@ import { msg } from "../base/message.ts";
 import { serversOf } from "../view/federation.ts";
 import { countsServers } from "../view/findingKinds.ts";
 import { hasCrashed, hasServerJustLeft } from "../view/poolFacts.ts";
+import { datacentersIn } from "../view/subject.ts";
 import type { MemberId } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { stateAt, type Place, type PoolFinding } from "../view/wholeCluster.ts";
-import { lanThatCounts } from "./poolFindings.ts";
-import { namedAt, ofMembers, type Reason } from "./reason.ts";
-
-const MUTUAL_SUSPICIONS: Reason = {
-  kind: "offWan",
-  subject: { kind: "sides", datacenters: [] },
-  sentence: msg`Servers of several datacenters are suspected over the WAN.`,
-  label: msg`suspicions over the WAN`,
-};
+import { stateReason } from "./memberStates.ts";
+import { homePoolOf } from "./poolFindings.ts";
+import type { Reason } from "./reason.ts";
 
 const OPEN_PORT = msg`Open the WAN gossip port between all servers, for TCP and UDP.`;
 
-export function offWan(cluster: WholeCluster, isExplained: (place: Place) => boolean): Reason[] {
+export function offWan(cluster: WholeCluster): Reason[] {
   const counts = cluster.findings.filter(
     ({ view, finding }) => view.info.poolType === "wan" && countsServers(finding),
   );
-  const lost = cluster.offWan.filter((row) => !cluster.placesOf(row).some(isExplained));
-  const rows = [...lost, ...counts.flatMap((count) => neverListed(count, cluster))];
-  const servers = rows.map((row) => namedAt(cluster.view, row));
-  const [reason] = ofMembers("offWan", servers);
-  if (reason === undefined) return [];
+  const rows = [...cluster.offWan, ...counts.flatMap((count) => neverListed(count, cluster))];
 
-  // A suspicion is often refuted, and its accuser may be the one at fault.
-  if (rows.every((row) => cluster.placesOf(row).some((place) => stateAt(place) === "suspect"))) {
-    const isOfSeveral = new Set(servers.map((server) => server.cluster)).size > 1;
-    return [{ ...(isOfSeveral ? MUTUAL_SUSPICIONS : reason), effect: { check: "wan", status: "warning" } }];
-  }
+  return rows.flatMap((row) => {
+    const inWan = cluster.placesOf(row).filter(({ view }) => view.info.poolType === "wan");
+    const place = inWan.find((each) => stateAt(each) !== "alive") ?? cluster.placeOf(row);
 
-  // `consul leave` leaves the WAN pool first.
-  const isLeaving = ({ view, id }: Place): boolean => {
-    const nowMs = cluster.pools[0]?.nowMs ?? view.atMs;
-    return (
-      stateAt({ view, id }) === "left" && hasServerJustLeft(view, id, nowMs) && !hasCrashed(view, id, nowMs)
-    );
+    return stateReason("offWan", place, cluster).map((reason): Reason => {
+      if (inWan.some((each) => mayPass(each, cluster)))
+        return { ...reason, effect: { check: "wan", status: "warning" } };
+
+      const count = counts.find(({ shown }) => shown.members.every((each) => rows.includes(each)));
+      return { ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) };
+    });
+  });
+}
+
+/** Whether the server is only suspected, or is shutting down: `consul leave` leaves the WAN pool first. */
+function mayPass({ view, id }: Place, { pools }: WholeCluster): boolean {
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
+  const state = stateAt({ view, id });
+  return (
+    state === "suspect" ||
+    (state === "left" && hasServerJustLeft(view, id, nowMs) && !hasCrashed(view, id, nowMs))
+  );
+}
+
+/** Takes the blame off servers of several datacenters that are only suspected. Any of their accusers may be at fault. */
+export function withoutBlame(reason: Reason): Reason {
+  const { kind, effect, subject } = reason;
+  if (
+    kind !== "offWan" ||
+    effect?.status !== "warning" ||
+    subject === undefined ||
+    datacentersIn(subject).length < 2
+  )
+    return reason;
+  return {
+    ...reason,
+    names: [],
+    subject: { kind: "sides", datacenters: [] },
+    sentence: msg`Servers of several datacenters are suspected over the WAN.`,
+    label: msg`suspicions over the WAN`,
   };
-  if (rows.every((row) => cluster.placesOf(row).some(isLeaving)))
-    return [{ ...reason, effect: { check: "wan", status: "warning" } }];
-
-  const count = counts.find(({ shown }) => shown.members.every((row) => rows.includes(row)));
-  return [{ ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) }];
 }
 
 /** The WAN pool has too few servers of a datacenter, and has never heard of these. A new server gets that long to join. */
 function neverListed(count: PoolFinding, cluster: WholeCluster): MemberId[] {
-  const view = lanThatCounts(count, cluster);
+  const view = homePoolOf(count, cluster);
   if (view === undefined) return [];
 
   return serversOf(view)

@@ -39,7 +39,7 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     return;
   }
 
-  const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD };
+  const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD, route: [ownDatacenter(cluster.own)] };
   if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
 
   if (mayLackMembers(view) && !hasListByGossip) {
@@ -139,10 +139,6 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
 
   // A question without sides counts voters, and only a datacenter's own pool can tell those from standbys.
   if (question.sides.length === 0 && isWanBeside(view, cluster)) return [];
-
-  // The WAN pool has the same servers, and so the same question.
-  const asker = cluster.pools.find((pool) => pool.view.census?.question?.id === question.id);
-  if (asker?.view !== view) return [];
 
   const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;
   if (stray !== undefined) return [stillInWan(stray)];

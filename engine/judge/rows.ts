@@ -38,7 +38,7 @@ export function hidesMembers({ check, status }: Effect): boolean {
   return check === "members" && status === "unchecked";
 }
 
-/** What another row's trouble leaves of facts that look fine. */
+/** Lowers a row that looks fine, if a merge or an incomplete list makes its facts unreliable. */
 function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]): Facts | undefined {
   const isOfRaft = check === "servers" || check === "leader";
   const isMerged = problems.some(({ kind }) => kind === "merge");

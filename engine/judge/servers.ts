@@ -1,62 +1,85 @@
-/** Gives each datacenter whose servers are in trouble one reason: none is missed, and none is told twice. */
+/** What the servers' own answers show: no leader, too few servers, or a failed request. A finding may explain each. */
 import { joinMessages, msg, type Message } from "../base/message.ts";
-import { countsServers } from "../view/findingKinds.ts";
 import { leadershipOf } from "../view/seen.ts";
 import { noLeaderSentence, type Leadership } from "../view/servers.ts";
-import { withFailedRequests } from "./failedRequests.ts";
-import { isAbout, type Gathered, type Reason } from "./reason.ts";
-import { isOutage, leaderStatus } from "./severity.ts";
+import { kindOf, type Gathered, type Reason } from "./reason.ts";
+import { leaderStatus } from "./severity.ts";
 
-export function withServers({ reasons, seen }: Gathered): Gathered {
-  const kept = reasons.filter(
-    (reason) => !reasons.some((other) => tellsMore(other, reason) || hasMoreBehind(other, reason)),
-  );
-  const datacenters = new Set(seen.servers.map(({ cluster }) => cluster));
-  const added = [...datacenters].flatMap((name) => unreported(leadershipOf(name, seen), kept));
-  return withFailedRequests({ reasons: [...kept, ...added], seen });
+/** `home` are the datacenters through which requests are sent. */
+export function withServers(gathered: Gathered, home: readonly string[]): Gathered {
+  const { reasons, seen } = gathered;
+  const added = [...new Set(seen.servers.map(({ cluster }) => cluster))]
+    .map((name) => leadershipOf(name, seen))
+    .flatMap((servers) =>
+      servers.leader === ""
+        ? noLeader(servers, reasons)
+        : [...tooFewServers(servers, gathered), ...failedRequest(servers, reasons, home)],
+    );
+  return { reasons: [...reasons, ...added], seen };
 }
 
-/** fra's API says that ams has no leader, and another pool says which servers of ams are down. */
-function tellsMore(one: Reason, { finding, subject, pool }: Reason): boolean {
-  if (one.kind !== "problem" || !one.finding?.members.length || !isOutage(one) || !countsServers(one.finding))
-    return false;
-  if (pool === one.pool || finding === undefined || subject?.kind !== "datacenter") return false;
-  return countsServers(finding) && finding.members.length === 0 && isAbout(one, subject.name);
+function noLeader(servers: Leadership, reasons: readonly Reason[]): Reason {
+  const { cluster, mayHaveLeader } = servers;
+  const place = placeOf(servers);
+  return {
+    kind: "election",
+    subject: { kind: "datacenter", name: cluster },
+    sentence: joinMessages([noLeaderSentence(place, mayHaveLeader), whyLeaderless(servers, reasons)]),
+    label: mayHaveLeader ? msg`no leader seen in ${place}` : msg`no leader in ${place}`,
+    effect: { check: "leader", status: leaderStatus(servers) },
+  };
 }
 
-/** A guest gets Autopilot's answer a moment after the API, so it may still count on a follower that has fallen behind. */
-function hasMoreBehind(one: Reason, other: Reason): boolean {
-  if (one.kind !== "problem" || ![one, other].every(({ finding }) => finding?.kind === "notFollowing"))
-    return false;
+/** Servers that a list has as down have a reason of their own. */
+function tooFewServers(servers: Leadership, { seen }: Gathered): Reason[] {
+  const { cluster, size = 0, running = 0 } = servers;
+  const down = seen.down.filter((member) => member.isServer && ["", cluster].includes(member.cluster));
+  if (running + down.length >= size) return [];
 
-  const [more = [], fewer = []] = [one, other].map(({ finding }) => finding?.members);
-  return more.length > fewer.length && fewer.every((name) => more.includes(name));
+  const place = placeOf(servers);
+  return [
+    {
+      kind: "doubt",
+      subkind: "fewServers",
+      subject: { kind: "datacenter", name: cluster },
+      sentence: msg`Only ${running} of the ${size} servers of ${place} ${running}{runs|run}.`,
+      label: msg`too few servers in ${place}`,
+      effect: { check: "servers", status: "warning" },
+    },
+  ];
 }
 
-/** What the servers' own answers show, while no finding says it. */
-function unreported(servers: Leadership, reasons: readonly Reason[]): Reason[] {
-  const { cluster, leader, mayHaveLeader, size = 0, running = 0 } = servers;
-  const subject = { kind: "datacenter", name: cluster } as const;
-  const place = cluster || msg`the cluster`;
+function failedRequest(servers: Leadership, reasons: readonly Reason[], home: readonly string[]): Reason[] {
+  const { cluster, proof, failure } = servers;
+  const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
+  // The source itself reports a request at home that the agent has refused.
+  const isRefused =
+    home.includes(cluster) && reasons.some((each) => kindOf(each) === "gap" && each.effect?.check === check);
+  if (failure === undefined || isRefused) return [];
 
-  if (leader === "" && !reasons.some((reason) => isOutage(reason) && isAbout(reason, cluster))) {
-    const sentence = joinMessages([noLeaderSentence(place, mayHaveLeader), whyLeaderless(servers, reasons)]);
-    const label = mayHaveLeader ? msg`no leader seen in ${place}` : msg`no leader in ${place}`;
-    return [
-      {
-        kind: "election",
-        subject,
-        sentence,
-        label,
-        effect: { check: "leader", status: leaderStatus(servers) },
-      },
-    ];
-  }
+  const place = placeOf(servers);
+  const what =
+    check === "leader"
+      ? msg`A request to the leader of ${place} failed.`
+      : msg`The health of the servers of ${place} wasn't read.`;
+  return [
+    {
+      kind: "gap",
+      subkind: "requestFailed",
+      subject: { kind: "datacenter", name: cluster },
+      route: [...home, cluster],
+      sentence: joinMessages([what, failure]),
+      label: msg`failed requests to ${place}`,
+      effect: { check, status: "unchecked" },
+      step: [
+        { text: msg`Check again in a minute. If it lasts, read the log of the agent, or of its proxy.` },
+      ],
+    },
+  ];
+}
 
-  if (running >= size || reasons.length > 0) return [];
-  const sentence = msg`Only ${running} of the ${size} servers of ${place} ${running}{runs|run}.`;
-  const label = msg`too few servers in ${place}`;
-  return [{ kind: "doubt", subject, sentence, label, effect: { check: "servers", status: "warning" } }];
+function placeOf({ cluster }: Leadership): Message {
+  return cluster || msg`the cluster`;
 }
 
 function whyLeaderless({ isPastElection, suspectPort }: Leadership, reasons: readonly Reason[]): Message {

@@ -33,47 +33,49 @@ const EFFECTS: Readonly<Record<ProblemKind, Effect>> = {
   gap: { check: "members", status: "unchecked" },
 };
 
-export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "notes"> {
-  // A merge answers the question whether some groups are one pool.
-  const isMerged = reasons.some(({ finding }) => finding !== undefined && isMerge(finding));
-  const open = reasons.filter(({ kind }) => kind !== "question" || !isMerged);
-  const rated = open
-    .map((reason) => toProblem(reason, seen))
-    .map(withToneOfOutage)
-    .sort(byUrgency);
+export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "notes" | "explained"> {
+  const isShown = ({ explainedBy, keepsRow }: Reason): boolean =>
+    explainedBy === undefined || keepsRow === true;
+  const rateAll = (some: readonly Reason[]): Problem[] => some.map((reason) => toProblem(reason, seen));
+  const shown = rateAll(reasons.filter(isShown)).map(rankedWithItsOutage).sort(byUrgency);
 
   // Once no member answers, only a merge is known to last.
   const isSilent = reasons.some(({ kind }) => kind === "silent");
   const counts = ({ kind, status }: Problem): boolean =>
     isSilent ? kind === "silent" || kind === "merge" : status !== "ok";
-  return { problems: rated.filter(counts), notes: rated.filter((problem) => !counts(problem)) };
+  return {
+    problems: shown.filter(counts),
+    notes: shown.filter((problem) => !counts(problem)),
+    explained: rateAll(reasons.filter((reason) => !isShown(reason))),
+  };
 }
 
 function toProblem(reason: Reason, seen: Seen): Problem {
-  const {
-    pool: _pool,
-    effect: _effect,
-    names = [],
-    subject = { kind: "source", address: "" },
-    ...told
-  } = reason;
+  const { kind, subkind, sentence, step, cause, finding, live, explainedBy } = reason;
   const status = statusOf(reason, seen);
   const problem = {
-    ...told,
-    names,
-    subject,
+    kind,
+    subkind,
+    subject: reason.subject ?? ({ kind: "source", address: "" } as const),
+    names: reason.names ?? [],
     check: rowOf(reason, seen),
     status,
     tone: reason.tone ?? toneFor(reason, status),
+    sentence,
+    step,
+    cause,
+    ...(finding && { finding }),
+    ...(live && { live }),
+    ...(explainedBy && { explainedBy: toProblem(explainedBy, seen) }),
   };
   return { ...problem, label: reason.label ?? labelOf(problem) };
 }
 
 /**
- * Findings come in the order in which to act on them. One that comes before an outage in the same place, such as a
- * wrong address of its servers, is taken for a part of it, and so keeps its turn.
+ * Gives a finding the tone of an outage that follows it in the same place, so that it stays ahead of that outage.
+ * Findings come in the order in which to act on them: first correct the servers' address, then look at the quorum.
  */
-function withToneOfOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
+function rankedWithItsOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
   const places = datacentersIn(problem.subject);
   const isItsOutage = ({ tone, live, subject }: Problem): boolean =>
     tone === "outage" &&
@@ -129,7 +131,7 @@ function toneFor(reason: Reason, status: Mark): Tone {
 }
 
 /** Whether a whole datacenter or ring has stopped serving. One server that is off the WAN stops nothing. */
-export function isOutage({ finding, subject }: Reason): boolean {
+function isOutage({ finding, subject }: Reason): boolean {
   if (finding?.kind === "wanUnreachable" && subject?.kind === "members") return false;
   return kindRow(finding?.kind ?? "")?.isOutage === true;
 }

@@ -22,8 +22,8 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   if (finding !== undefined && isMerge(finding))
     return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
   if (subject === undefined || subject.kind === "source") {
-    const isItsApi = kind === "unheard" && pool !== undefined && isApiOf(view, pool);
-    return isItsApi || (pool === undefined && view === cluster.own);
+    if (pool === undefined) return view === cluster.own || isApiOf(cluster.own, view);
+    return kind === "unheard" && isApiOf(view, pool);
   }
 
   const isWan = view.info.poolType === "wan";

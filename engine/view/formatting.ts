@@ -1,5 +1,8 @@
 /** Formats counts, durations, times and sizes, the same on every surface. */
-import { msg } from "../base/message.ts";
+import { msg, type Message } from "../base/message.ts";
+import { titleOf } from "./findingKinds.ts";
+import { fromPublicKind } from "./publicNames.ts";
+import type { FindingRow } from "./view.ts";
 
 export { jsonText } from "../base/json.ts";
 export * from "../base/message.ts";
@@ -54,4 +57,12 @@ export function sizeText(length: number): string {
 
 export function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+export function findingTitle({
+  kind,
+  certainty,
+  sentence,
+}: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
+  return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }

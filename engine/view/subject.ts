@@ -48,3 +48,15 @@ export function distinctDatacenters(names: Iterable<string>): string[] {
 export function urlPlaceholder(datacenter: string): string {
   return `URL_OF_A_SERVER_IN_${datacenter.replace(/[^\w.-]/g, "_")}`;
 }
+
+/** Where to look for the trouble. For a link, that is the end that isn't reached: a dead datacenter looks like a cut link at first. */
+export function whereIs(subject: Subject): readonly string[] {
+  if (subject.kind === "source") return subject.datacenter ? [subject.datacenter] : [];
+  return subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
+}
+
+/** Removes the `.datacenter` that a WAN pool adds to a name. */
+export function withoutDatacenter(name: string, places: readonly string[]): string {
+  const place = places.find((each) => name.endsWith(`.${each}`));
+  return place === undefined ? name : name.slice(0, -place.length - 1);
+}

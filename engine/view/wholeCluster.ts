@@ -4,7 +4,14 @@
  */
 import { groupBy, memoize } from "../base/collections.ts";
 import { msg } from "../base/message.ts";
-import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
+import {
+  COLUMN_LIST,
+  COLUMNS,
+  pickRows,
+  textColumns,
+  type ColumnKind,
+  type MemberColumns,
+} from "./columns.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
 import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "./event.ts";
@@ -193,7 +200,9 @@ export class WholeCluster {
         if (twin !== undefined && mayBeSame(place, this.placeOf(twin))) {
           rows[id] = twin;
           const decidesState = this.addPlace(twin, place);
-          if (decidesState) copies.push({ id, row: twin, name: memberName(combined, twin) });
+          const addsFacts = FACTS.some((fact) => lacks(combined, twin, fact) && !lacks(view, id, fact));
+          if (decidesState || addsFacts)
+            copies.push({ id, row: twin, name: memberName(combined, twin), decidesState });
           continue;
         }
 
@@ -202,14 +211,14 @@ export class WholeCluster {
         takenNames.add(name);
         byName.set(fullName, count);
         this.places.set(count, [place]);
-        copies.push({ id, row: count, name });
+        copies.push({ id, row: count, name, decidesState: true });
         rows[id] = count;
         count += 1;
       }
       this.rows.set(view.info.id, rows);
 
       const accusations = view.accusations.flatMap((each) => {
-        const accused = copies.find(({ id }) => id === each.accused)?.row;
+        const accused = copies.find(({ id, decidesState }) => decidesState && id === each.accused)?.row;
         const accuser = rows[each.accuser];
         return accused === undefined || accuser === undefined ? [] : { ...each, accused, accuser };
       });
@@ -317,6 +326,33 @@ interface Copy {
   readonly id: MemberId;
   readonly row: MemberId;
   readonly name: string;
+  /** Otherwise it only fills in what the row lacks. */
+  readonly decidesState: boolean;
+}
+
+/** The columns that any source may fill. Gossip keeps only the name of a member that failed long ago, but an API has more. */
+const FACTS = ["ip", "port", "tags", "datacenter", "versions", "release", "pod"] as const;
+type Fact = (typeof FACTS)[number];
+
+function lacks({ columns, strings, tagSets }: PoolView, id: MemberId, fact: Fact): boolean {
+  const { holds, width = 1 }: ColumnKind = COLUMNS[fact];
+  const value = columns[fact][width * id] ?? 0;
+  if (holds === "text") return !strings[value];
+  return holds === "tagSet" ? !tagSets[value]?.length : value === 0;
+}
+
+/** Whether a column of the row keeps its value in `view`, instead of getting that of the copy from `other`. */
+function keepsValue(
+  view: PoolView,
+  other: PoolView,
+  { id, row, decidesState }: Copy,
+  column: string,
+): boolean {
+  if (row >= view.count) return false;
+
+  const fact = FACTS.find((each) => each === column);
+  if (fact === undefined) return !decidesState;
+  return !lacks(view, row, fact) && (!decidesState || lacks(other, id, fact));
 }
 
 /** Copies members of `other` into `view`. Its strings and tag sets are appended, so their ids shift. */
@@ -338,6 +374,14 @@ function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], coun
     columns.datacenter[at] = nameId + 1;
   });
   columns.tags.set(columns.tags.map((tagSetId) => view.tagSets.length + tagSetId));
+
+  for (const [column, { width = 1 }] of COLUMN_LIST)
+    for (const [at, copy] of copies.entries())
+      if (keepsValue(view, other, copy, column))
+        columns[column].set(
+          view.columns[column].subarray(width * copy.row, width * (copy.row + 1)),
+          width * at,
+        );
 
   return applyDelta(view, {
     revision: view.revision + 1,

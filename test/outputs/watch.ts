@@ -20,7 +20,7 @@ const TIMEOUT = { kind: "timeout", message: "No answer in time.", advice: "Check
 export function readAll({ own, others }: Readings, compared: readonly FindingRow[]): LiveReadings {
   const main = sessionOf(addressOf(own), own);
   const parts = others.map((view) => sessionOf(addressOf(view), view));
-  const watch = new ClusterWatch(hostOf([main, ...parts], [], {}), () => own.atMs);
+  const watch = new ClusterWatch(hostOf([main, ...parts]), () => own.atMs);
   return watch.read({ main, parts, compared }).readings;
 }
 
@@ -38,10 +38,10 @@ export async function readFederation(
   return cluster.readings;
 }
 
-function hostOf(
+export function hostOf(
   sessions: Session[],
-  reachable: readonly PoolView[],
-  obstacles: Obstacles,
+  reachable: readonly PoolView[] = [],
+  obstacles: Obstacles = {},
 ): SessionHost<Session> {
   const viewAt = ({ poolType, datacenter }: PoolAddress): PoolView | undefined =>
     reachable.find(

@@ -60,10 +60,16 @@ export function examineText(
   if (!hasText && start === undefined) open.push({ kind: "gap", sentence: msg`No text was given.` });
 
   const shown = hasText ? headline(given, namesIn(given.evidence, "failed").length) : (start?.lines[0] ?? "");
+  const gaps = [...excerpts, ...questions, ...unproved];
+  const pasted = {
+    hasList: given.evidence.lists.some(({ members }) => members.length > 0),
+    allClear: shown,
+    clue: gaps.find(({ step }) => step !== undefined)?.what,
+  };
   return {
-    gaps: [...excerpts, ...questions, ...unproved],
+    gaps,
     shown,
-    examined: toExamined(examination, [...open, ...(start?.reasons ?? [])]),
+    examined: { ...toExamined(examination, [...open, ...(start?.reasons ?? [])]), pasted },
   };
 }
 

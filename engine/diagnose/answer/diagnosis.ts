@@ -3,12 +3,13 @@ import type { Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
-import type { Examined } from "../../view/report/inputs.ts";
+import { isMerge } from "../../view/findingKinds.ts";
+import type { Examined, Hints } from "../../view/report/inputs.ts";
 import { toDiagnoseVerdict } from "../../view/report/released.ts";
 import type { Report } from "../../view/report/report.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
-import { isInLane, type Lane } from "../census/sides.ts";
+import { isInLane, namesOfSelected, type Lane } from "../census/sides.ts";
 import { joinEvidence, type Evidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
 import { isPresent } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
@@ -34,7 +35,10 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
 
 export interface Diagnosis {
   readonly examined: Examined;
+  readonly hints: Hints;
   readonly report: Report;
+  /** The groups that only the user can declare to be one pool or two. */
+  readonly question: PoolCensus["question"];
   /** What was proved about the members that run. It may hold although others are down. */
   readonly allClear: Message | undefined;
   readonly program: ProductId;
@@ -87,17 +91,28 @@ export function diagnoseRead(
   const start = startFiles.length === 0 ? undefined : nextStart(startFiles, lanes, presentIn(evidence));
 
   const { examined, gaps, shown } = examineText({ ...pools, texts, censuses, history }, examination, start);
-  const report = makeReport({ examined });
+  const sides = sidesOf(pools, findings);
+  const question = openQuestion(censuses, findings);
+  const hints = {
+    sides: namesOfSelected(
+      question?.sides ?? sides ?? [],
+      censuses.flatMap(({ pool }) => pool.members),
+    ),
+  };
+
+  const report = makeReport({ examined }, hints);
   return {
     examined,
+    hints,
     report,
+    question,
     allClear: toDiagnoseVerdict(report) === "apart" ? shown : undefined,
     gaps,
     nextStart: start,
     program: pools.program,
     findings,
     censuses,
-    sides: sidesOf(pools, findings),
+    sides,
     hasReadableList: lists.length > 0 && lists.every(({ coverage }) => coverage.unread.length === 0),
     isExcerpt: !logs.some(({ hasStart }) => hasStart),
     warnings,
@@ -113,6 +128,12 @@ export function diagnoseRead(
     unreadCount: texts.reduce((sum, { unreadCount }) => sum + unreadCount, 0),
     cutOff: texts.flatMap(({ name, isCutOff }) => (isCutOff ? [name] : [])),
   };
+}
+
+/** The first question with two sides. Once a merge is likely, the next command is the runbook, and no answer. */
+function openQuestion(censuses: readonly PoolCensus[], findings: readonly Finding[]): PoolCensus["question"] {
+  const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
+  return isAnswered ? undefined : censuses.find(({ question }) => question?.sides.length)?.question;
 }
 
 function presentIn({ lists }: Evidence): ReadonlySet<string> {

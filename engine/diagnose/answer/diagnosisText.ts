@@ -19,17 +19,20 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { CensusView } from "../../view/census.ts";
-import { isMerge, titleOf } from "../../view/findingKinds.ts";
-import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
-import { hasProblem, reportDocument, type Report } from "../../view/report/report.ts";
-import { uncheckedBy } from "../../view/report/unchecked.ts";
-import { namesOfSelected } from "../census/sides.ts";
+import { findingTitle } from "../../view/formatting.ts";
+import {
+  explainedBlocks,
+  hasProblem,
+  reportDocument,
+  type Problem,
+  type Report,
+} from "../../view/report/report.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "../model/checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { quotesOutside, wordsOf } from "../steps/effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "../model/finding.ts";
-import { asSentence, findingBlocks, findingTitle } from "../steps/findingText.ts";
+import { asSentence, findingBlocks } from "../steps/findingText.ts";
 import type { Gap } from "./gaps.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 
@@ -50,20 +53,26 @@ export function diagnosisMarkdown(diagnosis: Diagnosis): string {
 /** The first finding or the open question, so that `explain` begins as `diagnose` does. May be empty. */
 export function firstAnswer(diagnosis: Diagnosis): Document {
   const [first] = diagnosis.findings;
-  const { status, headline } = ofLogs(diagnosis).report;
+  const { status, headline } = diagnosis.report;
   if (first !== undefined)
     return [[marked(status, findingTitle(first)), rows([[t`Do first`, first.firstStep]])]];
-  return openQuestion(diagnosis) === undefined ? [] : [marked(status, headline)];
+  return diagnosis.question === undefined ? [] : [marked(status, headline)];
 }
 
 /** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
-  const { report, why } = diagnosis.read.lists > 0 ? ofLists(diagnosis, files) : ofLogs(diagnosis);
+  const { examined, hints, read } = diagnosis;
+  const hasList = read.lists > 0;
+  const report = makeReport(
+    { examined },
+    { ...hints, source: hasList ? files.map(quoteIfNeeded).join(" ") : "" },
+  );
+  const why = hasList ? evidenceBesideLists(diagnosis) : evidenceInLogs(diagnosis);
   const [headline = [], checks = [], ...step] = reportDocument(withExplanation(report, diagnosis));
 
   return [
     headline,
-    checks,
+    hasList ? checks : [],
     detail(...why, pastTrouble(diagnosis)),
     ...step,
     ...(isVerbose ? details(diagnosis, files) : [paragraph(mayBeHidden(diagnosis))]),
@@ -71,71 +80,32 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
   ];
 }
 
-interface Answer {
-  readonly report: Report;
-  readonly why: readonly Message[];
-}
-
-/** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
-function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
-  const { examined, findings } = diagnosis;
-  const selectors = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides ?? [];
-  const sides = namesOfSelected(
-    selectors,
-    diagnosis.censuses.flatMap(({ pool }) => pool.members),
-  );
-  const report = makeReport({ examined }, { sides, source: files.map(quoteIfNeeded).join(" ") });
-
-  const [first] = report.problems;
-  const logged = findings.find(({ loggedIn }) => loggedIn !== undefined);
-
-  let { headline } = report;
-  if (logged?.loggedIn !== undefined && first?.finding?.id === logged.id && !isMerge(logged))
-    headline = msg`${logged.loggedIn}: ${titleOf(logged.kind)} (${CERTAINTY_TEXTS[logged.certainty]})`;
-  else if (first?.kind === "gap" && first.status === "warning") headline = first.sentence;
-
-  return {
-    report: { ...report, headline },
-    why: logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []),
-  };
+/** The lines of a log that was given along with member lists. */
+function evidenceBesideLists(diagnosis: Diagnosis): readonly Message[] {
+  const logged = diagnosis.findings.find(({ loggedIn }) => loggedIn !== undefined);
+  return logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []);
 }
 
 const OTHERS_MAX = 2;
 
-/** A log has no rows, because it doesn't show the cluster. */
-function ofLogs(diagnosis: Diagnosis): Answer {
-  const { examined, allClear = "", findings } = diagnosis;
-  // Beside a finding, what a log leaves open and whom it saw fail would only distract.
-  const onlyFindings = {
-    ...examined,
-    seen: { ...examined.seen, down: [] },
-    gaps: examined.gaps.filter(({ kind }) => kind !== "failed" && kind !== "gap"),
-  };
-  const report = {
-    ...(findings.length > 0 ? makeReport({ examined: onlyFindings }) : diagnosis.report),
-    rows: [],
-  };
-  const explained = explainedGap(diagnosis)?.what;
+/** The lines behind the headline, and the next problems. They take the place of the rows, which a log can't fill. */
+function evidenceInLogs(diagnosis: Diagnosis): readonly Message[] {
+  const { report, findings } = diagnosis;
   const [first, ...rest] = report.problems;
-  const others = rest.filter(({ sentence }) => first?.kind !== "failed" || sentence !== explained);
-
-  // "Nothing wrong in these 80 lines."
-  if (first === undefined) {
-    const headline = joinMessages([allClear, uncheckedBy(report.seen).sentence]);
-    return { report: { ...report, status: "unchecked", headline }, why: pastFailure(diagnosis) };
-  }
+  if (first === undefined) return pastFailure(diagnosis);
 
   const finding = findings.find(({ id }) => id === first.finding?.id);
-  const isOpen = (first.status === "unchecked" && first.sentence !== explained) || first.kind === "question";
-  const withoutFinding = isOpen ? msg`Can't tell: ${first.sentence}` : first.sentence;
-  return {
-    report: { ...report, status: first.status, headline: finding ? findingTitle(finding) : withoutFinding },
-    why: [
-      ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? [whatWasRead(diagnosis)])),
-      ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
-      others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
-    ],
-  };
+  const isInStep = ({ sentence }: Problem): boolean =>
+    first.kind === "failed" && sentence === explainedGap(diagnosis)?.what;
+  // Beside a finding, only `--verbose` lists what a log leaves open.
+  const others = rest.filter((problem) =>
+    findings.length > 0 ? problem.kind !== "gap" : !isInStep(problem),
+  );
+  return [
+    ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? [whatWasRead(diagnosis)])),
+    ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
+    others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
+  ];
 }
 
 /** A member that failed and came back leaves no problem open, but it may be why these lines were picked. */
@@ -199,7 +169,7 @@ function details(diagnosis: Diagnosis, files: readonly string[]): Document {
     read,
   } = diagnosis;
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
-  const question = openQuestion(diagnosis)?.question;
+  const question = diagnosis.question;
 
   const questions = new Set(censuses.map((census) => census.question?.sentence));
   const missing = gaps.flatMap(({ kind, what }) => (questions.has(what) || kind === "warning" ? [] : [what]));
@@ -213,6 +183,7 @@ function details(diagnosis: Diagnosis, files: readonly string[]): Document {
     paragraph(read.lists > 0 ? allClear : ""),
     paragraph(findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "")),
     ...findings.map((finding) => withChecks(finding, finding === surestMerge(findings) ? confirm : [])),
+    ...explainedBlocks(diagnosis.report),
     ...censusSection(diagnosis),
     ...section(title(t`In the log`), logged),
     ...section(
@@ -225,12 +196,6 @@ function details(diagnosis: Diagnosis, files: readonly string[]): Document {
 }
 
 const WARNINGS_MAX = 10;
-
-/** The census whose question is still open. A finding that is at least likely has answered it. */
-function openQuestion({ censuses, findings }: Diagnosis): Diagnosis["censuses"][number] | undefined {
-  const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
-  return isAnswered ? undefined : censuses.find(({ question }) => question?.sides.length);
-}
 
 const CENSUSES_MAX = 4;
 
@@ -296,7 +261,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const { report, findings, sides, hasReadableList, gaps } = diagnosis;
   const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
 
-  const question = openQuestion(diagnosis)?.question;
+  const question = diagnosis.question;
   if (question !== undefined)
     return [
       ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),

@@ -43,6 +43,7 @@ export function toExamined({ all, findings, servers }: Examination, gaps: readon
     findings: findings.map((finding) => ({
       ...toPlain(finding),
       isByLooks: finding.isByLooks,
+      loggedIn: finding.loggedIn,
     })),
     seen,
     gaps: [...questions, ...countedAsFailed(all), ...gaps],

@@ -15,6 +15,8 @@ interface Rule {
   readonly onlyItsMembers?: true;
   /** Hides only findings whose detector has named this as another reading of its evidence. */
   readonly onlyIfMayBe?: Facts["mayBe"];
+  /** Applies only if this finding has that scope. */
+  readonly onlyInScope?: Facts["scope"];
   readonly atLeast?: Certainty;
   readonly atMost?: Certainty;
 }
@@ -146,7 +148,12 @@ export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>>
   notFollowing: [EFFECTS, ofItsMembers(...UNRELIABLE)],
   serversDown: [EFFECTS, ofItsMembers(...UNRELIABLE)],
   networkDown: [EFFECTS, ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
-  cutOff: [EFFECTS, SPLIT, ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
+  // The others' states are in doubt only if they were counted from the list of the member that is cut off.
+  cutOff: [
+    EFFECTS,
+    { ...SPLIT, onlyInScope: "datacenter" },
+    ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN),
+  ],
   crashLoop: [EFFECTS, ofItsMembers("unreachableAddress", ...APART)],
   vanished: [EFFECTS, ofItsMembers(...UNRELIABLE)],
   // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
@@ -199,15 +206,24 @@ export function withoutSuperseded(candidates: readonly Candidate[]): Candidate[]
   );
 }
 
-type Ranked = Pick<Candidate, "kind" | "certainty" | "isEffect" | "mayBe">;
+type Ranked = Pick<Candidate, "kind" | "certainty" | "isEffect" | "mayBe" | "scope">;
 
 /** Whether `winner` hides `loser`: as a whole, or as far as it follows from the winner's members. */
 export function supersedes(winner: Ranked, loser: Ranked, extent: "whole" | "itsMembers" = "whole"): boolean {
   return (SUPERSEDES[winner.kind] ?? []).some(
-    ({ kinds, onlyEffects, onlyIfMayBe, onlyItsMembers, atLeast = "possible", atMost = "certain" }) =>
+    ({
+      kinds,
+      onlyEffects,
+      onlyIfMayBe,
+      onlyInScope,
+      onlyItsMembers,
+      atLeast = "possible",
+      atMost = "certain",
+    }) =>
       kinds.includes(loser.kind) &&
       extent === (onlyItsMembers ? "itsMembers" : "whole") &&
       (onlyIfMayBe === undefined || loser.mayBe === onlyIfMayBe) &&
+      (onlyInScope === undefined || winner.scope === onlyInScope) &&
       (!onlyEffects || (loser.isEffect && !winner.isEffect)) &&
       compareCertainty(winner, { certainty: atLeast }) <= 0 &&
       compareCertainty(loser, { certainty: atMost }) >= 0,

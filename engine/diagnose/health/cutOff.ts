@@ -80,8 +80,12 @@ export function excluded(tally: Tally): Found[] {
 }
 
 export function cutOff(tally: Tally, member: string, evidence: Message): Found {
+  const hasOwnListCounted = tally
+    .all("states")
+    .some(({ members }) => members.some((each) => each.name === member && isPresent(each)));
   return {
     kind: "cutOff",
+    ...(hasOwnListCounted && { scope: "datacenter" }),
     certainty: "likely",
     members: [member],
     sentence: msg`${tally.described([member])} runs, but is probably cut off from all other members.`,

@@ -2,20 +2,10 @@
 import { rows, title, type Block, type Text } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/commandWords.ts";
-import { titleOf } from "../../view/findingKinds.ts";
-import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
+import { capital, findingTitle } from "../../view/formatting.ts";
 import { mayBeOnePool } from "../../view/meant.ts";
-import { fromPublicKind } from "../../view/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { FindingRow } from "../../view/view.ts";
-
-export function findingTitle({
-  kind,
-  certainty,
-  sentence,
-}: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
-}
 
 type PrintedFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "evidence" | "firstStep">;
 

@@ -8,7 +8,7 @@ import { countLinks } from "../../diagnose/evidence/linkTrial.ts";
 import { examine, toExamined } from "../../diagnose/examine/examine.ts";
 import { isWanCut, type Finding } from "../../diagnose/model/finding.ts";
 import { wanAddressOf } from "../../view/federation.ts";
-import { hasTwoSides } from "../../view/findingKinds.ts";
+import { hasTwoSides, KINDS } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Examined } from "../../view/report/inputs.ts";
 import { leaderSentences } from "../../view/servers.ts";
@@ -90,7 +90,7 @@ export function pingRun(
   const examination = examineResults(results);
   const { findings: found, servers } = examination;
   const missed = isComplete ? unexplained(results, peers, pairs) : [];
-  const symptoms = found.length === 0 ? missed : [];
+  const symptoms = isComplete ? unexplained(results, withoutFinding(peers, found), pairs) : [];
   const gaps = [
     ...(isComplete ? [] : [gap(msg`The check was stopped before it had sent all its requests.`, UNPINGED)]),
     ...notChecked(results, peers, found),
@@ -122,6 +122,17 @@ export function pingRun(
     pairsTried,
     cost,
   };
+}
+
+/** The members whose missed pings no finding accounts for. One about the network as a whole accounts for all. */
+function withoutFinding(peers: readonly Peer[], findings: readonly Finding[]): Peer[] {
+  const isAboutAll = ({ kind, subject, members }: Finding): boolean =>
+    !["servers", "leader"].includes(KINDS[kind].check) &&
+    (subject.kind !== "members" || members.length === 0);
+  if (findings.some(isAboutAll)) return [];
+
+  const named = new Set(findings.flatMap(({ members }) => members.map(({ name }) => name)));
+  return peers.filter(({ name }) => !named.has(name));
 }
 
 /** What a WAN pool shows about its links. That this machine doesn't reach a server is no part of it. */

@@ -3,6 +3,7 @@
  * key and IP ranges. Each is listed once it has answered.
  */
 import { t } from "../../base/message.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
 import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/federation.ts";
 import { roleOf } from "../../view/role.ts";
@@ -249,7 +250,7 @@ function whyNotAsked({ ranges }: Unread): PoolProblem {
     : {
         kind: "refused",
         message: t`No server is in the IP ranges that you allowed.`,
-        advice: t`Add --cidr ${ranges.join(",")}.`,
+        advice: t`To allow them, ${withValues(CLI.addCidr, ranges.join(","))}.`,
       };
 }
 

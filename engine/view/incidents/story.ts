@@ -12,7 +12,8 @@ import { durationText } from "../formatting.ts";
 import type { Check } from "../report/parts.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
-import { isOutage, isSame, symptomOf, withoutDatacenter, type Symptom } from "./symptom.ts";
+import { withoutDatacenter } from "../subject.ts";
+import { isOutage, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
   inherit,
   opensIncident,

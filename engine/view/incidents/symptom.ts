@@ -2,7 +2,7 @@
 import { forbidsCut, isAboutHealth, kindRow } from "../findingKinds.ts";
 import { placesOf } from "../report/places.ts";
 import type { Problem } from "../report/report.ts";
-import { areOneCut, type Subject } from "../subject.ts";
+import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../subject.ts";
 
 /**
  * `nearMerge`: pools may merge at any moment. `servers`: a datacenter's servers, its leader or its links.
@@ -39,11 +39,6 @@ export function symptomOf(problem: Problem): Symptom {
     harms: [],
   };
   return { ...symptom, harms: harmsOf(problem, symptom) };
-}
-
-export function withoutDatacenter(name: string, places: readonly string[]): string {
-  const place = places.find((each) => name.endsWith(`.${each}`));
-  return place === undefined ? name : name.slice(0, -place.length - 1);
 }
 
 function topicOf(problem: Problem): Topic {
@@ -101,12 +96,13 @@ export function isOutage({ harms, subject }: Symptom): boolean {
 /** Whether it costs something that none of the others does. Nothing is worse than an outage in the same place. */
 export function isWorse(symptom: Symptom, others: readonly Symptom[]): boolean {
   const known = others.flatMap(({ harms }) => harms);
-  if (known.includes(outageIn(whereIs(symptom).join()))) return false;
+  if (known.includes(outageIn(whereIs(symptom.subject).join()))) return false;
   return symptom.harms.some((harm) => !known.includes(harm));
 }
 
 export function isSame(a: Symptom, b: Symptom): boolean {
-  const keyOf = (each: Symptom): string => JSON.stringify([each.kind, whereIs(each), each.names, each.harms]);
+  const keyOf = (each: Symptom): string =>
+    JSON.stringify([each.kind, whereIs(each.subject), each.names, each.harms]);
   return (
     a.kind === b.kind &&
     keyOf(a) === keyOf(b) &&
@@ -139,32 +135,13 @@ function isOneMerge(known: Symptom, next: Symptom): boolean {
   return sides.length > 1 || !areBothListed || shareNames(known, next) || next.names.length === NAMES_MAX;
 }
 
-/**
- * Whether `next` is to be expected while `known` lasts: in a datacenter that is down, clients fail and its pool gives no
- * list; and a dead server's API doesn't answer. It becomes an incident only if it outlasts that.
- */
-export function explains(known: Symptom, next: Symptom): boolean {
-  if (next.kind === "silent" || (next.topic !== "blind" && next.topic !== "members")) return false;
-  if (known.topic !== "servers" || !arePlacedAlike(known, next)) return false;
-
-  // Behind a cut link, clients still reach their own servers.
-  if (next.topic === "members") return isOutage(known) && !known.harms.includes("cut");
-  return isOutage(known) || shareNames(known, next);
-}
-
 function shareNames(a: Symptom, b: Symptom): boolean {
   return a.names.some((name) => b.names.includes(name));
 }
 
 /** What has no place may be anywhere. */
 export function arePlacedAlike(a: Symptom, b: Symptom): boolean {
-  const here = whereIs(a);
-  const there = whereIs(b);
+  const here = whereIs(a.subject);
+  const there = whereIs(b.subject);
   return here.length === 0 || there.length === 0 || here.some((place) => there.includes(place));
-}
-
-/** Of a link, the end that isn't reached: a datacenter that is down looks like a cut link at first. */
-function whereIs({ subject }: Symptom): readonly string[] {
-  if (subject.kind === "source") return subject.datacenter ? [subject.datacenter] : [];
-  return subject.kind === "link" ? subject.between.slice(1) : placesOf(subject);
 }

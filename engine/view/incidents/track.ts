@@ -13,7 +13,7 @@ import type { Check } from "../report/parts.ts";
 import type { Problem, Report } from "../report/report.ts";
 import { readingsBehind, recoveryOf, type Reading } from "./recovery.ts";
 import {
-  explains,
+  arePlacedAlike,
   isOneTrouble,
   isOutage,
   isSame,
@@ -97,7 +97,8 @@ export function track(
     if (incidents.some(({ symptoms }) => symptoms.some((known) => isSame(known, symptom)))) continue;
 
     const own = incidents.find((incident) => belongsTo(incident, symptom));
-    if (own === undefined && isExplained(symptom, incidents)) continue;
+    if (own === undefined && (isExplained(problem, incidents) || isAftermath(symptom, incidents, report)))
+      continue;
 
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
@@ -151,13 +152,18 @@ export function inherit(tracking: Tracking, incidents: readonly Incident[]): Tra
   return { ...tracking, open: [...tracking.open, ...inherited] };
 }
 
-/** Every error does, any merge that is at least likely, and the loss of a source. */
+/** Every error does, any merge that is at least likely, and a source that doesn't answer. */
 export function opensIncident(
-  { kind, status, check, finding }: Problem,
+  { kind, subkind, status, check, finding }: Problem,
   rowsRead: readonly Check[] = [],
 ): boolean {
   if (status === "unchecked")
-    return kind === "silent" || kind === "unheard" || (kind !== "waiting" && rowsRead.includes(check));
+    return (
+      kind === "silent" ||
+      kind === "unheard" ||
+      subkind === "unreached" ||
+      (kind !== "waiting" && rowsRead.includes(check))
+    );
   return status === "error" || (kind === "merge" && finding?.certainty !== "possible");
 }
 
@@ -170,10 +176,18 @@ function belongsTo({ symptoms }: Incident, symptom: Symptom): boolean {
   return symptoms.some((known) => isOneTrouble(known, symptom));
 }
 
-function isExplained(symptom: Symptom, incidents: readonly Incident[]): boolean {
-  return incidents
-    .filter(({ unreadSinceMs }) => unreadSinceMs === undefined)
-    .some(({ symptoms }) => symptoms.some((known) => explains(known, symptom)));
+/** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. */
+function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
+  return explainedBy !== undefined && incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
+}
+
+/** Whether an outage in the same place has only just ended. Its clients and our sources need time to catch up. */
+function isAftermath(symptom: Symptom, incidents: readonly Incident[], report: Report): boolean {
+  if (symptom.topic !== "members" && symptom.topic !== "blind") return false;
+  return incidents.some(({ symptoms }) => {
+    const outages = symptoms.filter((known) => isOutage(known) && arePlacedAlike(known, symptom));
+    return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
+  });
 }
 
 function waitFor(

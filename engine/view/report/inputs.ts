@@ -18,7 +18,7 @@ export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
 /** What rules out an all-clear without a finding: mostly something that wasn't read, or a question to the user. */
 export interface Gap {
   readonly kind: ProblemKind;
-  readonly subkind?: Subkind;
+  readonly subkind?: Subkind | undefined;
   readonly sentence: Message;
   /** A few words for it, if its kind has none. */
   readonly label?: Message;

@@ -46,8 +46,12 @@ export const PROBLEM_KINDS = [
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 
-/** Finer kinds, for problems that JSON only calls a `gap` or a `doubt`. */
+/** Finer kinds, for problems that share their name in JSON with others. */
 export type Subkind =
+  /** A `wanUnreachable` that is about a whole datacenter or a link, and not about single servers. */
+  | "datacenterCut"
+  /** A `split` that only two members' lists show: each has the other as failed. */
+  | "disagreement"
   /** A source is being asked for the first time. */
   | "awaited"
   /** A source was asked, and has never answered. */

@@ -91,9 +91,9 @@ export function liveAmong(problems: readonly Problem[]): LiveProblem[] {
   return problems.filter((problem): problem is LiveProblem => problem.live !== undefined);
 }
 
-/** The findings besides the headline's. Those that it explains stay under their checks. */
-export function otherFindings({ problems: [lead, ...rest], notes }: Report): LiveProblem[] {
-  return liveAmong([...rest.filter(({ explainedBy }) => explainedBy !== lead), ...notes]);
+/** The findings besides the headline's. Those that another explains stay under their checks. */
+export function otherFindings({ problems: [, ...rest], notes }: Report): LiveProblem[] {
+  return liveAmong([...rest.filter(({ explainedBy }) => explainedBy === undefined), ...notes]);
 }
 
 /** Whether it comes from comparing two observed pools. Then it has no sides, and no command can look it up. */

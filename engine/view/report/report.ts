@@ -53,7 +53,7 @@ export type Tone = (typeof TONES)[number];
 
 export interface Problem extends Effect {
   readonly kind: ProblemKind;
-  readonly subkind?: Subkind;
+  readonly subkind?: Subkind | undefined;
   readonly subject: Subject;
   readonly tone: Tone;
   /** A few words, such as `Quorum lost in ams` or `web-7 failed`. */

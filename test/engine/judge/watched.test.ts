@@ -59,17 +59,34 @@ it("counts a server once that failed before observing began, and so has no tags"
   expect(names(wholeOf(lan, wan))).toBe("east-s1 old");
 });
 
+it.each(["failed", "left"])(
+  "fills in what gossip has forgotten from an API that lists the member as %s",
+  (state) => {
+    const guest = poolOf("lan", { east: "east-s1", "": "east-c1:failed" });
+    guest.columns.ip[1] = guest.columns.port[1] = guest.columns.tags[1] = 0;
+    const api = askedAt(poolOf("lan", { east: `east-s1 east-c1:${state}` }), "east-s1", "api");
+
+    const { view } = wholeOf(guest, api);
+    expect(memberRow(view, 1)).toEqual({ ...memberRow(api, 1), state: "failed" });
+    expect(memberRow(guest, 1)).not.toEqual(memberRow(view, 1));
+  },
+);
+
 it("keeps servers of one name apart if their node ids differ", () => {
   expect(wholeOf(EAST, namesakeOf(poolOf("wan", { east: "east-s1" }))).view.count).toBe(4);
 });
 
 it("has each finding once, but drops none that names other members or is surer", () => {
   const lan = withFinding(EAST, "slowMember", /east-s1/);
-  const count = (name: RegExp, certainty: "likely" | "certain" = "likely"): number =>
-    findingsIn(reportOn(lan, withFinding(WAN, "slowMember", name, { certainty }))).length;
-  expect([count(/east-s1/), count(/east-s2/), count(/-s1/), count(/east-s1/, "certain")]).toEqual([
-    1, 2, 2, 2,
-  ]);
+  const kept = (name: RegExp, certainty: "likely" | "certain" = "likely"): string[] =>
+    findingsIn(reportOn(lan, withFinding(WAN, "slowMember", name, { certainty }))).map(
+      (finding) => `${finding.members.join()} ${finding.certainty}`,
+    );
+  expect(kept(/east-s1/)).toEqual(["east-s1 likely"]);
+  expect(kept(/east-s2/)).toEqual(["east-s1 likely", "east-s2 likely"]);
+  expect(kept(/-s1/)).toEqual(["east-s1,west-s1.west likely"]);
+  expect(kept(/east-s1/, "certain")).toEqual(["east-s1 certain"]);
+
   const wan = withFinding(WAN, "wanUnreachable", /west/);
   const whole = wholeOf(EAST, wan);
   expect(whole.view.findings.map(({ members }) => members)).toEqual([[3, 4]]);

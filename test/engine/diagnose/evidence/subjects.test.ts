@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { aboutDatacenter } from "../../../../engine/diagnose/evidence/subjects.ts";
 import type { Candidate } from "../../../../engine/diagnose/model/finding.ts";
-import { chooseStep, supersedes, withFirstSteps } from "../../../../engine/diagnose/examine/supersedes.ts";
+import { supersedes, withoutSuperseded } from "../../../../engine/diagnose/examine/supersedes.ts";
+import { chooseStep } from "../../../../engine/diagnose/steps/firstStep.ts";
 import {
   CERTAINTIES,
   FINDING_KINDS,
@@ -42,7 +43,7 @@ it("lets nothing hide a finding about another datacenter", () => {
   const inFra = candidatesIn("fra");
   for (const winner of candidatesIn("ams"))
     for (const loser of inFra.filter((each) => supersedes(winner, each)))
-      expect(withFirstSteps([winner, loser])).toHaveLength(2);
+      expect(withoutSuperseded([winner, loser])).toHaveLength(2);
 });
 
 it("keeps two outages apart whose servers have the same names, and aims each step at its own", () => {

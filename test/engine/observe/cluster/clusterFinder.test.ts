@@ -1,8 +1,10 @@
 import { expect, it } from "vitest";
+import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
 import type { PoolView } from "../../../../engine/view/view.ts";
 import { ClusterFinder, namedIn } from "../../../../engine/observe/cluster/clusterFinder.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
+import { hostOf } from "../../../outputs/watch.ts";
 import { askedAt, namesakeOf, poolOf } from "../../../webview/overview/scenes.ts";
 import { idleSession, KNOWN_POOL } from "../../../extension/samplePool.ts";
 
@@ -38,7 +40,8 @@ it("a LAN pool, its WAN pool and an API are one row, whichever came first", () =
 it("two datacenters of a federation are one row", () => {
   const sessions = [EAST, WAN, poolOf("lan", { west: "west-s1" })].map((view) => observing(view));
   expect(rows(sessions)).toEqual(["east LAN + west LAN + east WAN"]);
-  expect(new ClusterFinder().find(sessions, EAST.atMs).map(({ whole }) => whole?.view.count)).toEqual([3]);
+  const watch = new ClusterWatch(hostOf(sessions), () => EAST.atMs);
+  expect(watch.clusters().map(({ whole }) => whole?.view.count)).toEqual([3]);
 });
 
 it.each<[string, PoolView, Partial<KnownPool>]>([

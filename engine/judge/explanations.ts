@@ -1,0 +1,101 @@
+/** The one table of which problem explains which. `explain.ts` applies it. */
+import { MERGE_KINDS, type MergeKind } from "../view/findingKinds.ts";
+import type { ReasonKind } from "./reason.ts";
+import type { Shared } from "./sharedSubjects.ts";
+
+export interface Explanation {
+  readonly causes: readonly ReasonKind[];
+  /** A merge is never an effect. */
+  readonly effects: readonly Exclude<ReasonKind, MergeKind | "merge" | "pastMerge">[];
+  /** What the subjects of the two must have in common. */
+  readonly share: Shared;
+  /** By default, a finding explains nothing while it is only possible. */
+  readonly evenIfPossible?: true;
+  /** The effect still marks its row, but opens no incident. By default, only `--verbose` shows it. */
+  readonly keepsRow?: true;
+}
+
+const LEADERLESS = ["quorumLost", "noLeader"] as const;
+const WRITES_FAIL = ["leaderUnreachable", "commitsStalled", "repeatedElections"] as const;
+const OUTAGES = [...LEADERLESS, ...WRITES_FAIL, "datacenterCut"] as const;
+const SERVERS_GONE = ["serversDown", "serverCrashed", "serverLeft", "networkDown", "raftStranger"] as const;
+const STATES = ["failed", "suspect", "returned", "serverCrashed", "serverLeft", "offWan"] as const;
+const KEPT_OUT = ["cutOff", "crashLoop", "missingKey", "unreachableAddress"] as const;
+const LOST_PINGS = [
+  "slowMember",
+  "highLatency",
+  "packetLoss",
+  "udpBlocked",
+  "tcpBlocked",
+  "largePacketsDropped",
+  "linkCut",
+  "flapping",
+  "nameConflict",
+  "wanUnreachable",
+] as const;
+
+/** The rows apply in this order. A problem that one row has explained is no cause in later rows. */
+export const EXPLANATIONS: readonly Explanation[] = [
+  // sfo is cut off. The others miss its servers, and it accuses all of theirs.
+  { causes: ["datacenterCut"], effects: STATES, share: "accusation", evenIfPossible: true },
+  { causes: ["datacenterCut"], effects: ["disagreement", "unsteady"], share: "pool", evenIfPossible: true },
+  {
+    causes: ["datacenterCut", "wanUnreachable"],
+    effects: ["serversDown", ...LEADERLESS],
+    share: "membersInPool",
+  },
+
+  // An unhealthy member accuses healthy ones.
+  {
+    causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGE_KINDS, "split", "disagreement"],
+    effects: ["unsteady"],
+    share: "pool",
+  },
+
+  // A server runs at home, and is alone only in the WAN pool.
+  { causes: ["offWan"], effects: ["cutOff"], share: "membersInPool" },
+
+  // Pings show why an API lists members as failed.
+  { causes: [...KEPT_OUT, "networkDown"], effects: ["serversDown"], share: "membersInPool" },
+  { causes: ["split"], effects: ["serversDown", "networkDown", "clientsDown"], share: "pool" },
+
+  // Without a quorum there is no leader, and without a leader no write.
+  { causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" },
+  { causes: OUTAGES, effects: ["election"], share: "datacenter", evenIfPossible: true },
+  { causes: LEADERLESS, effects: WRITES_FAIL, share: "datacenter", keepsRow: true },
+  {
+    causes: [
+      ...OUTAGES,
+      ...SERVERS_GONE,
+      ...KEPT_OUT,
+      ...MERGE_KINDS,
+      "split",
+      "splitRaft",
+      "notJoined",
+      "offWan",
+    ],
+    effects: ["fewServers"],
+    share: "datacenter",
+    evenIfPossible: true,
+  },
+
+  // Requests to a datacenter that is cut off or down fail. They in turn settle a doubt about that link.
+  { causes: OUTAGES, effects: ["requestFailed"], share: "route", evenIfPossible: true },
+  { causes: ["forwardingFails"], effects: ["requestFailed"], share: "route" },
+  { causes: ["datacenterCut"], effects: ["forwardingFails"], share: "link" },
+  { causes: [...LEADERLESS, ...WRITES_FAIL], effects: ["forwardingFails"], share: "datacenter" },
+  { causes: ["forwardingFails"], effects: ["datacenterCut"], share: "link" },
+
+  // A merge answers the question whether two groups are one pool.
+  { causes: MERGE_KINDS, effects: ["question"], share: "datacenter", evenIfPossible: true },
+
+  // A datacenter that is down gives no list, and loses its clients. A dead server's API doesn't answer.
+  {
+    causes: [...OUTAGES, "election", "split"],
+    effects: ["unheard", "unreached", "incomplete", "gap"],
+    share: "source",
+    keepsRow: true,
+  },
+  { causes: ["serversDown"], effects: ["unheard"], share: "members", keepsRow: true },
+  { causes: LEADERLESS, effects: ["clientsDown", "networkDown"], share: "datacenter", keepsRow: true },
+];

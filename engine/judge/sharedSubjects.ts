@@ -1,0 +1,64 @@
+/** What a cause and its effect can have in common. Each row of `explanations.ts` names one of these tests. */
+import { ownDatacenter } from "../view/datacenters.ts";
+import { areOneCut, whereIs, withoutDatacenter } from "../view/subject.ts";
+import type { Reason } from "./reason.ts";
+
+export const SHARED = {
+  /** Both are in one datacenter. A link counts for the end that isn't reached. */
+  datacenter: shareDatacenter,
+  /** The cause names every member that the effect names. */
+  members: shareMembers,
+  /** Both were seen in the same gossip pool, by whichever source. */
+  pool: sharePool,
+  membersInPool: (cause, effect) => shareMembers(cause, effect) && sharePool(cause, effect),
+  /** Both are about one link, or one of them is about a datacenter at its end. */
+  link: (cause, effect) => areOneCut(cause.subject, effect.subject),
+  /** The effect is a failed request, and the cause is at one of its ends or between them. */
+  route: isOnRoute,
+  /** The effect is a member's state. The member is behind the cut, or only servers behind the cut accuse it. */
+  accusation: isAccusedAcross,
+  /** The effect is a source of ours that reads the cause's datacenter. */
+  source: (cause, effect) =>
+    effect.subject?.kind === "source" &&
+    effect.effect?.status !== "warning" &&
+    (effect.effect?.check === "wan" ? isOnRoute(cause, effect) : shareDatacenter(cause, effect)),
+} satisfies Record<string, (cause: Reason, effect: Reason) => boolean>;
+
+export type Shared = keyof typeof SHARED;
+
+function placesOf({ subject }: Reason): readonly string[] {
+  return subject === undefined ? [] : whereIs(subject);
+}
+
+/** A pool without datacenters is all one place. */
+function shareDatacenter(cause: Reason, effect: Reason): boolean {
+  const here = placesOf(cause);
+  return here.length === 0 || placesOf(effect).every((place) => here.includes(place));
+}
+
+function shareMembers(cause: Reason, effect: Reason): boolean {
+  const plainNames = (reason: Reason): string[] =>
+    (reason.names ?? []).map((name) => withoutDatacenter(name, [...placesOf(cause), ...placesOf(effect)]));
+
+  const named = new Set(plainNames(cause));
+  const affected = plainNames(effect);
+  return affected.length > 0 && affected.every((name) => named.has(name)) && shareDatacenter(cause, effect);
+}
+
+function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
+  if (one === undefined || other === undefined || one.info.poolType !== other.info.poolType) return false;
+  return one === other || one.info.poolType === "wan" || ownDatacenter(one) === ownDatacenter(other);
+}
+
+function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {
+  if (cause.subject?.kind === "link") return cause.subject.between.includes(route.at(-1) ?? "");
+  return route.includes("") || placesOf(cause).some((place) => route.includes(place));
+}
+
+function isAccusedAcross(cut: Reason, effect: Reason): boolean {
+  const isBehind = (datacenter: string): boolean => placesOf(cut).includes(datacenter);
+  const { member, accusers = [] } = effect;
+  return (
+    member !== undefined && sharePool(cut, effect) && (isBehind(member.cluster) || accusers.every(isBehind))
+  );
+}

@@ -1,0 +1,42 @@
+import { expect, it } from "vitest";
+import { textOf } from "../../../engine/base/message.ts";
+import { toTerminal } from "../../../engine/base/terminal.ts";
+import { explainedBlocks, type Problem } from "../../../engine/view/report/report.ts";
+import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { reportOn } from "../view/judged.ts";
+
+const EAST = poolOf("lan", { east: "east-s1 east-c1:failed" });
+const WEST = { kind: "datacenter", name: "west" } as const;
+const WAN = poolOf("wan", { east: "east-s1", west: "west-s1:failed west-s2:failed" });
+const CUT = withFinding(WAN, "wanUnreachable", /west/, { subject: WEST });
+
+function withCause({ label, explainedBy }: Problem): string {
+  return [label, explainedBy?.label ?? []]
+    .flat()
+    .map((text) => textOf(text))
+    .join(" ← ");
+}
+
+it("records what a cut explains, and leaves a failure elsewhere alone", () => {
+  const report = reportOn(EAST, CUT);
+  expect(report.problems.map(withCause)).toEqual(["west unreachable", "east-c1 failed"]);
+  expect(report.explained.map(withCause)).toEqual(["west-s1.west, west-s2.west failed ← west unreachable"]);
+  expect(toTerminal(explainedBlocks(report))).toContain("have failed. Explained by: west unreachable.");
+});
+
+it("lets an outage explain the silence of its own datacenter only, which still marks its row", () => {
+  const causesWithout = (name: string): string[] => {
+    const view = poolOf("lan", { [name]: `${name}-c1` });
+    const { problems } = reportOn(EAST, CUT, { view, isFailing: true });
+    return problems.filter(({ kind }) => kind === "unheard").map(withCause);
+  };
+  expect(causesWithout("west")).toEqual(["no answer from west LAN ← west unreachable"]);
+  expect(causesWithout("north")).toEqual(["no answer from north LAN"]);
+});
+
+it("still asks about one datacenter's groups while another datacenter has merged", () => {
+  const census = { by: [], groups: [], question: { id: "q", sentence: "", sides: ["a", "b"], caution: "" } };
+  const west = withFinding(poolOf("lan", { west: "west-s1 west-s2" }), "raft", /s2/);
+  const { problems } = reportOn({ ...poolOf("lan", { east: "east-s1" }), census }, west);
+  expect(problems.map(({ kind }) => kind)).toEqual(["merge", "question"]);
+});
