@@ -9,7 +9,7 @@ import {
   type PoolStatus,
 } from "../engine/index.ts";
 import { byCertainty } from "../engine/view/poolStatus.ts";
-import type { Tone } from "../engine/view/report/report.ts";
+import { toneOf, type Tone } from "../engine/view/report/report.ts";
 import { datacentersIn } from "../engine/view/subject.ts";
 import { t, textOf } from "../webview/l10n.ts";
 
@@ -81,7 +81,7 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   const text =
     texts[kind]?.() ?? (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);
   const isCalm = pools.every((pool) => pool.isCalm || pool.tone === "well");
-  return { text, tone: isCalm ? "well" : tone, poolId: worst.pool.id };
+  return { text, tone: isCalm ? "well" : toneOf(worst.pool.problems.filter(isShown)), poolId: worst.pool.id };
 }
 
 /** No sum for several pools, because a server is a member of two. */

@@ -193,6 +193,8 @@ export function requestSchemas() {
       page: v.exactOptional(v.picklist(PAGES)),
       member: v.exactOptional(index),
     }),
+    /** Accepts known conditions of the cluster, or takes that back. They are written as for `--accept`. */
+    accept: v.strictObject({ conditions: v.array(shortText), isAccepted: v.boolean() }),
     /** Allows IP ranges of the pool's `leftOut`. */
     includeRanges: v.strictObject({ ranges: v.pipe(v.array(shortText), v.maxLength(RANGES_NAMED_MAX)) }),
     ...rulesSchemas(shortText, memberIds),

@@ -2,6 +2,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseCidr } from "../base/address.ts";
 import { splitList } from "../base/shell.ts";
+import { parseCondition, type Condition } from "../view/background.ts";
 
 /**
  * `--format`; the first of `formats` is the default. `--output` is an alias kept for scripts: the help hides it
@@ -222,6 +223,22 @@ export function onePoolOption(): Option {
     "--one-pool",
     "the groups of members that look like two clusters are meant to share this pool",
   );
+}
+
+export function acceptOption(): Option {
+  return new Option(
+    "--accept <condition>",
+    "don't count a known condition: leftovers=N for up to N old failed clients, the NAME of an absent member or datacenter, or a cut link DC:DC (repeatable)",
+  ).argParser((text: string, before: readonly Condition[] = []) => [
+    ...before,
+    ...text.split(",").map(readCondition),
+  ]);
+}
+
+function readCondition(text: string): Condition {
+  const condition = parseCondition(text.trim());
+  if (!condition.ok) throw new InvalidArgumentError(condition.error);
+  return condition.value;
 }
 
 export function federationOption(): Option {

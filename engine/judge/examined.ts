@@ -2,7 +2,7 @@
 import { joinMessages, msg, type Message } from "../base/message.ts";
 import { clockText } from "../view/formatting.ts";
 import type { EarlierPings, Examined } from "../view/report/inputs.ts";
-import type { Seen } from "../view/seen.ts";
+import { namesIn, type Seen } from "../view/seen.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { isSameProblem } from "./duplicates.ts";
@@ -30,12 +30,24 @@ export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: W
   };
 }
 
-/** Adds the pings between datacenters. They come first, so that they speak for a cut that a list shows no better. */
+/** Adds the pings between datacenters. */
 export function withLinks({ reasons, seen }: Gathered, links: Examined | undefined): Gathered {
   if (links === undefined) return { reasons, seen };
 
-  const cuts = links.findings.map((finding): Reason => ({ ...ofFinding(finding), isPinged: true }));
-  return { reasons: [...cuts, ...reasons, ...links.gaps], seen: { ...seen, links: links.seen.links } };
+  const failed = namesIn(links.seen.down, "failed");
+  const cuts = links.findings.map((finding): Reason => {
+    const { members } = finding;
+    const hasAllFailed = members.length > 0 && members.every((name) => failed.includes(name));
+    return { ...ofFinding(finding), isPinged: true, whollyFailed: hasAllFailed ? "earlier" : undefined };
+  });
+
+  // Of two accounts that are equally sure, the first is kept. Pings know a possible cut better, and lists a complete one.
+  const possible = cuts.filter(({ kind }) => kind === "doubt");
+  const complete = cuts.filter(({ kind }) => kind !== "doubt");
+  return {
+    reasons: [...possible, ...reasons, ...complete, ...links.gaps],
+    seen: { ...seen, links: links.seen.links },
+  };
 }
 
 /** What the pings saw of their own pool, and the other sources of all else. */

@@ -37,8 +37,12 @@ const LOST_PINGS = [
 /** The rows apply in this order. A problem that one row has explained is no cause in later rows. */
 export const EXPLANATIONS: readonly Explanation[] = [
   // sfo is cut off. The others miss its servers, and it accuses all of theirs.
-  { causes: ["datacenterCut"], effects: STATES, share: "accusation", evenIfPossible: true },
-  { causes: ["datacenterCut"], effects: ["disagreement", "unsteady"], share: "pool", evenIfPossible: true },
+  {
+    causes: ["datacenterCut"],
+    effects: [...STATES, "disagreement", "unsteady"],
+    share: "accusation",
+    evenIfPossible: true,
+  },
   {
     causes: ["datacenterCut", "wanUnreachable"],
     effects: ["serversDown", ...LEADERLESS],

@@ -39,12 +39,16 @@ function clauses(...parts: readonly Message[]): Message {
 function members(seen: Seen): Facts {
   const { kind, alive, remote, rings } = seen;
   const down = seen.down.filter(({ cluster }) => !remote.includes(cluster));
-  const failed = namesIn(down, "failed");
+  // Beside a new failure, leftovers are only counted.
+  const news = down.filter(({ isLeftover }) => isLeftover !== true);
+  const named = news.length > 0 ? news : down;
+  const failed = namesIn(named, "failed");
   const suspect = namesIn(down, "suspect");
   const facts = clauses(
     msg`${alive} alive`,
     failed.length === 0 ? "" : msg`${listed(failed)} failed`,
     suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
+    named.length === down.length ? "" : msg`${down.length - named.length} failed earlier`,
     PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
     seen.isOnePartition === true ? msg`other admin partitions weren't read` : "",
   );
@@ -93,8 +97,15 @@ function servers(each: Leadership, seen: Seen): Facts {
   };
 }
 
-function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, { down }: Seen): boolean {
-  return running < size || down.some((member) => member.isServer && member.cluster === cluster);
+function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, seen: Seen): boolean {
+  return (
+    running + acceptedIn(cluster, seen) < size ||
+    seen.down.some((member) => member.isServer && member.cluster === cluster)
+  );
+}
+
+function acceptedIn(datacenter: string, { acceptedServers = [] }: Seen): number {
+  return acceptedServers.filter((each) => each === datacenter).length;
 }
 
 function mayFailText(count: number): Message {
@@ -148,7 +159,7 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
   const { kind, poolTypes, clusters, remote } = seen;
   const others = ofEach(
     remote.map((cluster) => leadershipOf(cluster, seen)),
-    remoteServers,
+    (each) => remoteServers(each, seen),
     true,
   );
 
@@ -175,11 +186,11 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
   };
 }
 
-function remoteServers(each: Leadership): Facts {
+function remoteServers(each: Leadership, seen: Seen): Facts {
   const { size = 0, running = 0, leader } = each;
   const count = size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`;
   const withCount = (status: Mark, text: Message): Facts => ({
-    status: worstMark([status, running < size ? "warning" : "ok"]),
+    status: worstMark([status, running + acceptedIn(each.cluster, seen) < size ? "warning" : "ok"]),
     facts: series([count, text]),
   });
 

@@ -8,7 +8,8 @@ import { isCompared } from "../view/report/places.ts";
 import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
 import { hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
-import { isCalm, isMergeInDoubt } from "./severity.ts";
+import { isMergeInDoubt } from "./reason.ts";
+import { isCalm } from "./severity.ts";
 
 type Headline = Pick<Report, "status" | "headline">;
 
@@ -75,8 +76,16 @@ export function headlineOf(
 
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
-    return { status, headline: isCalm(problems, seen) ? withAllElse(headline, rows, seen) : headline };
+    return {
+      status,
+      headline:
+        isCalm(problems, seen) && problems.length === 1 ? withAllElse(headline, rows, seen) : headline,
+    };
   }
+
+  // Leftovers mark the Members row, but what couldn't be read comes first.
+  if (problems.some(({ subkind }) => subkind === "leftovers"))
+    return { ...withoutTrouble(problems, rows, seen), status };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
@@ -84,7 +93,7 @@ export function headlineOf(
   return withoutTrouble(problems, rows, seen);
 }
 
-/** sfo has stopped answering us. That its servers are then suspected and fail, one by one, is no news. */
+/** One headline for a datacenter that has stopped answering us, while its servers are suspected and fail one by one. */
 function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
   const [name, other] = new Set([...withFailedRequest(seen), ...problems.flatMap(unheardDatacenter)]);
   if (name === undefined || other !== undefined || seen.clusters.length + seen.remote.length < 2)
@@ -187,7 +196,10 @@ function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Seen): 
 function withAllElse(headline: Message, rows: readonly CheckRow[], seen: Seen): Message {
   if (rows.some(({ check, status }) => check !== "members" && isTrouble(status))) return headline;
   if (isUnchecked(rows, "leader")) return msg`${headline}; the leader wasn't checked`;
-  return isUnchecked(rows, "servers") || hasUntriedLeader(seen)
+
+  const isPartlyRead =
+    isUnchecked(rows, "servers", "wan", "merges") || seen.remote.length > 0 || hasUntriedLinks(rows, seen);
+  return isPartlyRead || hasUntriedLeader(seen)
     ? msg`${headline}; no other problem found`
     : msg`${headline}; all else is healthy`;
 }

@@ -5,6 +5,7 @@
  */
 import { msg, type Message } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
+import { NO_BACKGROUND } from "../view/background.ts";
 import { hasWanNames, isWanOff } from "../view/federation.ts";
 import type { EarlierPings, Examined, Hints, LiveReadings } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
@@ -12,10 +13,13 @@ import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { isTest, type PoolView } from "../view/view.ts";
+import { conditionsFor, setAside, withoutAccepted, type SetAside } from "./accepted.ts";
+import { acceptedLine, leftoversLine } from "./backgroundLines.ts";
 import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { explain } from "./explain.ts";
 import { headlineOf } from "./headline.ts";
+import { withLeftovers } from "./leftovers.ts";
 import { joinStates } from "./memberStates.ts";
 import { nextStep } from "./nextStep.ts";
 import { withoutBlame } from "./offWan.ts";
@@ -38,30 +42,40 @@ export interface Readings extends LiveReadings {
 }
 
 export function makeReport(readings: Readings, given: Hints = {}): Report {
-  const { cluster, examined } = readings;
+  const { cluster, examined, background = NO_BACKGROUND } = readings;
   const hints =
     cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: whyNoWan(cluster.own) } : given;
-  const { reasons, seen } = gather(readings);
-  const explained = explain(withoutDuplicates(reasons, cluster));
-  const all = { reasons: joinStates(explained).map(withoutBlame), seen };
-
   // A test cluster has no Raft.
   const without = cluster !== undefined && isTest(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
+
+  const gathered = gather(readings);
+  const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };
+  // Pasted text has no clock, so nothing in it is known to be old.
+  const { reasons, seen } =
+    examined?.pasted === undefined ? withLeftovers(united, background.inWaves) : united;
+  const explained = explain(reasons);
+
+  const aside = setAside(background.accepted, { reasons: explained, seen }, cluster);
+  const isAside = new Set(aside.flatMap((each) => each.reasons));
+  const open = joinStates(explained.filter((reason) => !isAside.has(reason)))
+    .map(withoutBlame)
+    .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, seen) }));
+
   const shares = new Map<string, Report>();
   if (cluster !== undefined && cluster.pools.length > 1)
     for (const pool of cluster.pools)
-      shares.set(pool.view.info.id, compose(shareFor(pool, all.reasons, cluster), hints, without));
+      shares.set(pool.view.info.id, compose(shareFor(pool, open, cluster), aside, hints, without));
 
-  const report = { ...compose(all, hints, without), shares };
+  const report = { ...compose({ reasons: open, seen }, aside, hints, without), shares };
   return examined?.pasted === undefined ? report : withPastedHeadline(report, examined.pasted);
 }
 
 function gather(readings: Readings): Gathered {
   const { cluster, links, pings, gaps = [] } = readings;
-  const read = withLinks(gatherMembers(readings), links);
-  const home = (cluster === undefined ? read.seen : seenIn(cluster.own)).clusters;
+  const { reasons, seen } = withLinks(gatherMembers(readings), links);
+  const home = (cluster === undefined ? seen : seenIn(cluster.own)).clusters;
 
-  const current = withServers({ ...read, reasons: [...read.reasons, ...gaps] }, home);
+  const current = withServers({ reasons: [...reasons, ...gaps], seen: { ...seen, home } }, home);
   return pings === undefined ? current : withEarlierPings(current, pings);
 }
 
@@ -82,9 +96,20 @@ function gatherMembers({ cluster, examined, isFailing, cause }: Readings): Gathe
   return { reasons: [unanswered], seen: NOTHING_SEEN };
 }
 
-function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): Report {
-  const { seen } = gathered;
-  const { problems, notes, explained } = rate(gathered);
+function compose(
+  gathered: Gathered,
+  aside: readonly SetAside[],
+  hints: Hints,
+  without: readonly Check[],
+): Report {
+  const seen = withoutAccepted(gathered.seen, aside);
+  const { problems, notes, explained } = rate({ ...gathered, seen });
+  const accepted = aside.map(({ condition, state, reasons }) => ({
+    condition,
+    state,
+    problems: rate({ ...gathered, reasons: joinStates(reasons) }).problems,
+  }));
+
   const rows = rowsOf(problems, seen, hints, without);
   const isListRead = seen.alive > 0 && !problems.some(hidesMembers);
 
@@ -94,6 +119,11 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     problems,
     notes,
     explained,
+    accepted,
+    backgroundLines: {
+      leftovers: leftoversLine(problems, isListRead, hints),
+      accepted: acceptedLine(accepted),
+    },
     step: nextStep(problems, seen, isListRead, hints),
     steps: new Map(problems.map((first) => [first, nextStep([first, ...problems], seen, isListRead, hints)])),
     isRead:

@@ -10,9 +10,10 @@ import {
   hasServerJustLeft,
   refutedIds,
   returnedIds,
+  seenForMs,
 } from "../view/poolFacts.ts";
 import type { ProblemKind } from "../view/report/parts.ts";
-import { rpcAddressOf } from "../view/role.ts";
+import { roleOf, rpcAddressOf } from "../view/role.ts";
 import type { Seen } from "../view/seen.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import { idsWith, shownName, stateCode, stateOf, type MemberId, type MemberState } from "../view/view.ts";
@@ -111,7 +112,8 @@ function aboutMembers(kind: StateKind, members: readonly Named[]): Reason {
   const names = [...new Set(members.map(({ name }) => name))].sort(compareNames);
   const datacenters = distinctDatacenters(members.map(({ cluster }) => cluster));
   const sentence = STATES[kind](listed(names), names.length);
-  return { kind, sentence, names, subject: { kind: "members", names, datacenters } };
+  const isOfClients = !members.some((member) => member.isServer);
+  return { kind, sentence, names, isOfClients, subject: { kind: "members", names, datacenters } };
 }
 
 /** The members as the cluster's combined list has them. */
@@ -123,6 +125,8 @@ function membersAt(places: readonly Place[], cluster: WholeCluster): Named[] {
       name: shownName(view, row),
       cluster: shownDatacenter(view, row),
       isServer: isServer(view, row),
+      isClient: roleOf(view, row) === "client",
+      seenForMs: seenForMs(view, row, cluster.pools[0]?.nowMs ?? view.atMs),
     }));
 }
 

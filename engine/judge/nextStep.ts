@@ -5,8 +5,8 @@ import { isMerge } from "../view/findingKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
 import { CHECK_TITLES, type Problem } from "../view/report/report.ts";
-import { namesIn, placeOf, type Seen } from "../view/seen.ts";
-import { isMergeInDoubt } from "./severity.ts";
+import { placeOf, type Seen } from "../view/seen.ts";
+import { isMergeInDoubt } from "./reason.ts";
 
 /** `problems` has the most urgent first. */
 export function nextStep(
@@ -36,7 +36,9 @@ export function nextStep(
     problems.every(({ kind, status }) => kind === "failed" || kind === "suspect" || status === "unchecked");
   return [
     ...step,
-    ...(first.kind === "failed" ? aboutFailed(seen, isCleanUp, commands) : withoutFinding(first, commands)),
+    ...(first.kind === "failed"
+      ? aboutFailed(first, seen, isCleanUp, commands)
+      : withoutFinding(first, commands)),
   ];
 }
 
@@ -73,9 +75,8 @@ const COMMANDS_MAX = 3;
 const PLAIN_NAME = /^\w[\w.-]*$/;
 
 /** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
-function aboutFailed(seen: Seen, isCleanUp: boolean, { leaveAll }: Hints): Step {
+function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leaveAll }: Hints): Step {
   const { kind, down, clusters } = seen;
-  const names = namesIn(down, "failed");
   const count = names.length;
   const forceLeave = PRODUCTS[kind].commands?.forceLeave;
   const areOwnClients = down.every(

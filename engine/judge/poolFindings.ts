@@ -1,7 +1,8 @@
 /** The findings of a cluster's pools, where no better source contradicts them. */
+import { NEWS_MS } from "../view/background.ts";
 import { ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { countsServers, isAboutHealth, isMerge, kindRow } from "../view/findingKinds.ts";
-import { isIncomplete, isOver, mergedSides } from "../view/poolFacts.ts";
+import { isIncomplete, isOver, mergedSides, seenForMs } from "../view/poolFacts.ts";
 import { isCompared } from "../view/report/places.ts";
 import { distinctDatacenters, urlPlaceholder, type Subject } from "../view/subject.ts";
 import { memberName, shownName, type PoolView } from "../view/view.ts";
@@ -29,7 +30,22 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
     view.info.poolType === "lan" && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
   const source = urlPlaceholder(datacenter);
   const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
-  return { ...reason, step, subject, names, live, pool: view };
+  const whollyFailed = reason.subkind === "datacenterCut" ? whenWhollyFailed(live, cluster) : undefined;
+  return { ...reason, step, subject, names, live, pool: view, whollyFailed };
+}
+
+function whenWhollyFailed(
+  { view, finding: { members } }: PoolFinding,
+  { pools }: WholeCluster,
+): Reason["whollyFailed"] {
+  const isAnyHeard = view.reporters.some(
+    ({ member = -1, problem }) => members.includes(member) && problem === undefined,
+  );
+  if (members.length === 0 || isAnyHeard || members.some((id) => stateAt({ view, id }) !== "failed"))
+    return undefined;
+
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
+  return members.some((id) => (seenForMs(view, id, nowMs) ?? Infinity) < NEWS_MS) ? "lately" : "earlier";
 }
 
 /** An older recording has only the finding's members. */

@@ -1,13 +1,14 @@
 /** A problem before it is rated: what a finding, a member's state or a gap says, and about what. */
-import { kindRow, type FindingKind } from "../view/findingKinds.ts";
+import { isMerge, kindRow, type FindingKind } from "../view/findingKinds.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
 import type { ProblemKind, Subkind } from "../view/report/parts.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { DownMember, Seen } from "../view/seen.ts";
-import { datacentersIn } from "../view/subject.ts";
+import { datacentersIn, fullName, whereIs } from "../view/subject.ts";
 import type { PoolView } from "../view/view.ts";
 
-export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause">> {
+export interface Reason
+  extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause" | "toAccept">> {
   /** The pool in which it was seen. */
   readonly pool?: PoolView;
   /** It comes from the pings of a check, and not from the source that watches `pool`. */
@@ -18,6 +19,10 @@ export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" |
   readonly accusers?: readonly string[];
   /** For a request of ours: the datacenter that was asked, and last the one that should have answered. */
   readonly route?: readonly string[];
+  /** The WAN pool lists all servers of its datacenter as failed, and none of them answers. `lately`: we saw that happen. */
+  readonly whollyFailed?: "lately" | "earlier" | undefined;
+  /** All members that it names are clients. */
+  readonly isOfClients?: boolean;
   /** Set by `explain`. */
   readonly explainedBy?: Reason;
   readonly keepsRow?: boolean;
@@ -59,8 +64,28 @@ function weigh({ kind, certainty }: PlainFinding): ProblemKind {
 }
 
 /** A member as a sentence names it. `cluster` is its datacenter. */
-export type Named = Pick<DownMember, "name" | "cluster" | "isServer">;
+export interface Named extends Pick<DownMember, "name" | "cluster" | "isServer" | "isClient"> {
+  /** How long ago we saw it enter its state. */
+  readonly seenForMs?: number | undefined;
+}
+
+/** The members that a reason names, as `name.datacenter`. `home` stands in for a datacenter that gossip has forgotten. */
+export function fullNamesIn({ names = [], subject }: Reason, home: string): string[] {
+  const places = subject === undefined ? [] : whereIs(subject);
+  return places.length > 1 ? [...names] : names.map((name) => fullName(name, places[0] ?? home));
+}
+
+/** The datacenter that the user has named; "" if there are several, as in a WAN pool. */
+export function homeOf({ clusters, home = clusters }: Seen): string {
+  return home.length === 1 ? (home[0] ?? "") : "";
+}
 
 export function isAbout({ subject }: Pick<Reason, "subject">, datacenter: string): boolean {
   return subject !== undefined && (datacenter === "" || datacentersIn(subject).includes(datacenter));
+}
+
+/** Only the pool's owners, or more evidence, can say whether it is a merge. */
+export function isMergeInDoubt({ kind, finding }: Reason): boolean {
+  if (finding === undefined) return kind === "question";
+  return isMerge(finding) && (finding.certainty === "possible" || finding.isByLooks === true);
 }

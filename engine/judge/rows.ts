@@ -9,6 +9,9 @@ import { hasProblem, type CheckRow, type Problem } from "../view/report/report.t
 import type { Seen } from "../view/seen.ts";
 import { FACTS, notChecked, type Facts } from "./facts.ts";
 
+/** With the rows and the step, this many fill a terminal. */
+const ERROR_LINES_MAX = 8;
+
 /** `without` are the checks of what the cluster lacks. They get a row only for a problem. */
 export function rowsOf(
   problems: readonly Problem[],
@@ -17,6 +20,7 @@ export function rowsOf(
   without: readonly Check[],
 ): CheckRow[] {
   const isSilent = hasProblem({ problems }, "silent");
+  const withLine = problems.filter(({ status }) => status === "error").slice(0, ERROR_LINES_MAX);
 
   return CHECKS.flatMap((check) => {
     const own = problems.filter((problem) => problem.check === check);
@@ -24,7 +28,12 @@ export function rowsOf(
 
     const isKnown = !isSilent && (seen.alive > 0 || check === "leader");
     const facts = isKnown ? FACTS[check](seen, hints) : notChecked(msg`this needs a member list`);
-    return rowOf(check, facts.status === "ok" ? (doubtAbout(check, facts, problems) ?? facts) : facts, own);
+    return rowOf(
+      check,
+      facts.status === "ok" ? (doubtAbout(check, facts, problems) ?? facts) : facts,
+      own,
+      withLine,
+    );
   });
 }
 
@@ -51,7 +60,12 @@ function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]
   return undefined;
 }
 
-function rowOf(check: Check, own: Facts, problems: readonly Problem[]): CheckRow {
+function rowOf(
+  check: Check,
+  own: Facts,
+  problems: readonly Problem[],
+  withLine: readonly Problem[],
+): CheckRow {
   const status = worstMark([own, ...problems].map((each) => each.status));
   // The members' own facts name those that are down.
   const down = new Set(
@@ -63,16 +77,19 @@ function rowOf(check: Check, own: Facts, problems: readonly Problem[]): CheckRow
     names.length > 0 &&
     names.every((name) => down.has(name));
   const [first, ...others] = problems.filter((problem) => !isCounted(problem));
-  if (first === undefined) return { check, status, facts: own.facts, ownFacts: own.facts, problems };
+  if (first === undefined)
+    return { check, status, facts: own.facts, ownFacts: own.facts, moreErrors: [], problems };
 
-  const text =
-    others.length === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${others.length} more${CLI.verbose})`;
+  const moreErrors = others.filter((problem) => withLine.includes(problem)).map(sentenceOf);
+  const unsaid = others.length - moreErrors.length;
+  const text = unsaid === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${unsaid} more${CLI.verbose})`;
   const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
   return {
     check,
     status,
     facts: keepsOwn ? msg`${own.facts}. ${text}` : text,
     ownFacts: keepsOwn ? own.facts : "",
+    moreErrors,
     problems,
   };
 }

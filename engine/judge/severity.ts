@@ -1,15 +1,15 @@
-/** How bad each reason is, in which row it stands, and which comes first. Nothing else rates or ranks. */
-import { MARKS, type Mark } from "../base/document.ts";
+/** How bad each reason is, and in which row it stands. Nothing else rates. */
+import type { Mark } from "../base/document.ts";
 import { hasForceLeave } from "../base/products.ts";
-import { isMerge, kindRow } from "../view/findingKinds.ts";
-import { CERTAINTIES } from "../view/kindRow.ts";
-import { isUrgent, PROBLEM_KINDS, type Check, type Effect, type ProblemKind } from "../view/report/parts.ts";
+import { kindRow } from "../view/findingKinds.ts";
+import { isUrgent, type Check, type Effect, type ProblemKind } from "../view/report/parts.ts";
 import type { Problem, Report, Tone } from "../view/report/report.ts";
 import type { Seen } from "../view/seen.ts";
 import type { Leadership } from "../view/servers.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { labelOf } from "./labels.ts";
-import { isAbout, type Gathered, type Reason } from "./reason.ts";
+import { inOrder } from "./order.ts";
+import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "./reason.ts";
 
 const EFFECTS: Readonly<Record<ProblemKind, Effect>> = {
   merge: { check: "merges", status: "error" },
@@ -37,7 +37,10 @@ export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "no
   const isShown = ({ explainedBy, keepsRow }: Reason): boolean =>
     explainedBy === undefined || keepsRow === true;
   const rateAll = (some: readonly Reason[]): Problem[] => some.map((reason) => toProblem(reason, seen));
-  const shown = rateAll(reasons.filter(isShown)).map(rankedWithItsOutage).sort(byUrgency);
+  const shown = inOrder(
+    reasons.filter(isShown).map((reason) => ({ reason, problem: toProblem(reason, seen) })),
+    seen,
+  );
 
   // Once no member answers, only a merge is known to last.
   const isSilent = reasons.some(({ kind }) => kind === "silent");
@@ -51,7 +54,7 @@ export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "no
 }
 
 function toProblem(reason: Reason, seen: Seen): Problem {
-  const { kind, subkind, sentence, step, cause, finding, live, explainedBy } = reason;
+  const { kind, subkind, sentence, step, cause, finding, live, explainedBy, toAccept = [] } = reason;
   const status = statusOf(reason, seen);
   const problem = {
     kind,
@@ -66,25 +69,10 @@ function toProblem(reason: Reason, seen: Seen): Problem {
     cause,
     ...(finding && { finding }),
     ...(live && { live }),
+    ...(toAccept.length > 0 && { toAccept }),
     ...(explainedBy && { explainedBy: toProblem(explainedBy, seen) }),
   };
   return { ...problem, label: reason.label ?? labelOf(problem) };
-}
-
-/**
- * Gives a finding the tone of an outage that follows it in the same place, so that it stays ahead of that outage.
- * Findings come in the order in which to act on them: first correct the servers' address, then look at the quorum.
- */
-function rankedWithItsOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
-  const places = datacentersIn(problem.subject);
-  const isItsOutage = ({ tone, live, subject }: Problem): boolean =>
-    tone === "outage" &&
-    live?.view === problem.live?.view &&
-    subject.kind !== "link" &&
-    (places.length === 0 || datacentersIn(subject).every((name) => places.includes(name)));
-  return problem.kind === "problem" && all.slice(at + 1).some(isItsOutage)
-    ? { ...problem, tone: "outage" }
-    : problem;
 }
 
 function statusOf(reason: Reason, seen: Seen): Mark {
@@ -134,35 +122,6 @@ function toneFor(reason: Reason, status: Mark): Tone {
 function isOutage({ finding, subject }: Reason): boolean {
   if (finding?.kind === "wanUnreachable" && subject?.kind === "members") return false;
   return kindRow(finding?.kind ?? "")?.isOutage === true;
-}
-
-/** Only the pool's owners, or more evidence, can say whether it is a merge. */
-export function isMergeInDoubt({ kind, finding }: Reason): boolean {
-  if (finding === undefined) return kind === "question";
-  return isMerge(finding) && (finding.certainty === "possible" || finding.isByLooks === true);
-}
-
-/** Within a status, a merge comes first, because it makes the usual repairs harmful. Other datacenters come last. */
-function byUrgency(a: Problem, b: Problem): number {
-  const first = (applies: (problem: Problem) => boolean): number => Number(applies(b)) - Number(applies(a));
-  return (
-    MARKS.indexOf(a.status) - MARKS.indexOf(b.status) ||
-    first((problem) => problem.kind === "merge" || isMergeInDoubt(problem)) ||
-    first(({ tone }) => tone === "outage") ||
-    first(({ check }) => check !== "wan") ||
-    rankOfKind(a) - rankOfKind(b) ||
-    doubtOf(a) - doubtOf(b)
-  );
-}
-
-/** A missing server or leader comes before any client, and packet loss before the suspicions that it may cause. */
-function rankOfKind({ kind, finding }: Problem): number {
-  if (kind === "doubt" && finding?.kind === "packetLoss") return PROBLEM_KINDS.indexOf("failed");
-  return PROBLEM_KINDS.indexOf(kind === "serverLeft" || kind === "election" ? "serverCrashed" : kind);
-}
-
-function doubtOf({ finding }: Problem): number {
-  return CERTAINTIES.indexOf(finding?.certainty ?? "certain");
 }
 
 /** Whether a few clients that are down are all that keeps the cluster from being healthy. */

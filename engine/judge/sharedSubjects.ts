@@ -15,7 +15,7 @@ export const SHARED = {
   link: (cause, effect) => areOneCut(cause.subject, effect.subject),
   /** The effect is a failed request, and the cause is at one of its ends or between them. */
   route: isOnRoute,
-  /** The effect is a member's state. The member is behind the cut, or only servers behind the cut accuse it. */
+  /** The effect's member is behind the cut, or only servers behind the cut accuse it. */
   accusation: isAccusedAcross,
   /** The effect is a source of ours that reads the cause's datacenter. */
   source: (cause, effect) =>
@@ -56,9 +56,17 @@ function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {
 }
 
 function isAccusedAcross(cut: Reason, effect: Reason): boolean {
-  const isBehind = (datacenter: string): boolean => placesOf(cut).includes(datacenter);
   const { member, accusers = [] } = effect;
+  const isBehind = (datacenter: string): boolean => placesOf(cut).includes(datacenter);
+  if (!(cut.pool === undefined ? effect.pool?.info.poolType === "wan" : sharePool(cut, effect))) return false;
+
+  // A datacenter that has long been gone accuses nobody.
+  if (member === undefined || !isBehind(member.cluster))
+    return cut.whollyFailed !== "earlier" && accusers.every(isBehind);
+
+  // A link that may be cut doesn't explain why a third datacenter has lost the server too.
+  const { subject, kind } = cut;
   return (
-    member !== undefined && sharePool(cut, effect) && (isBehind(member.cluster) || accusers.every(isBehind))
+    kind !== "doubt" || subject?.kind !== "link" || accusers.every((name) => subject.between.includes(name))
   );
 }

@@ -33,6 +33,7 @@ export const CLI = {
   verbose: term(" with --verbose"),
   wholeFinding: term("`--verbose`"),
   onePool: term(" with --one-pool"),
+  accept: term("To accept them, add `--accept {0}`."),
   via: term(" Behind a bastion, use `--via ssh://BASTION`."),
   cidr: term("--cidr"),
   ringOrNot: term("Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),

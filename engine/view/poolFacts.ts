@@ -46,6 +46,12 @@ export function hasCrashed(view: PoolView, id: MemberId, nowMs = view.atMs): boo
   return hasServerJustLeft(view, id, nowMs) || isMissed(view, id);
 }
 
+/** How long ago we saw the member enter its state. Undefined if it already had that state when it was first listed. */
+export function seenForMs({ columns }: PoolView, id: MemberId, nowMs: number): number | undefined {
+  const sinceMs = columns.stateSinceMs[id] ?? 0;
+  return sinceMs > (columns.firstSeenMs[id] ?? 0) ? nowMs - sinceMs : undefined;
+}
+
 /** Whether the API gives no member list, while servers still say who leads. */
 export function isRaftOnly({ problems }: Pick<PoolView, "problems">): boolean {
   return problems.some(({ kind }) => kind === "raftOnly");

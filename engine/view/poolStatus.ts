@@ -1,5 +1,6 @@
 /** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { t, textOf } from "../base/message.ts";
+import type { Background } from "./background.ts";
 import type { StoryEntry } from "./incidents/story.ts";
 import { CERTAINTIES } from "./kindRow.ts";
 import type { MeantPool } from "./meant.ts";
@@ -33,13 +34,14 @@ export interface PoolStatus {
   readonly isEncrypted: boolean | undefined;
   /** Inputs of the report that no view has. A page needs them to come to the same report. */
   readonly compared?: readonly FindingRow[];
+  readonly background?: Background | undefined;
   readonly gaps?: readonly Gap[];
   readonly pings?: EarlierPings | undefined;
   /** What has happened to its cluster; only the main pool has it. */
   readonly story?: readonly StoryEntry[];
   readonly tone: Tone;
   readonly isCalm: boolean;
-  /** The first of each kind and every outage, in the report's order. */
+  /** The first of each kind and every error, in the report's order. */
   readonly problems: readonly BriefProblem[];
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
@@ -63,6 +65,7 @@ export type PoolTitle = Pick<
   | "environment"
   | "meant"
   | "compared"
+  | "background"
   | "gaps"
   | "pings"
   | "story"
@@ -93,7 +96,7 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
     problems: problems
       .filter(
         (problem) =>
-          problem.tone === "outage" || problem === problems.find(({ kind }) => kind === problem.kind),
+          problem.status === "error" || problem === problems.find(({ kind }) => kind === problem.kind),
       )
       .map(({ kind, tone, subject, label, sentence, finding }) => ({
         kind,

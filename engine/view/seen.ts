@@ -13,6 +13,8 @@ export interface Seen {
   /** The datacenters or regions whose members it lists, and those of which it knows only servers. */
   readonly clusters: readonly string[];
   readonly remote: readonly string[];
+  /** Those of `clusters` that the user has named. By default all of them. */
+  readonly home?: readonly string[] | undefined;
   /** The datacenters of a watched WAN pool whose LAN pools aren't watched. */
   readonly withoutClients?: readonly string[] | undefined;
   /** The API that gave no list, and so no name of a datacenter. */
@@ -23,6 +25,8 @@ export interface Seen {
   readonly down: readonly DownMember[];
   /** Each datacenter or region has a Raft of its own. One may have several entries, from several member lists. */
   readonly servers: readonly Leadership[];
+  /** The datacenter of each missing server whose absence is accepted. `servers` still counts it as missing. */
+  readonly acceptedServers?: readonly string[];
   readonly rings: "none" | "unread" | "read";
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
@@ -50,6 +54,9 @@ export interface DownMember {
   /** "" if gossip has forgotten its tags. */
   readonly cluster: string;
   readonly isServer: boolean;
+  /** Its tags say that it is a client. A member without tags is neither. */
+  readonly isClient?: boolean;
+  readonly isLeftover?: boolean;
 }
 
 export const NOTHING_SEEN: Seen = {

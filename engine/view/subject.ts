@@ -60,3 +60,8 @@ export function withoutDatacenter(name: string, places: readonly string[]): stri
   const place = places.find((each) => name.endsWith(`.${each}`));
   return place === undefined ? name : name.slice(0, -place.length - 1);
 }
+
+/** `name.datacenter`, as in a WAN pool. It tells members of one name in two datacenters apart. */
+export function fullName(name: string, datacenter = ""): string {
+  return datacenter === "" || name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;
+}

@@ -19,6 +19,7 @@ import { withoutMeant } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
 import { isAnswering, isRaftOnly } from "./poolFacts.ts";
 import { isForeign } from "./role.ts";
+import { fullName } from "./subject.ts";
 import {
   addressOf,
   findMember,
@@ -294,15 +295,8 @@ function toClusterPool(pool: ObservedPool): ClusterPool {
 const listedIn = memoize((view: PoolView) =>
   [...Array(view.count).keys()]
     .filter((id) => stateOf(view.columns.state[id]) !== "reaped")
-    .map((id) => ({ id, fullName: fullNameOf(view, id) })),
+    .map((id) => ({ id, fullName: fullName(memberName(view, id), shownDatacenter(view, id)) })),
 );
-
-/** `name.datacenter`, as in a WAN pool. */
-function fullNameOf(view: PoolView, id: MemberId): string {
-  const name = memberName(view, id);
-  const datacenter = shownDatacenter(view, id);
-  return datacenter === "" || name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;
-}
 
 /** Whether two members with one name may be the same agent. Prefers node ids: a server's WAN address may differ. */
 function mayBeSame(a: Place, b: Place): boolean {

@@ -3,7 +3,8 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
-import { msg } from "../../webview/l10n.ts";
+import { parseCondition } from "../../engine/view/background.ts";
+import { msg, t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
   ClusterWatch,
@@ -61,7 +62,7 @@ export class PoolStatuses implements vscode.Disposable {
     private readonly stories: Stories,
     raftReaders: () => readonly PoolSession[],
   ) {
-    this.watch = new ClusterWatch(hostOf(sessions, raftReaders), Date.now);
+    this.watch = new ClusterWatch(hostOf(sessions, stories, raftReaders), Date.now);
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
@@ -94,6 +95,20 @@ export class PoolStatuses implements vscode.Disposable {
 
   forgetPings(poolId: string): void {
     if (this.pings.delete(poolId)) this.renew();
+  }
+
+  /** Accepts conditions for the cluster that has this pool, or takes that back. */
+  accept(poolId: string, texts: readonly string[], isAccepted: boolean): void {
+    const cluster = this.clusterOf(poolId);
+    if (cluster === undefined) throw new Error(t`Observe the pool again first.`);
+
+    const conditions = texts.map((text) => {
+      const condition = parseCondition(text);
+      if (!condition.ok) throw new Error(condition.error);
+      return condition.value;
+    });
+    this.stories.accept(namedIn(cluster).pool.id, conditions, isAccepted);
+    this.renew();
   }
 
   dispose(): void {
@@ -180,11 +195,16 @@ export class PoolStatuses implements vscode.Disposable {
   }
 }
 
-function hostOf(sessions: Sessions, raftReaders: () => readonly PoolSession[]): SessionHost<PoolSession> {
+function hostOf(
+  sessions: Sessions,
+  stories: Stories,
+  raftReaders: () => readonly PoolSession[],
+): SessionHost<PoolSession> {
   return {
     list: () => sessions.list(),
     raftReaders,
     areStoredAsOne: sessions.stored.areOne,
+    backgroundOf: ({ pool }) => stories.backgroundOf(sessions.stored.waysOf(pool.id)),
     wantsFederation: () => true,
     observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),
     memoryOf: (poolId) => sessions.memories.get(poolId),

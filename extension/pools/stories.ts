@@ -1,7 +1,9 @@
 /** The story of each observed cluster. Those of remembered pools are stored, so they survive a reload. No VS Code here. */
 import type { Memento } from "vscode";
+import type { Background, Condition } from "../../engine/view/background.ts";
+import { withConditions } from "../../engine/view/incidents/acceptances.ts";
 import { continueStory, startStory, type Story, type StoryEntry } from "../../engine/view/incidents/story.ts";
-import type { IncidentEvent } from "../../engine/view/incidents/track.ts";
+import { backgroundOf, type IncidentEvent } from "../../engine/view/incidents/track.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 
 const STORIES = "lanekeeper.stories";
@@ -20,6 +22,22 @@ export class Stories {
 
   entriesOf(mainId: string): readonly StoryEntry[] {
     return this.stories.get(mainId)?.entries ?? [];
+  }
+
+  /** `ways` are the ids of all ways into one cluster. Its story is with whichever was the main one last. */
+  backgroundOf(ways: readonly string[]): Background {
+    return backgroundOf(
+      startStory(
+        "",
+        ways.flatMap((id) => this.stories.get(id) ?? []),
+      ).tracking,
+    );
+  }
+
+  accept(mainId: string, conditions: readonly Condition[], isAccepted: boolean): void {
+    const story = this.stories.get(mainId) ?? startStory(mainId);
+    const accepted = withConditions(story.tracking.accepted ?? [], conditions, isAccepted);
+    this.stories.set(mainId, { ...story, tracking: { ...story.tracking, accepted } });
   }
 
   /** An API that was observed first hands its story to the guest of its cluster. */
@@ -44,7 +62,7 @@ export class Stories {
     }
 
     const kept = [...this.stories].filter(([id]) => remembered.includes(id));
-    const news = JSON.stringify(kept.map(([id, { entries }]) => [id, entries]));
+    const news = JSON.stringify(kept.map(([id, { entries, tracking }]) => [id, entries, tracking.accepted]));
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };
     void this.memento.update(STORIES, Object.fromEntries(kept));

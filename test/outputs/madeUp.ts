@@ -10,6 +10,8 @@ export function allClear(clusters: readonly string[]): Report {
     problems: [],
     notes: [],
     explained: [],
+    accepted: [],
+    backgroundLines: { leftovers: "", accepted: "" },
     step: [],
     steps: new Map(),
     isRead: true,

@@ -8,6 +8,7 @@
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import AcceptButton from "./AcceptButton.svelte";
   import { kindOf } from "./checkMarks.ts";
   import { failedByPool, runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
@@ -74,4 +75,5 @@
     </p>
   {/if}
   {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
+  {#if worst !== undefined && worst.subkind !== "leftovers"}<AcceptButton problem={worst} />{/if}
 </section>

@@ -1,6 +1,6 @@
 /** The marks of a report's headline and checks, and the buttons beside them. Pure. */
 import { NAMED_MAX } from "../../engine/view/poolStatus.ts";
-import { CHECK_TITLES, type CheckRow, type Report } from "../../engine/view/report/report.ts";
+import { CHECK_TITLES, toneOf, type CheckRow, type Report } from "../../engine/view/report/report.ts";
 import { ownServers } from "../../engine/view/seen.ts";
 import { isLeaderRead } from "../../engine/view/servers.ts";
 import { isTest } from "../../engine/view/view.ts";
@@ -20,8 +20,8 @@ interface CheckMark extends Pick<CheckRow, "check" | "status"> {
 const STATUS_KINDS = { error: "broken", warning: "degraded", unchecked: "question", ok: "well" } as const;
 
 /** The colour and the sign of a headline or a check. */
-export function kindOf({ problems: [worst], status }: Report | CheckRow): LinkKind {
-  return worst === undefined ? STATUS_KINDS[status] : TONE_KINDS[worst.tone];
+export function kindOf({ problems, status }: Report | CheckRow): LinkKind {
+  return problems.length === 0 ? STATUS_KINDS[status] : TONE_KINDS[toneOf(problems)];
 }
 
 export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {

@@ -19,6 +19,7 @@
   import { isFederation, KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import NextStep from "../overview/NextStep.svelte";
   import { isOwn } from "../overview/open.ts";
+  import OtherLines from "../overview/OtherLines.svelte";
   import { pictureOf } from "../overview/picture.ts";
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
@@ -67,6 +68,7 @@
   </div>
   <Checks {report} {whole} />
   {#if report.step.length > 0}<NextStep {report} {whole} />{/if}
+  <OtherLines {report} />
   <Question {view} />
   {#if whole.view.count > 0}
     <div class="picture-and-details">

@@ -82,7 +82,10 @@ class Dashboard {
   readonly report = $derived.by(() => {
     const { whole: cluster, pool } = this;
     const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
-    return makeReport({ cluster, pings: status?.pings, gaps: status?.gaps }, cluster && pageHints(cluster));
+    return makeReport(
+      { cluster, pings: status?.pings, gaps: status?.gaps, background: status?.background },
+      cluster && pageHints(cluster),
+    );
   });
   /** The report's findings, also those that are out of date. */
   readonly findings = $derived(liveAmong([...this.report.problems, ...this.report.notes]));

@@ -13,6 +13,8 @@ import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
+import type { Background, Condition } from "../../view/background.ts";
+import { backgroundOf, startTracking } from "../../view/incidents/track.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/poolFacts.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
@@ -24,6 +26,7 @@ import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess {
   readonly onePool?: boolean;
+  readonly accept?: readonly Condition[];
   readonly verbose?: boolean;
   readonly failOn?: "error" | "warning";
   readonly output: "text" | "json";
@@ -70,6 +73,7 @@ export async function checkCluster(
     return { run: links ? withLinkRun(run, links) : run, readings: { ...readings, links: links?.examined } };
   };
 
+  const background = backgroundOf(startTracking("", options.accept));
   const cluster = await openWithApis(access.value, options);
   try {
     const readBeside = () => cluster && readSessions(cluster);
@@ -91,11 +95,14 @@ export async function checkCluster(
     const run = await checkPool(
       { ...pings, readRaft, onProgress },
       stopped,
-      options.output === "text" ? firstLookPrinter() : undefined,
+      options.output === "text" ? firstLookPrinter(background) : undefined,
     );
     if (!run.ok) return fail(problemText(run.error));
 
-    const checked = { run: run.value, readings: { ...readBeside()?.readings, examined: run.value.examined } };
+    const checked = {
+      run: run.value,
+      readings: { ...readBeside()?.readings, background, examined: run.value.examined },
+    };
     return ok(pings.poolType === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
   } finally {
     await cluster?.end();
@@ -105,11 +112,12 @@ export async function checkCluster(
 /** Undefined if there is no API: the pings read the members' lists by themselves. */
 function openWithApis(
   access: ClusterAccess,
-  { onePool }: CheckPoolOptions,
+  { onePool, accept }: CheckPoolOptions,
 ): Promise<WatchedCluster> | undefined {
   if (access.spareApis.length === 0 && access.ways.every(({ api }) => api === undefined)) return undefined;
   return WatchedCluster.open(access, {
     isOnePool: onePool === true,
+    accepted: accept,
     wantsFederation: ({ api }) => api?.kind === "consulHttp",
     // A guest only shows which APIs are of its cluster, so it leaves the other members to the pings.
     attach: (request) => attachPool(request.api === undefined ? { ...request, confirmedCidrs: [] } : request),
@@ -150,10 +158,10 @@ function notesOn({ named, notes }: WatchedCluster, whole: WholeCluster | undefin
 }
 
 /** Prints each trouble once, as soon as it is known. */
-function firstLookPrinter(): (look: FirstLook) => void {
+function firstLookPrinter(background: Background): (look: FirstLook) => void {
   const shown = new Set<string>();
   return ({ poolSize, examined }) => {
-    const troubles = makeReport({ examined })
+    const troubles = makeReport({ examined, background })
       .problems.filter(({ tone }) => tone !== "doubt")
       .map(({ sentence }) => sentence);
     const size = streams().stderr.isTTY === true ? [t`${poolSize}{1 member is|# members are} listed.`] : [];

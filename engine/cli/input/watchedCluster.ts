@@ -5,6 +5,8 @@ import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/c
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
+import type { Background, Condition } from "../../view/background.ts";
+import { backgroundOf, startTracking, type Tracking } from "../../view/incidents/track.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
@@ -16,6 +18,7 @@ export interface WatchOptions extends Pick<SessionHost<LocalSession>, "requiresW
   readonly keepsTrying?: boolean;
   /** The user gave all ways for one cluster, so they stay together while one of them is silent. */
   readonly isOneCluster?: boolean;
+  readonly accepted?: readonly Condition[] | undefined;
   readonly attach?: Attach;
 }
 
@@ -30,6 +33,8 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   readonly named: readonly LocalSession[];
   /** Why an API that the variables name couldn't tell who leads, unless the report says so. */
   readonly notes: string[] = [];
+  /** The incidents of each cluster, by its main session. A command that tracks them keeps them here. */
+  readonly trackings = new Map<LocalSession, Tracking>();
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
 
@@ -83,6 +88,15 @@ export class WatchedCluster implements SessionHost<LocalSession> {
 
   raftReaders(): readonly LocalSession[] {
     return this.spares;
+  }
+
+  /** `watch` names a cluster that isn't tracked yet. */
+  trackingOf(main: LocalSession, watch = ""): Tracking {
+    return this.trackings.get(main) ?? startTracking(watch, this.options.accepted);
+  }
+
+  backgroundOf(named: LocalSession): Background {
+    return backgroundOf(this.trackingOf(named));
   }
 
   failedReadersOf(named: LocalSession): Pick<LocalSession, "pool" | "problem">[] {

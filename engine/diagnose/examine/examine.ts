@@ -7,7 +7,7 @@ import type { ServerSummary } from "../../view/servers.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
-import { clusterName, isServer, memberByName } from "../evidence/member.ts";
+import { clusterName, isClient, isServer, memberByName } from "../evidence/member.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
 import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
@@ -96,6 +96,7 @@ function headCount(
         state,
         cluster: clusterName(member),
         isServer: isServer(member) || goneServers.has(name),
+        isClient: isClient(member),
       };
     }),
   );

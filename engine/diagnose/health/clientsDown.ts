@@ -1,56 +1,82 @@
 /** A large share of a datacenter's clients has failed. A few are what autoscaling leaves behind. */
 import { msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
-import { compareNames } from "../../view/nameOrder.ts";
-import { fullestWindow } from "../evidence/arrivals.ts";
+import { isWave, NEWS_MS } from "../../view/background.ts";
 import { clusterName, isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import type { Found } from "../model/detector.ts";
 import { hasSettled } from "./down.ts";
 import { emptyNetworks } from "./failedNetworks.ts";
-import type { Tally } from "../model/tally.ts";
-
-const FAILED_MIN = 5;
-const SHARE_MIN = 1 / 3;
-/** Consul lists a failed client for 72 hours, so only those count that failed within this time of each other, ms. */
-const WAVE_MS = 600_000;
+import { sortedNames, type Tally } from "../model/tally.ts";
+import { replacedClients, wasSeenToGo } from "./replacedClients.ts";
 
 export function clientsDown(tally: Tally): Found[] {
   if (!hasWanPool(tally.pool.kind) || tally.pool.poolType !== "lan") return [];
 
   return tally.all("states").flatMap(({ members, isComplete }) => {
-    const failed = largestWave(failedClients(members).filter(({ name }) => !tally.explained.has(name)));
-    const all = failed.length + members.filter((member) => isClient(member) && isPresent(member)).length;
-    if (!isComplete || failed.length < Math.max(FAILED_MIN, SHARE_MIN * all)) return [];
+    const failed = failedClients(members).filter(({ name }) => !tally.explained.has(name));
+    if (!isComplete || failed.length === 0) return [];
 
-    const names = failed.map(({ name }) => name).sort(compareNames);
-    return {
-      kind: "clientsDown",
-      certainty: "likely",
-      about: "",
-      members: names,
-      sentence: msg`${failed.length} of ${all} clients have failed.`,
-      evidence: [msg`The pool lists ${tally.names(names)} as failed.`],
-      toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,
+    const running = members.filter((member) => isClient(member) && isPresent(member)).length;
+    const lost = failed.filter((client) => wasSeenToGo(client) && !replacedClients(members).has(client));
+    const undated = {
+      failed: failed.filter((client) => !wasSeenToGo(client)),
+      running: running + lost.length,
     };
+
+    const groups = [...[undated].filter(isLarge), ...wavesAmong(lost, running)];
+    return groups.map((group, at): Found => {
+      const names = sortedNames(group.failed);
+      const count = msg`${names.length} of ${names.length + group.running} clients have failed.`;
+      return {
+        kind: "clientsDown",
+        certainty: "likely",
+        about: at === 0 ? "" : (group.failed[0]?.name ?? ""),
+        members: names,
+        sentence: group === undated ? msg`${count} It is unknown how long ago.` : count,
+        evidence: [msg`The pool lists ${tally.names(names)} as failed.`],
+        toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,
+      };
+    });
   });
+}
+
+interface Losses {
+  readonly failed: readonly HealthMember[];
+  /** How many clients ran after these had failed. */
+  readonly running: number;
+}
+
+/** Clients that have only just failed may be restarting, so they count as running. */
+function isLarge({ failed, running }: Losses): boolean {
+  const settled = failed.filter(hasSettled).length;
+  return isWave(settled, running + failed.length - settled);
+}
+
+/** Failures that follow each other closely are one wave, if they are enough. All others together may be a slow one. */
+function wavesAmong(lost: readonly HealthMember[], running: number): Losses[] {
+  const oldestFirst = [...lost].sort((a, b) => (b.forMs ?? 0) - (a.forMs ?? 0));
+  const starts = oldestFirst.flatMap(({ forMs = 0 }, at) =>
+    (oldestFirst[at - 1]?.forMs ?? Infinity) - forMs > NEWS_MS ? at : [],
+  );
+  const bursts = starts.map((start, at): Losses => {
+    const end = starts[at + 1] ?? lost.length;
+    return { failed: oldestFirst.slice(start, end), running: running + lost.length - end };
+  });
+
+  const small = bursts.filter((burst) => !isLarge(burst));
+  const slow = { failed: small.flatMap(({ failed }) => failed), running: small.at(-1)?.running ?? running };
+  return [...bursts, slow].filter(isLarge);
 }
 
 /** Leaves out another datacenter's clients, and groups that were scaled to zero. Gossip may have lost the tags. */
 function failedClients(members: readonly HealthMember[]): HealthMember[] {
-  const failed = members.filter(
-    (member) => member.state === "failed" && !isServer(member) && hasSettled(member),
-  );
-  if (failed.length < FAILED_MIN) return [];
+  const failed = members.filter((member) => member.state === "failed" && !isServer(member));
+  if (!isWave(failed.length, 0)) return [];
 
   const own = new Set(["", ...members.filter(isPresent).map(clusterName)]);
   const scaledDown = new Set(
     emptyNetworks(members).flatMap((each) => (each.reason === "scaledDown" ? each.members : [])),
   );
   return failed.filter((member) => own.has(clusterName(member)) && !scaledDown.has(member));
-}
-
-/** Those that had failed before the pool was first read count as one wave. */
-function largestWave(failed: readonly HealthMember[]): HealthMember[] {
-  return fullestWindow(failed, ({ forMs = Number.MAX_SAFE_INTEGER }) => forMs, WAVE_MS);
 }

@@ -4,6 +4,7 @@ import { groupBy } from "../../base/collections.ts";
 import { isGone } from "../../view/memberStates.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember, States } from "../evidence/signals.ts";
+import { replacedClients } from "./replacedClients.ts";
 
 export interface FailedNetwork {
   /** Such as `10.1.3.0/24`. */
@@ -20,10 +21,15 @@ interface EmptyNetwork extends FailedNetwork {
 const IPV4_PREFIXES = [16, 20, 22];
 /** Members that went this long before the last one, ms, did so for another reason. */
 const TOGETHER_MS = 120_000;
+const LOST_MIN = 2;
 const CHANCE_MAX = 0.05;
 
 export function failedNetworks({ members }: Pick<States, "members">): FailedNetwork[] {
-  return emptyNetworks(members).filter(({ reason }) => reason === "outage");
+  return emptyNetworks(members).filter(
+    (network) =>
+      network.reason === "outage" &&
+      network.members.filter((each) => !replacedClients(members).has(each)).length >= LOST_MIN,
+  );
 }
 
 export function emptyNetworks(members: readonly HealthMember[]): EmptyNetwork[] {
@@ -56,7 +62,7 @@ export function emptyNetworks(members: readonly HealthMember[]): EmptyNetwork[] 
     const isUnlikely = chance * (subnets.size + byRange.size) < CHANCE_MAX;
     return {
       ...network,
-      reason: isUnlikely && lost.length >= 2 && lost.some(hasFailed) ? "outage" : "chance",
+      reason: isUnlikely && lost.length >= LOST_MIN && lost.some(hasFailed) ? "outage" : "chance",
     };
   });
 }

@@ -49,12 +49,12 @@ interface Accusation {
 export const wanCuts = memoize((tally: Tally): WanCut[] => {
   const sites = sitesOf(tally);
   const lost = sites.filter((site) => isLost(tally, site));
-  const stopped = lost.filter((site) => isStopped(tally, site));
+  const apart = lost.filter((site) => isStopped(tally, site) || isLostByItself(site, sites));
   const cut = oneCut(
     tally,
-    sites.filter((site) => !stopped.includes(site)),
+    sites.filter((site) => !apart.includes(site)),
   );
-  if (cut !== undefined) return [cut, ...stopped.map(lossOf)];
+  if (cut !== undefined) return [cut, ...apart.map(lossOf)];
   return sites.some((site) => !lost.includes(site) && isHeard(tally, site)) ? lost.map(lossOf) : [];
 });
 
@@ -97,6 +97,20 @@ export function isStopped(tally: Tally, { servers }: Site): boolean {
 
 export function namesIn({ servers }: Pick<Site, "servers">): string[] {
   return servers.map(({ name }) => name);
+}
+
+/** A cut takes up to this long to cost a WAN pool all the servers behind it. */
+const ONE_CUT_MS = 300_000;
+
+/** Whether a datacenter's loss has nothing to do with any other cut: two others miss it, or it was gone long before. */
+function isLostByItself(site: Site, sites: readonly Site[]): boolean {
+  if (site.misses !== undefined || site.servers.some(({ state }) => state !== "failed")) return false;
+
+  const witnesses = sites.filter(({ misses }) => misses !== undefined);
+  const goneForMs = Math.min(...site.servers.map(({ forMs = Infinity }) => forMs));
+  const isLater = ({ state, forMs = Infinity }: HealthMember): boolean =>
+    isDown(state) && forMs + ONE_CUT_MS < goneForMs;
+  return witnesses.length > 1 || sites.some(({ servers }) => servers.some(isLater));
 }
 
 function lossOf(far: Site): WanCut {

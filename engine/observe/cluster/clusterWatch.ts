@@ -9,7 +9,7 @@ import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../
 import { isFromRpcPort } from "../../view/servers.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
-import { ClusterFinder, meantIn, rangesLeftOut, type SessionGroup } from "./clusterFinder.ts";
+import { ClusterFinder, meantIn, namedIn, rangesLeftOut, type SessionGroup } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
 import { isNamed, isReachedAlike, namedId, type Session, type SessionHost } from "./session.ts";
 import { readingsOf, type Source } from "./sources.ts";
@@ -59,7 +59,8 @@ export class ClusterWatch<Own extends Session> {
       ...failedReaders.map((reader): Source => ({ ...reader, state: "failed", check: "leader" })),
       ...strangers.map((session) => ofAnotherCluster(session, main)),
     ]);
-    return { ...group, readings, whole: readings.cluster };
+    const background = this.host.backgroundOf?.(namedIn(group));
+    return { ...group, readings: { ...readings, background }, whole: readings.cluster };
   }
 
   /** The pools of this cluster that aren't read. */
@@ -84,6 +85,7 @@ export class ClusterWatch<Own extends Session> {
       isFailing: session.problem !== undefined || session.hasEnded,
       meant: meantIn(session, main),
       compared: whole?.pools.find(({ view }) => view.info.id === idOf(session))?.compared ?? [],
+      background: readings.background,
       gaps: readings.gaps ?? [],
       leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
       unread: [

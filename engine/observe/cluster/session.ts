@@ -1,6 +1,7 @@
 /** What a watch needs to know of one pool and its reader, whether that runs in this thread or in another. */
 import { t } from "../../base/message.ts";
 import { formatVia, type Via } from "../../base/via.ts";
+import type { Background } from "../../view/background.ts";
 import type { ApiAccess, PoolMemory } from "../../view/poolProtocol.ts";
 import type { MeantPool } from "../../view/meant.ts";
 import type { SharedRaft } from "../../view/sameCluster.ts";
@@ -62,6 +63,8 @@ export interface SessionHost<Own extends Session> {
   readonly requiresWan?: boolean;
   /** The user has declared all members to be one pool. */
   readonly isOnePool?: boolean;
+  /** What is accepted for the cluster of this pool, and which of its waves are open. */
+  backgroundOf?(named: Own): Background;
   /** The APIs that should have been `raftReaders` for this pool, but have failed. */
   failedReadersOf?(named: Own): readonly Pick<Session, "pool" | "problem">[];
   /** Starts a session that isn't listed yet, with the secrets of the named pool. */

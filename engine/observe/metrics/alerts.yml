@@ -76,20 +76,24 @@ groups:
       - alert: GossipMemberSick
         expr: >-
           max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
-          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|vanished|clientsDown|flapping|missingKey|unreachableAddress"}) > 0
+          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|vanished|flapping|missingKey|unreachableAddress"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "A member of {{ $labels.pool }} is unhealthy ({{ $labels.kind }})."
           description: The output of `lanekeeper observe` names the member, the evidence and what to do.
       - alert: GossipMembersFailed
-        expr: >-
-          sum by (pool, dc) (lanekeeper_members{state="failed"})
-          / sum by (pool, dc) (lanekeeper_members{state=~"alive|suspect|failed"}) > 0.1
+        # The report says when so many have failed that it is an error. For Serf, it does so without a finding.
+        expr: |
+          max by (pool, dc) (lanekeeper_problem{check="members", status="error", subject="members"}) and on (pool) (
+            lanekeeper_findings{kind="clientsDown"}
+            or lanekeeper_up unless on (pool) lanekeeper_findings{certainty=~"certain|likely"}
+          )
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of {{ $labels.dc }} has failed in {{ $labels.pool }}."
+          summary: "Many members of {{ $labels.pool }} have failed."
+          description: Run `lanekeeper check-pool`. It names them, and says how to remove or accept old failures.
       - alert: GossipMembersFlap
         expr: increase(lanekeeper_flaps_total[10m]) > 5
         labels: { severity: warning }

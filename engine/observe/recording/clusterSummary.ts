@@ -64,7 +64,19 @@ function redacted({ atMs, views, report, story, events }: ClusterState, redactor
     report: {
       ...report,
       headline: hide(report.headline),
-      rows: report.rows.map((row) => ({ ...row, facts: hide(row.facts) })),
+      rows: report.rows.map((row) => ({
+        ...row,
+        facts: hide(row.facts),
+        moreErrors: row.moreErrors.map(hide),
+      })),
+      // The user may have accepted a name that no list has, and that therefore has no pseudonym.
+      backgroundLines: {
+        leftovers: "",
+        accepted:
+          report.accepted.length === 0
+            ? ""
+            : msg`Accepted: ${report.accepted.length}{one condition|# conditions}.`,
+      },
       step: [],
     },
   };

@@ -11,6 +11,7 @@ import {
   isOneTrouble,
   isOutage,
   isSame,
+  isWaveKind,
   symptomOf,
   type Symptom,
 } from "./symptom.ts";
@@ -73,6 +74,8 @@ export function recoveryOf(
 
 /** The symptom itself, or a weaker sign of it: the merge is still possible, or the slow member has now failed. */
 function keepsOpen(problem: Problem, symptom: Symptom): boolean {
+  if (problem.subkind === "leftovers" && problem.status !== "error") return false;
+
   const other = symptomOf(problem);
   if (isSame(symptom, other) || (symptom.kind === ANY_KIND && problem.status !== "warning")) return true;
   if (problem.kind === "merge") return isOneTrouble(symptom, other);
@@ -84,6 +87,8 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (problem.kind === "question") return symptom.topic === "merge";
   if (["returned", "unsteady"].includes(problem.kind) || !isOneTrouble(symptom, other)) return false;
 
+  // The clients of a wave stay listed for days after they were replaced.
+  if (isWaveKind(symptom.kind)) return false;
   if (other.kind === symptom.kind) return true;
   if (isOutage(symptom)) return isOutage(other);
   return problem.finding === undefined && symptom.names.every((name) => other.names.includes(name));

@@ -15,7 +15,9 @@ import { leadershipOf } from "../seen.ts";
 import { withoutDatacenter } from "../subject.ts";
 import { isOutage, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
+  backgroundOf,
   inherit,
+  isAccepted,
   opensIncident,
   problemOf,
   startTracking,
@@ -54,6 +56,8 @@ interface IncidentEntry {
   readonly toMs?: number;
   /** It may have ended earlier, while nobody was looking. */
   readonly isEndUnseen?: boolean;
+  /** It hasn't recovered: the user has accepted it. */
+  readonly isAccepted?: boolean;
 }
 
 /** A longer time without a reading counts as not watched. */
@@ -68,7 +72,10 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
   const readAt = earlier.flatMap(({ readAtMs }) => readAtMs ?? []);
   return {
     tracking: inherit(
-      startTracking(watch),
+      startTracking(
+        watch,
+        earlier.flatMap(({ tracking }) => backgroundOf(tracking).accepted),
+      ),
       earlier.flatMap(({ tracking }) => tracking.open),
     ),
     entries: earlier.flatMap(({ entries }) => entries),
@@ -175,7 +182,14 @@ function followed(
   if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
 
   const toMs = Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
-  if (toMs < Infinity) return { ...entry, state: "recovering", toMs, ...(wasAway && { isEndUnseen: true }) };
+  if (toMs < Infinity)
+    return {
+      ...entry,
+      state: "recovering",
+      toMs,
+      isAccepted: isAccepted(incident, report),
+      ...(wasAway && { isEndUnseen: true }),
+    };
   if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
 
   const mayChange = entry.isOutage || incident.topic === "merge";
@@ -236,6 +250,8 @@ export function entryText(entry: StoryEntry): Message {
   if (entry.kind === "unwatched") return msg`Not watched for ${duration}`;
 
   const { label, state, isEndUnseen } = entry;
+  if (entry.isAccepted === true && (state === "recovering" || state === "over"))
+    return msg`${label}; accepted`;
   return {
     lasting: msg`${label}; ongoing`,
     unread: msg`${label}; can't tell whether it is over`,

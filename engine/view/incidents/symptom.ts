@@ -26,19 +26,29 @@ export interface Symptom {
 export const ANY_KIND = "any";
 
 const NAMES_MAX = 20;
+/** A restarted watch knows a wave only by these names. */
+const WAVE_NAMES_MAX = 5_000;
 const CUTS = ["wanUnreachable", "forwardingFails", "offWan", "split"];
 
 export function symptomOf(problem: Problem): Symptom {
   const { subject } = problem;
-  const names = problem.names.slice(0, NAMES_MAX).map((name) => withoutDatacenter(name, placesOf(subject)));
+  const kind = problem.subkind === "leftovers" ? "leftovers" : (problem.finding?.kind ?? problem.kind);
+  const names = problem.names
+    .slice(0, isWaveKind(kind) ? WAVE_NAMES_MAX : NAMES_MAX)
+    .map((name) => withoutDatacenter(name, placesOf(subject)));
   const symptom = {
     topic: topicOf(problem),
-    kind: problem.finding?.kind ?? problem.kind,
+    kind,
     subject: subject.kind === "members" ? { ...subject, names: [] } : subject,
     names: names.sort(),
     harms: [],
   };
   return { ...symptom, harms: harmsOf(problem, symptom) };
+}
+
+/** Whether symptoms of this kind are about many members that failed together. */
+export function isWaveKind(kind: string): boolean {
+  return kind === "clientsDown" || kind === "networkDown";
 }
 
 function topicOf(problem: Problem): Topic {
@@ -114,7 +124,8 @@ export function isSame(a: Symptom, b: Symptom): boolean {
 export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   const isOfMembers = ({ topic }: Symptom): boolean => topic === "servers" || topic === "members";
   if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
-  if (known.topic === "blind") return true;
+  if ((known.kind === "leftovers") !== (next.kind === "leftovers")) return false;
+  if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
   if (known.topic === "merge") return isOneMerge(known, next);
 
   const areCuts = CUTS.includes(known.kind) && CUTS.includes(next.kind);
@@ -122,8 +133,12 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if ((known.subject.kind === "link" && next.subject.kind === "link") || !arePlacedAlike(known, next))
     return false;
 
-  if (known.topic === "servers" && next.topic === "servers") return true;
+  if ((known.topic === "servers" && next.topic === "servers") || known.kind === "leftovers") return true;
   return shareNames(known, next) || isSame(known, next);
+}
+
+function isOneSource(a: Subject, b: Subject): boolean {
+  return a.kind === "source" && b.kind === "source" && a.address === b.address;
 }
 
 /** A further datacenter is another merge. Where the sides have no names, so are other members. */
@@ -136,7 +151,8 @@ function isOneMerge(known: Symptom, next: Symptom): boolean {
 }
 
 function shareNames(a: Symptom, b: Symptom): boolean {
-  return a.names.some((name) => b.names.includes(name));
+  const names = new Set(b.names);
+  return a.names.some((name) => names.has(name));
 }
 
 /** What has no place may be anywhere. */

@@ -8,15 +8,19 @@
  *     ams is read as good        ended
  */
 import type { Message } from "../../base/message.ts";
+import type { Background, Condition } from "../background.ts";
 import { countsServers } from "../findingKinds.ts";
 import type { Check } from "../report/parts.ts";
 import type { Problem, Report } from "../report/report.ts";
+import { fullName, whereIs } from "../subject.ts";
+import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import { readingsBehind, recoveryOf, type Reading } from "./recovery.ts";
 import {
   arePlacedAlike,
   isOneTrouble,
   isOutage,
   isSame,
+  isWaveKind,
   isWorse,
   symptomOf,
   type Symptom,
@@ -34,6 +38,10 @@ export interface Incident {
   readonly startedAtMs: number;
   /** It ends with the last of them. */
   readonly symptoms: readonly Tracked[];
+  /** How many clients its wave had at the last page. */
+  readonly pagedClients?: number | undefined;
+  /** For a lost source, the kind of its failure. */
+  readonly failure?: string | undefined;
   /** Set while nothing shows it, but what would isn't read. */
   readonly unreadSinceMs?: number | undefined;
 }
@@ -53,7 +61,12 @@ export type IncidentEvent =
     }
   | { readonly kind: "unread"; readonly incident: Incident }
   /** `endedAtMs` is when it was first read as good. */
-  | { readonly kind: "ended"; readonly incident: Incident; readonly endedAtMs: number };
+  | {
+      readonly kind: "ended";
+      readonly incident: Incident;
+      readonly endedAtMs: number;
+      readonly isAccepted?: boolean;
+    };
 
 export interface Tracking {
   /** Tells this cluster from others, also after a restart. */
@@ -63,21 +76,47 @@ export interface Tracking {
   readonly pending: readonly Pending[];
   /** The rows that were once read without a gap. A gap in any other is a limit of the source, and no loss. */
   readonly rowsRead: readonly Check[];
+  /** Absent in what release 0.2 has stored. */
+  readonly accepted?: readonly Acceptance[];
 }
 
 interface Pending extends Symptom {
   readonly sinceMs: number;
+  /** It began while an outage or a cut was being repaired. */
+  readonly isAftermath?: boolean;
 }
 
 /** How long a problem must last. A detector has already waited out an election or a restart; a bare state hasn't. */
-const WAIT_MS = { merge: 0, finding: 5_000, state: 20_000, silence: 15_000, lostSource: 25_000 } as const;
+const WAIT_MS = {
+  merge: 0,
+  finding: 5_000,
+  state: 20_000,
+  silence: 15_000,
+  lostSource: 25_000,
+  aftermath: 90_000,
+} as const;
 /** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
 const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 /** While a source is unread, symptoms can only add up. */
 const SYMPTOMS_MAX = 50;
+/** Sources that fail in the same way within this time are one incident. */
+const LOST_TOGETHER_MS = 120_000;
 
-export function startTracking(watch: string): Tracking {
-  return { watch, open: [], pending: [], rowsRead: [] };
+export function startTracking(watch: string, accepted: readonly Condition[] = []): Tracking {
+  return { watch, open: [], pending: [], rowsRead: [], accepted: withConditions([], accepted) };
+}
+
+/** What the next report has to know of the earlier ones. */
+export function backgroundOf({ open, accepted = [] }: Tracking): Background {
+  const waves = open.flatMap(({ symptoms }) => symptoms).filter(({ kind }) => isWaveKind(kind));
+  return {
+    accepted: accepted.map(({ condition }) => condition),
+    inWaves: [
+      ...new Set(
+        waves.flatMap(({ names, subject }) => names.map((name) => fullName(name, whereIs(subject)[0]))),
+      ),
+    ],
+  };
 }
 
 export function track(
@@ -96,14 +135,17 @@ export function track(
     const incidents = [...open.values()];
     if (incidents.some(({ symptoms }) => symptoms.some((known) => isSame(known, symptom)))) continue;
 
-    const own = incidents.find((incident) => belongsTo(incident, symptom));
-    if (own === undefined && (isExplained(problem, incidents) || isAftermath(symptom, incidents, report)))
-      continue;
-
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
-    if (nowMs - sinceMs < waitFor(problem, symptom, own)) {
-      pending.push({ ...symptom, sinceMs });
+    const own = incidentFor(problem, symptom, sinceMs, incidents);
+    if (own === undefined && isExplained(problem, incidents)) continue;
+
+    const isAftermath =
+      own === undefined &&
+      mayBeAftermath(problem, symptom) &&
+      (earlier.some((each) => each.isAftermath) || followsRepair(problem, symptom, incidents, report));
+    if (nowMs - sinceMs < (isAftermath ? WAIT_MS.aftermath : waitFor(problem, symptom, own))) {
+      pending.push({ ...symptom, sinceMs, isAftermath });
       continue;
     }
 
@@ -121,14 +163,20 @@ export function track(
     const incident = readAgain(known, report, nowMs);
     if (incident.symptoms.length > 0) lasting.push(incident);
     else if (pending.some((each) => belongsTo(known, each))) lasting.push(known);
-    else events.push(end(known, nowMs));
+    else events.push(end(known, report, nowMs));
 
     if (incident.unreadSinceMs !== undefined && known.unreadSinceMs === undefined)
       events.push({ kind: "unread", incident });
   }
 
   return {
-    tracking: { watch, open: lasting, pending, rowsRead: withRowsRead(before.rowsRead, report) },
+    tracking: {
+      watch,
+      open: lasting,
+      pending,
+      rowsRead: withRowsRead(before.rowsRead, report),
+      accepted: withoutLapsed(before.accepted ?? [], report, nowMs),
+    },
     events,
   };
 }
@@ -140,6 +188,13 @@ export function problemOf(
   opens = opensIncident,
 ): Problem | undefined {
   return problems.find((problem) => opens(problem) && belongsTo(incident, symptomOf(problem)));
+}
+
+/** Whether the incident is missing from the report because the user has accepted it, and not because it is over. */
+export function isAccepted(incident: Incident, { accepted }: Report): boolean {
+  return accepted.some(({ problems }) =>
+    problems.some((problem) => incident.symptoms.some((known) => isSame(known, symptomOf(problem)))),
+  );
 }
 
 /** Takes over the incidents of an earlier process, or of a source that has turned out to be of this cluster. */
@@ -176,18 +231,55 @@ function belongsTo({ symptoms }: Incident, symptom: Symptom): boolean {
   return symptoms.some((known) => isOneTrouble(known, symptom));
 }
 
+/** The open incident that the problem is a part of. */
+function incidentFor(
+  problem: Problem,
+  symptom: Symptom,
+  sinceMs: number,
+  incidents: readonly Incident[],
+): Incident | undefined {
+  // A wave isn't part of the trouble of one of its clients.
+  const fits = ({ symptoms }: Incident): boolean =>
+    symptom.kind !== "clientsDown" || symptoms.some(({ kind }) => isWaveKind(kind));
+  const isLostTogether = ({ topic, failure, startedAtMs }: Incident): boolean =>
+    topic === "blind" &&
+    symptom.topic === "blind" &&
+    failure === failureOf(problem) &&
+    sinceMs - startedAtMs < LOST_TOGETHER_MS;
+  return (
+    incidents.find((incident) => belongsTo(incident, symptom) && fits(incident)) ??
+    incidents.find(isLostTogether)
+  );
+}
+
 /** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. */
 function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
   return explainedBy !== undefined && incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
 }
 
-/** Whether an outage in the same place has only just ended. Its clients and our sources need time to catch up. */
-function isAftermath(symptom: Symptom, incidents: readonly Incident[], report: Report): boolean {
-  if (symptom.topic !== "members" && symptom.topic !== "blind") return false;
+/** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
+function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
+  if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
+  return symptom.topic === "members" || symptom.topic === "blind";
+}
+
+/** Whether an outage in the same place has just ended. A cut also leaves its traces in all of the WAN pool. */
+function followsRepair(
+  problem: Problem,
+  symptom: Symptom,
+  incidents: readonly Incident[],
+  report: Report,
+): boolean {
+  const isNear = (known: Symptom): boolean =>
+    arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
   return incidents.some(({ symptoms }) => {
-    const outages = symptoms.filter((known) => isOutage(known) && arePlacedAlike(known, symptom));
+    const outages = symptoms.filter((known) => isOutage(known) && isNear(known));
     return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
   });
+}
+
+function isOfWanGossip({ kind, live }: Problem): boolean {
+  return kind === "offWan" || live?.view.info.poolType === "wan";
 }
 
 function waitFor(
@@ -210,23 +302,43 @@ function begin(
   symptom: Tracked,
   problem: Problem,
 ): IncidentEvent {
-  const incident = { ...start, topic: symptom.topic, label: problem.label, symptoms: [symptom] };
+  const incident = {
+    ...start,
+    topic: symptom.topic,
+    label: problem.label,
+    symptoms: [symptom],
+    pagedClients: clientsIn(symptom),
+    failure: failureOf(problem),
+  };
   return { kind: "opened", incident, problem };
 }
 
 function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEvent {
-  const kind = isWorse(symptom, known.symptoms) ? "worsened" : "changed";
+  const clients = clientsIn(symptom);
+  const hasDoubled = clients !== undefined && clients >= 2 * (known.pagedClients ?? clients);
+  const pagedClients = hasDoubled ? clients : (known.pagedClients ?? clients);
+
+  const kind = hasDoubled || isWorse(symptom, known.symptoms) ? "worsened" : "changed";
   // "Quorum lost" says more than "no leader", but the last server to come back doesn't rename the outage.
   const saysMore =
     isOutage(symptom) && known.symptoms.every(({ names }) => names.length < symptom.names.length);
   const label = kind === "worsened" || saysMore ? problem.label : known.label;
   const symptoms = [...known.symptoms.slice(0, SYMPTOMS_MAX - 1), symptom];
-  return { kind, incident: { ...known, label, symptoms }, problem };
+  return { kind, incident: { ...known, label, symptoms, pagedClients }, problem };
 }
 
-function end(incident: Incident, nowMs: number): IncidentEvent {
+function clientsIn({ kind, names }: Symptom): number | undefined {
+  return isWaveKind(kind) ? names.length : undefined;
+}
+
+function failureOf({ status, subkind, cause }: Problem): string | undefined {
+  if (status !== "unchecked") return undefined;
+  return subkind === "unreached" ? subkind : (cause?.kind ?? "");
+}
+
+function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
   const endedAtMs = Math.max(...incident.symptoms.map(({ goodSinceMs = nowMs }) => goodSinceMs));
-  return { kind: "ended", incident, endedAtMs };
+  return { kind: "ended", incident, endedAtMs, isAccepted: isAccepted(incident, report) };
 }
 
 /** Drops the symptoms that have been good for long enough. One that returns after that is news again. */

@@ -7,7 +7,7 @@ import { datacentersIn } from "../subject.ts";
 import type { Incident, IncidentEvent } from "./track.ts";
 
 export function incidentSentence(event: IncidentEvent, report: Report): Message {
-  if (event.kind === "ended") return endSentence(event.incident, event.endedAtMs);
+  if (event.kind === "ended") return endSentence(event);
   return event.kind === "unread" ? unreadSentence(event.incident) : withStep(event.problem, report);
 }
 
@@ -41,9 +41,11 @@ export function unreadSentence({ label, startedAtMs, unreadSinceMs = startedAtMs
   return msg`Not read since ${utcText(unreadSinceMs)}, so it may still last: ${label}`;
 }
 
-export function endSentence({ topic, label, startedAtMs }: Incident, endedAtMs: number): Message {
+export function endSentence({ incident, endedAtMs, isAccepted }: IncidentEvent & { kind: "ended" }): Message {
+  const { topic, label, startedAtMs } = incident;
   const duration = durationText(endedAtMs - startedAtMs);
+  if (isAccepted === true) return msg`Accepted after ${duration}: ${label}`;
   return topic === "blind"
-    ? msg`Lanekeeper reads the cluster again, after ${duration}.`
+    ? msg`Lanekeeper reads the source again, after ${duration}. It had reported: ${label}`
     : msg`Over after ${duration}: ${label}`;
 }

@@ -1,5 +1,6 @@
 /** What a source hands to `makeReport`. None of it is ranked yet. */
 import type { Message } from "../../base/message.ts";
+import type { Background } from "../background.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";
 import type { FindingRow, PoolProblem } from "../view.ts";
@@ -54,6 +55,7 @@ export interface LiveReadings {
   readonly cluster?: WholeCluster | undefined;
   /** The sources that are awaited, or have failed. */
   readonly gaps?: readonly Gap[] | undefined;
+  readonly background?: Background | undefined;
   /** There has been no answer, and a problem keeps the observer from asking. */
   readonly isFailing?: boolean | undefined;
   readonly cause?: PoolProblem | undefined;

@@ -52,6 +52,8 @@ export type Subkind =
   | "datacenterCut"
   /** A `split` that only two members' lists show: each has the other as failed. */
   | "disagreement"
+  /** Failed clients that are no news: we didn't see them fail lately, and they belong to no open wave. */
+  | "leftovers"
   /** A source is being asked for the first time. */
   | "awaited"
   /** A source was asked, and has never answered. */

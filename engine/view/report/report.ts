@@ -17,6 +17,7 @@ import {
   type Mark,
 } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
+import type { Condition } from "../background.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
 import type { PoolProblem, PoolView } from "../view.ts";
@@ -35,6 +36,10 @@ export interface Report {
   readonly notes: readonly Problem[];
   /** What marks no row, because the problem in its `explainedBy` says it all. */
   readonly explained: readonly Problem[];
+  /** What the user has accepted. It marks no row. */
+  readonly accepted: readonly Accepted[];
+  /** One line for the leftovers, and one for what is accepted. Each is "" if there is nothing to say. */
+  readonly backgroundLines: { readonly leftovers: Message; readonly accepted: Message };
   readonly step: Step;
   /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
   readonly steps: ReadonlyMap<Problem, Step>;
@@ -69,12 +74,23 @@ export interface Problem extends Effect {
   readonly live?: PoolFinding;
   /** The problem that causes this one, by the table in `judge/explanations.ts`. */
   readonly explainedBy?: Problem;
+  /** What the user would have to accept to set this problem aside. Absent if it can't be accepted. */
+  readonly toAccept?: readonly Condition[];
+}
+
+export interface Accepted {
+  readonly condition: Condition;
+  /** `back`: its subject was read as present. `unknown`: no list has that name. `home`: it names the datacenter that is asked. */
+  readonly state: "applies" | "back" | "unknown" | "home" | "exceeded";
+  readonly problems: readonly Problem[];
 }
 
 export interface CheckRow extends Effect {
   readonly facts: Message;
   /** The part of `facts` that is not from a problem; "" if there is none. */
   readonly ownFacts: Message;
+  /** A line for each error besides the one in `facts`. */
+  readonly moreErrors: readonly Message[];
   /** The worst first. */
   readonly problems: readonly Problem[];
 }
@@ -90,8 +106,10 @@ export const CHECK_TITLES: Readonly<Record<Check, Message>> = {
 };
 
 /** The tone of a report, a row, or any other selection of problems in the report's order. */
-export function toneOf([worst]: readonly Pick<Problem, "tone">[]): Tone {
-  return worst?.tone ?? "well";
+export function toneOf(problems: readonly Pick<Problem, "tone">[]): Tone {
+  // A doubt may rank before failed clients, but doesn't make them look better.
+  const { tone = "well" } = problems.find((problem) => problem.tone !== "doubt") ?? problems[0] ?? {};
+  return tone;
 }
 
 export function hasProblem(
@@ -120,10 +138,15 @@ export function shareOf(report: Report, { info }: PoolView): Report {
 }
 
 /** The report for a terminal, a pipe, an assistant or a page. */
-export function reportDocument({ status, headline, rows, step }: Report): Document {
+export function reportDocument({ status, headline, rows, backgroundLines, step }: Report): Document {
   return [
     marked(status, headline),
-    rows.map((row) => marked(row.status, row.facts, CHECK_TITLES[row.check])),
+    rows.flatMap(({ check, status, facts, moreErrors }) =>
+      [facts, ...moreErrors].map((line) => marked(status, line, CHECK_TITLES[check])),
+    ),
+    [backgroundLines.leftovers, backgroundLines.accepted]
+      .filter((line) => line !== "")
+      .map((line) => paragraph(line)),
     step.flatMap(({ text, commands = [] }) => [
       paragraph(text),
       ...commands.map((line) => command(textOf(line))),

@@ -133,7 +133,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     // Also what assistants get.
     terminal: reading(toTerminal(reportDocument(reportOn(view))), {
       merged: /^\[FAIL.*merged/,
-      trouble: /^\[(FAIL\] Slow member|WARN\] .* ha(s|ve) failed)/,
+      trouble: /^\[(FAIL\] Slow member|WARN\] (.* ha(s|ve) failed|[^]*\nLeftovers: ))/,
       unknown: /^.*(Can't tell|just come back|one pool\?)|leader and peers are unknown/,
       well: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),

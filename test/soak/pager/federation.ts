@@ -10,6 +10,12 @@ export const NAMED = "a1";
 export const CLIENT = "a12";
 /** The server of ams. */
 export const REMOTE = "b1";
+/** The server of the datacenter `old`, which was switched off before the watch began. */
+const RETIRED = "b2";
+/** Clients that were terminated before the watch began. They are three quarters of fra's clients. */
+const LEFTOVERS = ["a71", "a72", "a73", "a74", "a75", "a76"];
+/** What the watcher is told about that background. */
+export const ACCEPTED = ["leftovers=20", "old"];
 /** The host in fra of the operator, the writer, the watcher, Prometheus and Alertmanager. */
 export const DESK = "a99";
 
@@ -35,7 +41,7 @@ export class Federation {
 
   constructor(readonly lab: Lab) {
     const folder = path.join(lab.folder, "tls");
-    this.security = new Security({ product: "consul", folder, datacenters: ["fra", "ams"] });
+    this.security = new Security({ product: "consul", folder, datacenters: ["fra", "ams", "old"] });
     this.gossipKey = this.security.gossipKey;
   }
 
@@ -44,13 +50,23 @@ export class Federation {
   }
 
   async build(): Promise<void> {
-    await this.lab.build([...this.agents, DESK]);
+    await this.lab.build([...this.agents, RETIRED, ...LEFTOVERS, DESK]);
     await startSecured(this.security, {
       servers: this.servers,
       clients: [REMOTE, ...this.clients],
       start: (host) => Promise.resolve(this.start(host)),
       api: this.api(),
     });
+    await this.untilWhole();
+    await this.addBackground();
+  }
+
+  private async addBackground(): Promise<void> {
+    for (const host of [RETIRED, ...LEFTOVERS]) this.start(host);
+    for (const host of LEFTOVERS) await this.untilListed(host, "alive");
+    await eventually("old to be federated", () => this.write("old"));
+
+    for (const host of [RETIRED, ...LEFTOVERS]) await this.lab.stop(host);
     await this.untilWhole();
   }
 
@@ -72,8 +88,13 @@ export class Federation {
       client_addr: lab.ip(host),
       ports: { dns: -1 },
       disable_update_check: true,
-      ...(host === REMOTE
-        ? { datacenter: "ams", server: true, bootstrap_expect: 1, retry_join_wan: seeds }
+      ...(host === REMOTE || host === RETIRED
+        ? {
+            datacenter: host === REMOTE ? "ams" : "old",
+            server: true,
+            bootstrap_expect: 1,
+            retry_join_wan: seeds,
+          }
         : { datacenter: "fra", retry_join: seeds, retry_interval: "3s" }),
       ...(this.servers.includes(host) && { server: true, bootstrap_expect: 3 }),
       ...settings,
@@ -157,7 +178,11 @@ export class Federation {
       async () => {
         const { code, stderr } = await this.lab.exec(DESK, findAgent("consul") ?? "", words, variables);
         complaint = stderr;
-        return code === 0;
+        // A keyring operation is done in the living datacenters before it fails for the retired one.
+        return (
+          code === 0 ||
+          (words[0] === "keyring" && /No path to datacenter|no server currently reachable/i.test(stderr))
+        );
       },
     );
   }
@@ -208,7 +233,7 @@ export class Federation {
     if (alive.sort().join() !== wanted.sort().join()) return `alive are ${alive.join()}`;
 
     for (const host of servers)
-      for (const datacenter of this.security.datacenters)
+      for (const datacenter of ["fra", "ams"])
         if (!(await this.write(datacenter, host))) return `${host} can't write to ${datacenter}`;
     return undefined;
   }

@@ -64,15 +64,6 @@ const WATCHER_RESTARTS: Scenes = {
 };
 
 const OPERATIONS: Scenes = {
-  rollingRestart: ({ referee, consul }) =>
-    referee.operation("rolling restart", async () => {
-      for (const host of [...(await consul.followers()), await consul.leader(), ...consul.clients]) {
-        await consul.restart(host);
-        await pause(5_000);
-        await consul.untilWhole();
-      }
-    }),
-
   replacement: ({ referee, consul }) =>
     referee.operation("server replacement", async () =>
       consul.replace(await consul.follower(), await consul.newHost()),
@@ -216,6 +207,24 @@ const ONE_AGENT: Scenes = {
   },
 };
 
+const CLIENTS: Scenes = {
+  async wave({ referee, consul, lab }) {
+    const hosts: string[] = [];
+    while (hosts.length < 5) hosts.push(await consul.newHost());
+    consul.clients.push(...hosts);
+    await consul.repair();
+    await consul.untilWhole();
+    await pause(15_000);
+
+    await referee.trouble("most clients crash, beside the leftovers", {
+      cause: () => Promise.all(hosts.map((host) => lab.stop(host))),
+      place: new RegExp(`5 of 7 clients.*${anyOf(hosts).source}`, "s"),
+      never: /\ba7\d\b/,
+    });
+    await Promise.all(consul.clients.splice(-hosts.length).map((host) => lab.stop(host, "SIGTERM")));
+  },
+};
+
 const DATACENTERS: Scenes = {
   allRpc: ({ referee, consul }) =>
     referee.trouble("all RPC blocked", { cause: () => consul.blockRpc(consul.servers), ...IN_FRA }),
@@ -261,6 +270,16 @@ const DATACENTERS: Scenes = {
 
 /** A miss in these could spoil the scenes after them. */
 const LAST: Scenes = {
+  // Restarted agents forget the background.
+  rollingRestart: ({ referee, consul }) =>
+    referee.operation("rolling restart", async () => {
+      for (const host of [...(await consul.followers()), await consul.leader(), ...consul.clients]) {
+        await consul.restart(host);
+        await pause(5_000);
+        await consul.untilWhole();
+      }
+    }),
+
   async strayServer({ referee, consul, lab }) {
     // With a later term than the stranger's, the cluster keeps its own data.
     await consul.transferTo(await consul.follower());
@@ -308,7 +327,14 @@ const LAST: Scenes = {
   },
 };
 
-export const SCENES: Scenes = { ...WATCHER_RESTARTS, ...OPERATIONS, ...ONE_AGENT, ...DATACENTERS, ...LAST };
+export const SCENES: Scenes = {
+  ...WATCHER_RESTARTS,
+  ...OPERATIONS,
+  ...CLIENTS,
+  ...ONE_AGENT,
+  ...DATACENTERS,
+  ...LAST,
+};
 
 /** The first half of a rotation. The watcher's file gets the key before the agents do. */
 async function useNewKey(consul: Federation, watcher: Watcher): Promise<string> {

@@ -1,7 +1,7 @@
 /** The program under test, seen from outside: its files, its output, its metrics, and what it uses of the machine. */
 import { readdirSync, readFileSync } from "node:fs";
 import { curl } from "../../support/agents/curl.ts";
-import { DESK, NAMED, type Federation } from "./federation.ts";
+import { ACCEPTED, DESK, NAMED, type Federation } from "./federation.ts";
 import { ALERTMANAGER, METRICS, type Alert } from "./pager.ts";
 
 export interface Usage {
@@ -47,6 +47,7 @@ export class Watcher {
       `--client-key-file=${security.file("client.key")}`,
       `--tls-server-name=${security.serverName}`,
       `--metrics=${METRICS}`,
+      ...ACCEPTED.map((condition) => `--accept=${condition}`),
       "--alarm-on=trouble",
       `--webhook=http://${ALERTMANAGER}`,
       "--webhook-format=alertmanager",

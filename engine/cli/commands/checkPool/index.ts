@@ -5,6 +5,7 @@
 import { Option, type Command } from "commander";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import {
+  acceptOption,
   apiOptions,
   askServersOption,
   cidrOption,
@@ -36,6 +37,7 @@ export function addCommand(program: Command): void {
     .addOption(poolTypeOption())
     .addOption(ringOption())
     .addOption(onePoolOption())
+    .addOption(acceptOption())
     .addOption(
       new Option(
         "--fail-on <level>",

@@ -1,6 +1,7 @@
 /** `lanekeeper dashboard HOST:PORT`: shows the dashboard of VS Code in a plain browser. Adds nobody to the pool. */
 import { formatAddress } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import type { Condition } from "../../../view/background.ts";
 import { sendToCluster } from "../cluster/control.ts";
 import { PoolPages } from "./poolPages.ts";
 import { parseClusterAccess, type PoolAccess } from "../../../io/network/clusterAccess.ts";
@@ -11,12 +12,13 @@ import type { LocalSession } from "../../input/localSession.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
-import { federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
+import { acceptOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 
 export interface DashboardOptions extends PoolAccess {
   readonly port: string;
   readonly federation?: boolean;
+  readonly accept?: readonly Condition[];
   /** Name of a test cluster that runs here; the dashboard shows its first pool. */
   readonly cluster?: string | true;
 }
@@ -26,6 +28,7 @@ export function addCommand(program: Command): void {
     .argument("[pool...]", `${POOL_FORMS}; or both a URL and a gossip address of one cluster`)
     .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
     .addOption(federationOption())
+    .addOption(acceptOption())
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
     .action(async (addresses: string[], options: DashboardOptions) => {
@@ -62,6 +65,7 @@ export async function runDashboard(
 
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,
+    accepted: options.accept,
     requiresWan: options.federation === true,
     keepsTrying: true,
     wantsFederation: () => options.federation === true || cluster !== undefined,

@@ -72,6 +72,10 @@ export function pageHandlers({ poolOf, readers, sendSnapshot }: PageHandlersOpti
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
     openRecovery: ({ pool, datacenter }) => referToRecovery(poolOf(pool), datacenter),
+    accept: ({ conditions, isAccepted }) => {
+      const flag = `--accept ${quoteIfNeeded(conditions.join(","))}`;
+      return refuse(`Start the dashboard again ${isAccepted ? "with" : "without"} ${flag}.`);
+    },
     includeRanges: () => poolCommand("includeMembers", ""),
     openPool: ({ pool, page }) =>
       page === "separate"

@@ -5,7 +5,7 @@ import { ok, type Result } from "../../../base/result.ts";
 import { preflightReport } from "../../../io/network/attach.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { federationName } from "../../../view/clusterDatacenters.ts";
-import { continueStory, startStory } from "../../../view/incidents/story.ts";
+import { continueStory, startStory, type Story } from "../../../view/incidents/story.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { poolStatus, type PoolStatus } from "../../../view/poolStatus.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
@@ -26,7 +26,7 @@ export class PoolPages {
   private readonly mirror = new PoolMirror();
   private readonly info: PoolInfo;
   private federation = new FederationFeed();
-  private story = startStory("dashboard");
+  private story: Story;
   private server: PageServer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
@@ -37,6 +37,7 @@ export class PoolPages {
     private readonly wordsFor: (session: LocalSession) => PoolWords,
   ) {
     this.info = shownInfo(this.poolOf().view);
+    this.story = { ...startStory("dashboard"), tracking: cluster.trackingOf(main, "dashboard") };
   }
 
   /** Returns the address; the error says why the page cannot be served. */
@@ -116,7 +117,10 @@ export class PoolPages {
       const { whole } = cluster;
       const name = main === this.main ? ((whole && federationName(whole)) ?? this.info.name) : main.pool.name;
       const report = makeReport(cluster.readings);
-      if (main === this.main) this.story = continueStory(this.story, report, Date.now()).story;
+      if (main === this.main) {
+        this.story = continueStory(this.story, report, Date.now()).story;
+        for (const named of this.cluster.named) this.cluster.trackings.set(named, this.story.tracking);
+      }
 
       return sessions.map((session) => {
         const story = session === this.main ? this.story.entries : [];

@@ -28,6 +28,7 @@ const stored = v.object({
   topic: v.picklist(TOPICS),
   label: v.string(),
   startedAtMs: v.number(),
+  pagedClients: v.optional(v.number()),
   symptoms: v.pipe(v.array(symptom), v.nonEmpty()),
 });
 

@@ -1,6 +1,7 @@
 /** The options of `lanekeeper observe`. */
 import { Option, type Command } from "commander";
 import {
+  acceptOption,
   federationOption,
   formatOption,
   onePoolOption,
@@ -28,6 +29,7 @@ export function addCommand(program: Command): void {
     .option("--bind <ip:port>", "with --attach member: address to listen on (default: chosen automatically)")
     .addOption(federationOption())
     .addOption(onePoolOption())
+    .addOption(acceptOption())
     .option("--once", "print the members and exit (exit code 3: pools have merged)")
     .addOption(
       new Option(

@@ -5,6 +5,7 @@ import type { ApiFlags } from "../../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
+import type { Condition } from "../../../view/background.ts";
 import { wanAddressesOf } from "../../../view/federation.ts";
 import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/released.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
@@ -35,6 +36,7 @@ export interface ObserveOptions extends PoolAccess, WebhookOptions, PrintOptions
   /** Address to serve metrics at, as `parseMetricsAddress` reads it. */
   readonly metrics?: string;
   readonly onePool?: boolean;
+  readonly accept?: readonly Condition[];
   /** Whether to serve series for each member too. */
   readonly metricsMembers?: boolean;
 }

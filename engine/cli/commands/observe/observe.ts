@@ -73,6 +73,7 @@ async function observe(
   const hasGuest = given.some(({ api }) => api === undefined);
   const cluster = await WatchedCluster.open(access.value, {
     wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
+    accepted: options.accept,
     requiresWan: options.federation === true,
     isOnePool: options.onePool === true,
     keepsTrying: !isJoining && (options.metrics ?? receivers.webhook) !== undefined,

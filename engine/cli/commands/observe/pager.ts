@@ -41,7 +41,7 @@ export class Pager {
   /** `pool` is the name of the pool that shows the event's problem. */
   handle(event: IncidentEvent, report: Report, pool: string): void {
     const { incident } = event;
-    if (event.kind === "ended") return this.end(incident, event.endedAtMs);
+    if (event.kind === "ended") return this.end(event);
     if (event.kind !== "opened" && event.kind !== "worsened") return;
     if (incident.topic !== "merge" && !this.receiver.wantsTrouble) return;
 
@@ -99,7 +99,8 @@ export class Pager {
     return { ...labels, finding: `${labels["finding"]}@${this.clock()}` };
   }
 
-  private end(incident: Incident, endedAtMs: number): void {
+  private end(event: IncidentEvent & { kind: "ended" }): void {
+    const { incident } = event;
     const pages = this.pagesOf(incident);
     this.pages.delete(incident.id);
 
@@ -109,7 +110,7 @@ export class Pager {
     const told = { resolved: pages, posted: pages.slice(0, 1), untold: [] }[this.receiver.ends];
     const ends = told.map(({ alarm }) => ({
       ...alarm,
-      text: t`${alarm.pool}: ${endSentence(incident, endedAtMs)}`,
+      text: t`${alarm.pool}: ${endSentence(event)}`,
       endsAtMs: this.clock(),
     }));
     this.ends = [...this.ends, ...ends].slice(-ENDS_MAX);

@@ -1,11 +1,5 @@
 /** Tracks the incidents of each cluster that `observe` watches, for the terminal and the webhook. */
-import {
-  inherit,
-  startTracking,
-  track,
-  type Incident,
-  type Tracking,
-} from "../../../view/incidents/track.ts";
+import { inherit, track, type Incident, type Tracking } from "../../../view/incidents/track.ts";
 import { isActive } from "../../../view/memberStates.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import { mergesIn, type Report } from "../../../view/report/report.ts";
@@ -31,8 +25,6 @@ interface Naming {
 }
 
 export class WatchedIncidents {
-  /** By the main session of their cluster. */
-  private readonly trackings = new Map<LocalSession, Tracking>();
   private readonly timer = setInterval(() => this.renew(), LOOK_MS).unref();
   private readonly pager: Pager | undefined;
   private earlier: readonly EarlierAlert[] = [];
@@ -68,7 +60,7 @@ export class WatchedIncidents {
     this.adoptEarlier(main, sessions, report);
 
     const { tracking, events } = track(this.trackingOf(main), report, Date.now());
-    this.trackings.set(main, tracking);
+    this.cluster.trackings.set(main, tracking);
 
     for (const event of events) {
       const shownBy = "problem" in event ? event.problem.live?.view.info.id : undefined;
@@ -82,13 +74,14 @@ export class WatchedIncidents {
   }
 
   private trackingOf(main: LocalSession): Tracking {
-    return this.trackings.get(main) ?? startTracking(this.naming.nameOf(main));
+    return this.cluster.trackingOf(main, this.naming.nameOf(main));
   }
 
   /** An API and a guest are two clusters until both have answered. */
   private handOver(api: LocalSession, guest: LocalSession): void {
     const { open } = this.trackingOf(api);
-    if (this.trackings.delete(api)) this.trackings.set(guest, inherit(this.trackingOf(guest), open));
+    if (this.cluster.trackings.delete(api))
+      this.cluster.trackings.set(guest, inherit(this.trackingOf(guest), open));
   }
 
   private async readEarlier(receiver: AlarmReceiver, isFirstTry: boolean): Promise<void> {
@@ -113,7 +106,7 @@ export class WatchedIncidents {
     this.earlier = this.earlier.filter((alert) => !own.includes(alert));
 
     for (const alert of own.filter(({ labels }) => this.pager?.has(labels) === false)) {
-      this.trackings.set(main, inherit(this.trackingOf(main), [alert.incident]));
+      this.cluster.trackings.set(main, inherit(this.trackingOf(main), [alert.incident]));
       this.pager?.inherit(alert);
     }
   }

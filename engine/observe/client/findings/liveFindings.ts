@@ -10,6 +10,7 @@ import { configurationsOf } from "../../../diagnose/evidence/raft.ts";
 import type { PoolSignals } from "../../../diagnose/evidence/signals.ts";
 import { outagesAfter } from "../../../diagnose/health/outages.ts";
 import { examine } from "../../../diagnose/examine/examine.ts";
+import { isWanCut } from "../../../diagnose/model/finding.ts";
 import { poolsOf } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/findingKinds.ts";
 import { isOnePartition } from "../../../view/poolFacts.ts";
@@ -185,6 +186,7 @@ export class LiveFindings {
 
     const { all, findings, servers } = examine(evidence);
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
+    this.signals.handleCuts(findings.filter(isWanCut));
 
     // The census and the edges cover the whole view, even if its members are in several pools.
     const [pool] = (all.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : all).pools;

@@ -14,6 +14,7 @@ import {
   type Probe,
   type Signal,
 } from "../../../diagnose/evidence/signals.ts";
+import type { Finding } from "../../../diagnose/model/finding.ts";
 import type { Complaint } from "../../../diagnose/model/tally.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
@@ -56,6 +57,8 @@ export class LiveSignals {
   trials: readonly LinkTrial[] = [];
   readonly coordinates: StoredCoordinates;
   private recorded: Recorded[] = [];
+  /** The servers behind the cuts that are, or have been, at least likely. */
+  private behindCuts: readonly string[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
   private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
@@ -226,6 +229,18 @@ export class LiveSignals {
     return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered")
       ? []
       : recorded;
+  }
+
+  /** When a cut ends, forgets who failed and came back during it. That would count as flapping for ten more minutes. */
+  handleCuts(cuts: readonly Finding[]): void {
+    const behind = cuts.flatMap(({ members, certainty }) =>
+      members
+        .map(({ name }) => name)
+        .filter((name) => certainty !== "possible" || this.behindCuts.includes(name)),
+    );
+    if (this.behindCuts.some((name) => !behind.includes(name)))
+      this.recorded = this.recorded.filter(({ signal }) => signal.kind === "probe");
+    this.behindCuts = behind;
   }
 
   /** We have another key now, so earlier refusals say nothing about those members. */

@@ -242,10 +242,12 @@ describe("autoscaling", () => {
     expect(kindsWith(clients("fffffffffffl", 64))).toEqual(["networkDown"]);
   });
 
-  it("doesn't explain that a third of the clients fail, unless they do so one by one", () => {
+  it("doesn't explain that a third of the clients fail, even one by one", () => {
     const third = failed(6, (at) => `10.1.0.${201 + at}`);
     expect(kindsWith(third.slice(1))).toEqual([]);
     expect(kindsWith(third)).toEqual(["clientsDown"]);
-    expect(kindsWith(third.map((one, at) => ({ ...one, forMs: (at + 1) * 3_600_000 })))).toEqual([]);
+
+    const hourly = third.map((one, at) => ({ ...one, forMs: (at + 1) * 3_600_000 }));
+    expect(kindsWith(hourly)).toEqual(["clientsDown"]);
   });
 });

@@ -220,6 +220,17 @@ describe("a watch that loses its API", () => {
       "ended ended",
     ]);
   });
+
+  it("says that the API is back, although another source is still lost", () => {
+    const reports = [api, silent(api), api].map((each) =>
+      reportOn(FRA, each, { view: AMS, isFailing: true }),
+    );
+    expect(play(...reports)).toEqual(["opened", "opened", "ended"]);
+  });
+
+  it("pages once for sources that it loses together, in the same way", () => {
+    expect(play(reportOn(FRA, silent(api), silent(AMS)))).toEqual(["opened changed"]);
+  });
 });
 
 it("a token that never showed all members is a limit, and one that stops doing so is a loss", () => {

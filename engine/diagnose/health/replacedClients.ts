@@ -1,0 +1,42 @@
+/** Matches the clients that a watch saw go with those that it saw come. Autoscaling terminates clients without a leave. */
+import { memoize } from "../../base/collections.ts";
+import { NEWS_MS } from "../../view/background.ts";
+import { isPresent, isServer } from "../evidence/member.ts";
+import type { HealthMember } from "../evidence/signals.ts";
+
+/** Whether we saw the member run, and then fail or leave. A list that is read late may bring along old failures. */
+export function wasSeenToGo(member: HealthMember): boolean {
+  const { forMs, ageMs = Infinity } = member;
+  return !isPresent(member) && forMs !== undefined && forMs < ageMs;
+}
+
+/** Each new client replaces one that has gone: the latest before it, or else an old one that went soon after it came. */
+export const replacedClients = memoize((members: readonly HealthMember[]): ReadonlySet<HealthMember> => {
+  const clients = members.filter((member) => !isServer(member) && member.agent.isObserver !== true);
+  const arrivals = clients.filter(
+    (each) => each.ageMs !== undefined && (isPresent(each) || wasSeenToGo(each)),
+  );
+  const history = [
+    ...clients.filter(wasSeenToGo).map((client) => ({ client, agoMs: client.forMs ?? 0, hasCome: false })),
+    ...arrivals.map((client) => ({ client, agoMs: client.ageMs ?? 0, hasCome: true })),
+  ].sort((a, b) => b.agoMs - a.agoMs);
+
+  const replaced = new Set<HealthMember>();
+  const missing: HealthMember[] = [];
+  const spareSinceMs: number[] = [];
+  for (const { client, agoMs, hasCome } of history) {
+    if (hasCome) {
+      const predecessor = missing.pop();
+      if (predecessor === undefined) spareSinceMs.push(agoMs);
+      else replaced.add(predecessor);
+      continue;
+    }
+
+    // A client that has only just come itself takes its own spare with it.
+    const hasSpare = (spareSinceMs.pop() ?? Infinity) - agoMs <= NEWS_MS;
+    const isOld = (client.ageMs ?? Infinity) - agoMs > NEWS_MS;
+    if (hasSpare && isOld) replaced.add(client);
+    else missing.push(client);
+  }
+  return replaced;
+});

@@ -1,0 +1,45 @@
+/** The two lines below the rows: the leftovers, and what the user has accepted. */
+import { joinMessages, listed, msg, type Message } from "../base/message.ts";
+import { conditionText } from "../view/background.ts";
+import { CLI, withValues } from "../view/commandWords.ts";
+import type { Hints } from "../view/report/inputs.ts";
+import type { Accepted, Problem } from "../view/report/report.ts";
+
+/** `isListRead`: no member is hidden, so the failed ones can't be one side of an unseen merge. */
+export function leftoversLine(
+  problems: readonly Problem[],
+  isListRead: boolean,
+  { leaveAll }: Hints,
+): Message {
+  const count = problems.find(({ kind, subkind }) => subkind === "leftovers" && kind === "failed")?.names
+    .length;
+  if (count === undefined) return "";
+
+  const mayRemove = isListRead && leaveAll !== undefined && !problems.some(({ check }) => check === "merges");
+  const removal = mayRemove ? msg`To remove those that are gone for good, run \`${leaveAll}\`.` : "";
+  const acceptance = withValues(CLI.accept, conditionText({ kind: "leftovers", max: count }));
+  const what = msg`Leftovers: ${count}{1 client|# clients} failed at an unknown time, or over ten minutes ago.`;
+  return joinMessages([what, removal, acceptance]);
+}
+
+export function acceptedLine(accepted: readonly Accepted[]): Message {
+  return accepted.length === 0 ? "" : msg`Accepted: ${joinMessages(accepted.map(acceptedText), "; ")}.`;
+}
+
+function acceptedText({ condition, state, problems }: Accepted): Message {
+  if (condition.kind === "leftovers") {
+    const count = problems.find(({ kind }) => kind === "failed")?.names.length ?? 0;
+    return state === "exceeded"
+      ? msg`up to ${condition.max}{1 leftover|# leftovers}, but there are more`
+      : msg`up to ${condition.max}{1 leftover|# leftovers} (${count} now)`;
+  }
+
+  const subject =
+    condition.kind === "link"
+      ? msg`a cut between ${listed(condition.between)}`
+      : msg`the absence of ${condition.name}`;
+  if (state === "home")
+    return msg`not ${conditionText(condition)}, because it is the datacenter that is asked`;
+  if (state === "unknown") return msg`${subject} (this matches nothing)`;
+  return state === "back" ? msg`${subject} (not needed now)` : subject;
+}

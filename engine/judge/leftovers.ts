@@ -1,0 +1,101 @@
+/**
+ * Marks the failed clients that are no news. Consul lists a terminated client as failed for 72 hours.
+ *
+ * A leftover is known to be a client, wasn't seen to fail in the last ten minutes, and belongs to no open wave.
+ */
+import { listed, msg } from "../base/message.ts";
+import { hasWanPool } from "../base/products.ts";
+import { isWave, NEWS_MS } from "../view/background.ts";
+import { roleOf } from "../view/role.ts";
+import { leadershipOf, type Seen } from "../view/seen.ts";
+import { fullName } from "../view/subject.ts";
+import { idsWith, stateCode } from "../view/view.ts";
+import { fullNamesIn, homeOf, kindOf, type Gathered, type Named, type Reason } from "./reason.ts";
+import { SHARED } from "./sharedSubjects.ts";
+
+/** The findings that only count failed members. */
+const COUNTS = ["clientsDown", "networkDown"];
+
+export function withLeftovers(gathered: Gathered, inWaves: readonly string[]): Gathered {
+  const { reasons, seen } = gathered;
+  const home = homeOf(seen);
+  const keyOf = ({ name, cluster }: Named): string => fullName(name, cluster || home);
+  const old = oldFailedClients(gathered);
+  if (old.length === 0) return gathered;
+
+  // A count of clients that we never saw fail is about leftovers, unless an earlier watch saw them fail.
+  const undated = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
+  const isUndatedCount = (reason: Reason): boolean =>
+    COUNTS.includes(kindOf(reason)) && fullNamesIn(reason, home).every((name) => undated.has(name));
+  const sorted = reasons.map((reason): Reason => {
+    if (!isUndatedCount(reason)) return reason;
+    return inheritedWave(reason, new Set(inWaves), home) ?? { ...reason, subkind: "leftovers" };
+  });
+
+  // Any other finding that names a client knows more about it.
+  const named = new Set(
+    sorted.flatMap((reason) =>
+      reason.finding === undefined || reason.subkind === "leftovers" ? [] : fullNamesIn(reason, home),
+    ),
+  );
+  const leftovers = new Set(old.map(keyOf).filter((name) => !named.has(name)));
+  const isLeftover = (member: Named | undefined): boolean =>
+    member !== undefined && leftovers.has(keyOf(member));
+
+  return {
+    reasons: sorted.map((reason) =>
+      reason.kind === "failed" && isLeftover(reason.member) ? { ...reason, subkind: "leftovers" } : reason,
+    ),
+    seen: { ...seen, down: seen.down.map((member) => ({ ...member, isLeftover: isLeftover(member) })) },
+  };
+}
+
+/** Leaves out the datacenters that are merged or split, where failed members may be running on the other side. */
+function oldFailedClients({ reasons, seen }: Gathered): Named[] {
+  if (!hasWanPool(seen.kind)) return [];
+  const divisions = reasons.filter(
+    (reason) => ["merge", "pastMerge", "split"].includes(reason.kind) || kindOf(reason) === "split",
+  );
+
+  return reasons
+    .filter(
+      (reason) => reason.kind === "failed" && !divisions.some((each) => SHARED.datacenter(each, reason)),
+    )
+    .flatMap(({ member }) => member ?? [])
+    .filter((member) => (member.seenForMs ?? Infinity) >= NEWS_MS && isKnownClient(member, seen));
+}
+
+/** Gossip forgets a failed member's tags. It is still a client if every server of its datacenter is accounted for. */
+function isKnownClient({ cluster, isClient, isServer }: Named, seen: Seen): boolean {
+  const datacenter = cluster || homeOf(seen);
+  if (isServer || !seen.clusters.includes(datacenter)) return false;
+  if (isClient === true) return true;
+
+  const { size = 0, running = 0 } = leadershipOf(datacenter, seen);
+  const gone =
+    seen.servers.find((each) => each.cluster === datacenter && each.gone !== undefined)?.gone ?? [];
+  return size > 0 && running + gone.length >= size;
+}
+
+/** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */
+function inheritedWave(count: Reason, inWaves: ReadonlySet<string>, home: string): Reason | undefined {
+  const { live, subject, finding } = count;
+  const keys = fullNamesIn(count, home);
+  const names = (count.names ?? []).filter((_, at) => inWaves.has(keys[at] ?? ""));
+  if (names.length === 0) return undefined;
+  if (finding?.kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return count;
+
+  const { view } = live;
+  const running = idsWith(view, view.columns.state, stateCode("alive")).filter(
+    (id) => roleOf(view, id) === "client",
+  ).length;
+  if (!isWave(names.length, running)) return undefined;
+
+  return {
+    ...count,
+    names,
+    subject: { ...subject, names },
+    sentence: msg`${names.length} of ${names.length + running} clients have failed, and haven't come back.`,
+    step: [{ text: msg`Check whether the hosts of ${listed(names)} still exist.` }],
+  };
+}

@@ -1,0 +1,92 @@
+/** Which problem comes first, and so gets the headline and the step. Nothing else ranks. */
+import { MARKS } from "../base/document.ts";
+import { CERTAINTIES } from "../view/kindRow.ts";
+import { PROBLEM_KINDS } from "../view/report/parts.ts";
+import type { Problem } from "../view/report/report.ts";
+import type { Seen } from "../view/seen.ts";
+import { datacentersIn } from "../view/subject.ts";
+import { homeOf, isAbout, isMergeInDoubt, type Reason } from "./reason.ts";
+
+interface Rated {
+  readonly reason: Reason;
+  readonly problem: Problem;
+}
+
+/** The order among problems of one status. A merge comes first, because it makes the usual repairs harmful. */
+const TIERS = [
+  "merge",
+  "outage",
+  "home",
+  "newlyGone",
+  "elsewhere",
+  "wan",
+  "clients",
+  "longGone",
+  "leftovers",
+] as const;
+
+export function inOrder(rated: readonly Rated[], seen: Seen): Problem[] {
+  const problems = rated.map(({ problem }) => problem);
+  const ranked = rated.map(({ reason, problem: plain }, at) => {
+    const problem = rankedWithItsOutage(plain, at, problems);
+    return { problem, tier: TIERS.indexOf(tierOf({ reason, problem }, seen)) };
+  });
+
+  return ranked
+    .sort(
+      (a, b) =>
+        rankOfStatus(a.problem) - rankOfStatus(b.problem) ||
+        a.tier - b.tier ||
+        Number(a.problem.check === "wan") - Number(b.problem.check === "wan") ||
+        rankOfKind(a.problem) - rankOfKind(b.problem) ||
+        doubtOf(a.problem) - doubtOf(b.problem),
+    )
+    .map(({ problem }) => problem);
+}
+
+/** A few leftovers come even after what couldn't be read, since that may be how an outage begins. */
+function rankOfStatus({ status, subkind }: Problem): number {
+  return subkind === "leftovers" && status !== "error" ? MARKS.length : MARKS.indexOf(status);
+}
+
+function tierOf({ reason, problem }: Rated, seen: Seen): (typeof TIERS)[number] {
+  const { kind, subkind, tone, check, status, subject } = problem;
+  if (kind === "merge" || isMergeInDoubt(problem)) return "merge";
+  if (subkind === "leftovers") return "leftovers";
+
+  const isAtHome = datacentersIn(subject).length === 0 || isAbout(problem, homeOf(seen));
+  if (reason.whollyFailed !== undefined && !datacentersIn(subject).includes(homeOf(seen)))
+    return reason.whollyFailed === "lately" ? "newlyGone" : "longGone";
+  if (tone === "outage") return "outage";
+
+  if (check === "wan") return "wan";
+  if (reason.isOfClients === true && status !== "error" && !seen.hasLogs) return "clients";
+  return isAtHome || status !== "error" ? "home" : "elsewhere";
+}
+
+/**
+ * Gives a finding the tone of an outage that follows it in the same place, so that it stays ahead of that outage.
+ * Findings come in the order in which to act on them: first correct the servers' address, then look at the quorum.
+ */
+function rankedWithItsOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
+  const places = datacentersIn(problem.subject);
+  const isItsOutage = ({ tone, live, subject, subkind }: Problem): boolean =>
+    tone === "outage" &&
+    live?.view === problem.live?.view &&
+    subject.kind !== "link" &&
+    subkind !== "datacenterCut" &&
+    (places.length === 0 || datacentersIn(subject).every((name) => places.includes(name)));
+  return problem.kind === "problem" && all.slice(at + 1).some(isItsOutage)
+    ? { ...problem, tone: "outage" }
+    : problem;
+}
+
+/** A missing server or leader comes before any client, and packet loss before the suspicions that it may cause. */
+function rankOfKind({ kind, finding }: Problem): number {
+  if (kind === "doubt" && finding?.kind === "packetLoss") return PROBLEM_KINDS.indexOf("failed");
+  return PROBLEM_KINDS.indexOf(kind === "serverLeft" || kind === "election" ? "serverCrashed" : kind);
+}
+
+function doubtOf({ finding }: Problem): number {
+  return CERTAINTIES.indexOf(finding?.certainty ?? "certain");
+}

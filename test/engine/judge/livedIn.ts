@@ -1,0 +1,101 @@
+/** A watch on the API of a Consul server in fra, on a clock of its own. A test changes what the agent lists. */
+import assert from "node:assert";
+import { textOf } from "../../../engine/base/message.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
+import { Observer } from "../../../engine/observe/client/observer.ts";
+import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
+import { parseCondition, type Condition } from "../../../engine/view/background.ts";
+import { backgroundOf, inherit, startTracking, track } from "../../../engine/view/incidents/track.ts";
+import type { PoolType } from "../../../engine/view/view.ts";
+import { wholeOf } from "../view/judged.ts";
+
+const ROUND_S = 10;
+
+/** `web-1` to `web-12` */
+export function named(stem: string, from: number, to: number): string[] {
+  return Array.from({ length: to - from + 1 }, (_, at) => `${stem}-${from + at}`);
+}
+
+export function conditionsOf(...texts: string[]): Condition[] {
+  return texts.map(parseCondition).map((parsed) => (parsed.ok ? parsed.value : assert.fail(parsed.error)));
+}
+
+export class LivedIn {
+  report = makeReport({});
+  /** Servers are `srv-1`, or `srv-1.ams` in another datacenter. All others are clients of fra. */
+  private readonly states = new Map<string, ListedMember["status"]>();
+  private pools = new Map<PoolType, Observer>();
+  private tracking = startTracking("watch");
+  private nowMs = Date.UTC(2026, 0, 1);
+
+  constructor(clients: number, ...otherDatacenters: string[]) {
+    const servers = named("srv", 1, 3);
+    this.set("alive", ...servers, ...named("web", 1, clients));
+    for (const name of otherDatacenters) this.set("alive", ...servers.map((server) => `${server}.${name}`));
+    this.restart();
+  }
+
+  set(state: ListedMember["status"], ...names: string[]): this {
+    for (const name of names) this.states.set(name, state);
+    return this;
+  }
+
+  /** Starts a new process with these values of `--accept`. It inherits the open incidents. */
+  restart(...accepted: string[]): this {
+    const info = { kind: "consul", environment: "unknown", attach: "api", encrypted: true } as const;
+    for (const poolType of ["lan", "wan"] as const) {
+      const observer = new Observer({ ...info, id: poolType, name: poolType, poolType });
+      observer.contact.intervalMs = ROUND_S * 1_000;
+      this.pools.set(poolType, observer);
+    }
+    this.tracking = inherit(startTracking("watch", conditionsOf(...accepted)), this.tracking.open);
+    return this;
+  }
+
+  /** Returns the pages and their ends. */
+  watch(minutes: number): string[] {
+    return Array.from({ length: (minutes * 60) / ROUND_S }).flatMap(() => this.round());
+  }
+
+  private round(): string[] {
+    this.nowMs += ROUND_S * 1_000;
+    const [lan, wan] = [...this.pools].map(([poolType, observer]) => this.read(poolType, observer));
+    assert(lan && wan);
+
+    this.report = makeReport({ cluster: wholeOf(lan, wan), background: backgroundOf(this.tracking) });
+    const { tracking, events } = track(this.tracking, this.report, this.nowMs);
+    this.tracking = tracking;
+
+    return events.flatMap((event) => {
+      if (event.kind === "ended") return event.isAccepted ? "accepted" : "ended";
+      return event.kind === "opened" || event.kind === "worsened"
+        ? `${event.kind}: ${textOf(event.problem.label)}`
+        : [];
+    });
+  }
+
+  private read(poolType: PoolType, observer: Observer) {
+    const members = [...this.states].flatMap(([key, status], at): ListedMember | [] => {
+      const [name = "", dc = "fra"] = key.split(".");
+      const isServer = name.startsWith("srv");
+      if (poolType === "wan" ? !isServer : dc !== "fra") return [];
+
+      const role = isServer
+        ? { role: "consul", port: "8300", expect: "3", ...(poolType === "lan" && { wan_join_port: "8302" }) }
+        : { role: "node" };
+      return {
+        name: poolType === "wan" ? `${name}.${dc}` : name,
+        ip: `10.1.0.${at + 1}`,
+        port: poolType === "lan" ? 8301 : 8302,
+        status,
+        tags: Object.entries({ ...role, dc, id: key, build: "1.21.4", vsn: "2" }),
+        versions: [1, 5, 2, 2, 5, 4],
+      };
+    });
+
+    const self = poolType === "wan" ? "srv-1.fra" : "srv-1";
+    const rest = { partial: undefined, isEncrypted: true, problems: [], coordinates: [] };
+    observer.handleReading(this.nowMs, { reporter: "http://10.1.0.1:8500", self, members, ...rest });
+    return observer.viewBuilder.snapshot(this.nowMs);
+  }
+}
