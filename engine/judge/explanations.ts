@@ -48,6 +48,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     effects: ["serversDown", ...LEADERLESS],
     share: "membersInPool",
   },
+  { causes: ["datacenterCut"], effects: ["flapping", "cutOff"], share: "datacenterInPool" },
 
   // An unhealthy member accuses healthy ones.
   {

@@ -10,6 +10,7 @@ export const SHARED = {
   members: shareMembers,
   /** Both were seen in the same gossip pool, by whichever source. */
   pool: sharePool,
+  datacenterInPool: (cause, effect) => shareDatacenter(cause, effect) && sharePool(cause, effect),
   membersInPool: (cause, effect) => shareMembers(cause, effect) && sharePool(cause, effect),
   /** Both are about one link, or one of them is about a datacenter at its end. */
   link: (cause, effect) => areOneCut(cause.subject, effect.subject),
