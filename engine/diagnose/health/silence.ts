@@ -49,8 +49,13 @@ function isUnreachedFromHere(tally: Tally, member: string): boolean {
   // Pings with the wrong key get no answer either, so TCP must have failed too.
   if (!since.some((each) => each.kind === "probe" && each.over === "tcp")) return false;
 
+  // A sign of life from before the first miss doesn't show that it still runs.
+  const unreached = since.slice(since.findIndex(({ kind }) => kind === "probe"));
+  const times = unreached.filter(
+    (sign, at) => isSignOfLife(sign) && isMissedAfter(sign, unreached.slice(at)),
+  ).length;
+
   // A member that has answered before may only be losing packets, so it must happen twice.
-  const times = since.filter((sign, at) => isSignOfLife(sign) && isMissedAfter(sign, since.slice(at))).length;
   return times >= (lastContact < 0 ? 1 : 2) && tally.othersAnswering([member], "udp") > 0;
 }
 

@@ -58,11 +58,25 @@ function signalsOf(results: Results): PoolSignals {
       ...lists.map(listSignal),
       ...results.trials,
       ...members
-        .filter((member) => !isPresent(member) && lists.some((list) => list.reporter === member.name))
+        .filter((member) => !isPresent(member) && stillAnswers(results, member.name))
         .map(({ name }) => ({ kind: "excluded" as const, member: name })),
       ...exchanges.flatMap((exchange) => exchangeSignals(results, exchange)),
     ],
   };
+}
+
+/**
+ * Whether the member gave its list, and also answered our last connection. Whenever the others' lists are read again,
+ * so is its own. A member that was switched off during the check has missed that request.
+ */
+function stillAnswers({ lists, exchanges }: Results, name: string): boolean {
+  const own = lists.find(({ reporter }) => reporter === name);
+  if (own === undefined) return false;
+
+  const connections = exchanges.filter(
+    ({ request: { kind, to } }) => to.endpoint.text === own.from && (kind === "list" || kind === "tcp"),
+  );
+  return connections.at(-1)?.result === "answered";
 }
 
 function listSignal({ reporter, members }: MemberList): Signal {

@@ -97,6 +97,7 @@ describe("the detectors of a pool's signals", () => {
   it("blames the key, and not the address, if a member that the pool doubts refuses it", () => {
     const refused: Signal = { kind: "keyRefused", member: "c" };
     const unreached = [
+      ...probes("c", "u-"),
       { kind: "returned", member: "c" },
       ...probes("c", "u- u- u-"),
       { kind: "failed", member: "c" },
@@ -176,7 +177,10 @@ describe("the detectors of a pool's signals", () => {
       { kind: "returned", member: "c" },
       { kind: "failed", member: "c" },
     ] as const;
-    expect(causes(returned, probes("c", "u- u- t-"), failed)).toEqual(["unreachableAddress:c"]);
-    expect(causes(returned, probes("c", "u+ u- u- t-"), failed)).toEqual([]);
+    expect(causes(returned, probes("c", "u- u- t-"), failed), "it may have died since").toEqual([]);
+    expect(causes(probes("c", "u-"), returned, probes("c", "u- u- t-"), failed)).toEqual([
+      "unreachableAddress:c",
+    ]);
+    expect(causes(probes("c", "u-"), returned, probes("c", "u+ u- u- t-"), failed)).toEqual([]);
   });
 });

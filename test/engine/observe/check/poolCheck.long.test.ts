@@ -459,6 +459,20 @@ it.each([0, 1_000, 3_000, 5_000])(
   },
 );
 
+it.each([500, 1_500, 3_000])(
+  "doesn't say that a member runs whose host is switched off %i ms into the check",
+  (afterMs) => {
+    const scene = new Scene();
+    // Unlike a host whose agent was killed, it refuses no connection.
+    scene.runtime.after(afterMs, () => {
+      for (const kind of ["blockTcp", "pause"] as const) scene.cluster.inject({ fault: { kind, targets } });
+    });
+
+    const report = scene.check();
+    expect([report.verdict, ...causes(report)], printedCheck(report)).toEqual(["unknown"]);
+  },
+);
+
 it("takes a member that is replaced during the check for no merge", () => {
   const scene = new Scene(40);
   scene.runtime.after(100, () => {
