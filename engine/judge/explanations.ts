@@ -84,6 +84,18 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
 
+  // Waiting doesn't help a server that is kept from its leader, or that belongs to another Raft.
+  {
+    causes: [...KEPT_OUT, "notFollowing", "suspect", "serverLeft"],
+    effects: ["serverUnready"],
+    share: "members",
+  },
+  {
+    causes: [...OUTAGES, ...MERGE_KINDS, "split", "splitRaft", "notJoined"],
+    effects: ["serverUnready"],
+    share: "datacenter",
+  },
+
   // Requests to a datacenter that is cut off or down fail. They in turn settle a doubt about that link.
   { causes: OUTAGES, effects: ["requestFailed"], share: "route", evenIfPossible: true },
   { causes: ["forwardingFails"], effects: ["requestFailed"], share: "route" },

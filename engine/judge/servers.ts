@@ -1,7 +1,8 @@
-/** What the servers' own answers show: no leader, too few servers, or a failed request. A finding may explain each. */
+/** What the servers' own answers show: no leader, too few servers, one that isn't ready, or a failed request. */
 import { joinMessages, msg, type Message } from "../base/message.ts";
 import { leadershipOf } from "../view/seen.ts";
-import { noLeaderSentence, type Leadership } from "../view/servers.ts";
+import { noLeaderSentence, type Leadership, type UnreadyServer } from "../view/servers.ts";
+import { distinctDatacenters } from "../view/subject.ts";
 import { kindOf, type Gathered, type Reason } from "./reason.ts";
 import { leaderStatus } from "./severity.ts";
 
@@ -13,7 +14,11 @@ export function withServers(gathered: Gathered, home: readonly string[]): Gather
     .flatMap((servers) =>
       servers.leader === ""
         ? noLeader(servers, reasons)
-        : [...tooFewServers(servers, gathered), ...failedRequest(servers, reasons, home)],
+        : [
+            ...tooFewServers(servers, gathered),
+            ...unreadyServers(servers),
+            ...failedRequest(servers, reasons, home),
+          ],
     );
   return { reasons: [...reasons, ...added], seen };
 }
@@ -47,6 +52,31 @@ function tooFewServers(servers: Leadership, { seen }: Gathered): Reason[] {
       effect: { check: "servers", status: "warning" },
     },
   ];
+}
+
+const UNREADY: Readonly<Record<UnreadyServer["why"], (name: string, place: Message) => Message>> = {
+  leaving: (name, place) => msg`Server ${name} of ${place} is leaving.`,
+  noVote: (name, place) => msg`Server ${name} of ${place} runs, but has no vote yet.`,
+  behind: (name, place) => msg`Server ${name} of ${place} hasn't caught up with the leader.`,
+};
+
+/** Every restart has these moments, so they are warnings: they hold up a rolling restart, and page nobody. */
+function unreadyServers(servers: Leadership): Reason[] {
+  const { cluster, unready = [] } = servers;
+  return unready.map(({ name, why }) => ({
+    kind: "doubt",
+    subkind: "serverUnready",
+    subject: { kind: "members", names: [name], datacenters: distinctDatacenters([cluster]) },
+    names: [name],
+    sentence: UNREADY[why](name, placeOf(servers)),
+    label: msg`${name} isn't ready`,
+    effect: { check: "servers", status: "warning" },
+    step: [
+      {
+        text: msg`Don't stop another server yet. Check again in a minute. If it lasts, read the log of ${name}.`,
+      },
+    ],
+  }));
 }
 
 function failedRequest(servers: Leadership, reasons: readonly Reason[], home: readonly string[]): Reason[] {

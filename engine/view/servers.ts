@@ -99,11 +99,21 @@ export interface ServerSummary {
   readonly areFollowersRead: boolean;
   /** Autopilot finds every running server healthy, and no log stands still. Without writes, that proves less. */
   readonly isNoneBehind?: boolean;
+  /** Absent if there are none. */
+  readonly unready?: readonly UnreadyServer[];
   /** Absent unless an API was asked to reach the leader. */
   readonly proof?: LeaderProof["outcome"];
   readonly isAutopilotRead?: boolean;
   /** Why the request to the leader failed, or else that to Autopilot. */
   readonly failure?: string;
+}
+
+export const UNREADY_REASONS = ["leaving", "noVote", "behind"] as const;
+
+/** A server that runs, but that the quorum can't count on at the moment. */
+export interface UnreadyServer {
+  readonly name: string;
+  readonly why: (typeof UNREADY_REASONS)[number];
 }
 
 /** An older recording, or a datacenter that is only named, has no counts. */

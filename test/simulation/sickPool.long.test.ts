@@ -46,6 +46,27 @@ it("ends a finding by itself once the trouble is over", () => {
   expect(healthIds(guest)).toEqual([]);
 });
 
+it.each([3, 8])("raises no new finding when UDP is opened again on all %i members", (size) => {
+  const pool = startPool(size, 1);
+  const [first] = pool.members;
+  if (first === undefined) throw new Error("the pool is empty");
+  const guest = new GuestInPool(pool, first, 1);
+  pool.run(30_000);
+
+  const repairs = pool.members.map((member) => TROUBLES.udpBlocked(pool, member));
+  pool.run(150_000);
+  expect(healthIds(guest)).toEqual(["udpBlocked:"]);
+
+  for (const repair of repairs.reverse()) repair();
+  const found = new Set<string>();
+  for (let second = 0; second < 240; second += 1) {
+    pool.run(1_000);
+    for (const id of healthIds(guest)) found.add(id);
+  }
+  expect([...found]).toEqual(["udpBlocked:"]);
+  expect(healthIds(guest)).toEqual([]);
+});
+
 it("finds nothing in ten minutes of restarts, scaling and 1 % loss", () => {
   expect(liveOrdinarily(8, 1, 600_000)).toEqual([]);
 });

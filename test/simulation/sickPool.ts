@@ -22,11 +22,13 @@ function namesBut(pool: SerfPool, sick: SerfProcess): string[] {
   return ["guest", ...pool.members.filter((member) => member !== sick).map(({ node }) => node.name)];
 }
 
-function blockUdp(pool: SerfPool, sick: SerfProcess): void {
+/** Returns the repair. */
+function blockUdp(pool: SerfPool, sick: SerfProcess): () => void {
   const { network } = pool.world;
   const deliver = network.packet.bind(network);
   network.packet = (from, to) =>
     to.name === sick.node.name ? { kind: "lost", why: "partition" } : deliver(from, to);
+  return () => void (network.packet = deliver);
 }
 
 function blockTcp(pool: SerfPool, sick: SerfProcess): void {

@@ -127,6 +127,8 @@ export interface HealthMember extends Member {
   readonly forMs?: number | undefined;
   /** How long it has been listed, ms; absent if it was in the first list. */
   readonly ageMs?: number | undefined;
+  /** A watch saw it leave gracefully, less than five minutes ago. */
+  readonly mayBeRestarting?: boolean;
 }
 
 /** The signals of one pool. */

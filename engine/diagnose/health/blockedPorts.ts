@@ -43,8 +43,8 @@ function answeringOnly(tally: Tally, open: Transport, blocked: Transport, misses
 }
 
 /** The members that answer over TCP, if none answers over UDP. Proving that member by member would take too long. */
-function allWithoutUdp(tally: Tally): string[] {
-  const own = tally.all("probe").filter(({ from }) => from === THIS_MACHINE);
+export function allWithoutUdp(all: readonly Probe[]): string[] {
+  const own = all.filter(({ from }) => from === THIS_MACHINE);
   const probes = sinceLastAnswer(own, "udp");
   const running = targetsOf(probes.filter((probe) => probe.over === "tcp" && isAnswered(probe)));
   const ofRunning = probes.filter(({ to }) => running.includes(to));
@@ -65,7 +65,7 @@ export function udpBlocked(tally: Tally): Found[] {
   const hasAnyAnswered = tally.probed.some((member) => tally.ownProbes(member, "udp").some(isAnswered));
   if (mayHaveGateways(tally.pool) && !hasAnyAnswered) return udpBlockedInLogs(tally);
 
-  const everywhere = allWithoutUdp(tally);
+  const everywhere = allWithoutUdp(tally.all("probe"));
   const silent = [...new Set([...answeringOnly(tally, "tcp", "udp", 3), ...everywhere])];
   const onlyHere = silent.filter((member) => tally.peerProbes(member, "udp").some(isAnswered));
   const blocked = silent.filter((member) => !onlyHere.includes(member));

@@ -129,8 +129,30 @@ export function serversDown(tally: Tally): Found[] {
     const isOutage = tolerance < 0 || (raft?.leader === "" && !raft.isRecent);
     const explained = down.filter(({ name }) => tally.explained.has(name));
     const areAllExplained = explained.length >= size - running.length;
-    return isOutage || areAllExplained ? [] : tooFew(tally, servers);
+    if (isOutage || areAllExplained) return [];
+    return isPlannedRestart(tally, servers) ? restarting(tally, servers) : tooFew(tally, servers);
   });
+}
+
+/** Whether the only missing server has just left gracefully, while the others have a leader that works. */
+function isPlannedRestart({ pool }: Tally, { down, running, size, raft, attempts }: Servers): boolean {
+  if (size - running.length > 1 || down.length !== 1 || down[0]?.mayBeRestarting !== true) return false;
+  if (attempts.some(({ proof }) => proof?.outcome === "broken")) return false;
+
+  // A WAN pool rarely knows who leads. The source that does reports a lost leader by itself.
+  return raft?.leader === undefined ? isWanPool(pool.kind, pool.poolType) : raft.leader !== "";
+}
+
+/** A finding that is only possible is a warning, and pages nobody. */
+function restarting(tally: Tally, servers: Servers): Found {
+  const server = tally.described(sortedNames(servers.down));
+  return {
+    ...tooFew(tally, servers),
+    certainty: "possible",
+    sentence: joinMessages([msg`Server ${server} has left, and may be restarting.`, whatIsLeft(servers)]),
+    evidence: [msg`It was seen to leave without failing first.`],
+    toBeCertain: msg`It counts as down once it has been away for five minutes.`,
+  };
 }
 
 function tooFew(tally: Tally, servers: Servers): Found {

@@ -18,6 +18,7 @@ import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
 import { isRetired } from "./retired.ts";
+import { unreadyServers } from "./unready.ts";
 
 export interface Servers {
   readonly cluster: string;
@@ -69,6 +70,7 @@ export function lacksLeader({ raft, states }: Servers): boolean {
 export function summaryOf(servers: Servers): ServerSummary {
   const { cluster, size, running, gone, down, tolerance, raft } = servers;
   const [server] = whyNoLeader(servers) === "portBlocked" ? running : [];
+  const unready = unreadyServers(running, servers.expected, raft);
 
   return {
     cluster,
@@ -86,6 +88,7 @@ export function summaryOf(servers: Servers): ServerSummary {
     isNoneBehind:
       raft?.notFollowing.length === 0 &&
       raft.unheard.every((server) => healthOf(server, raft.answers).includes(true)),
+    ...(unready.length > 0 && { unready }),
     ...proofOf(servers),
   };
 }

@@ -1,6 +1,7 @@
 /** A pool that is observed through one agent's API. It polls the agent, and an `Observer` builds the view. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { fail, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { isRefusal, raftOnly } from "../../observe/client/connection/apiProblems.ts";
@@ -8,6 +9,7 @@ import { readScale } from "../../observe/client/guest/budget.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
+import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import { NO_KEYRING, type KeyringAnswer } from "../../view/keyring.ts";
 import type { ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { SharedRaft } from "../../view/sameCluster.ts";
@@ -23,6 +25,8 @@ export interface ApiAgent {
   readonly traffic: { readonly requests: number; readonly bytesOut: number; readonly bytesIn: number };
   /** One round of requests. Never rejects. */
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
+  /** Only the small requests about Raft, for the rounds between a large pool's lists. Undefined if a list is needed. */
+  readRaft?(now: Instant): Promise<readonly RaftReport[] | undefined>;
   /** The agent's own gossip counters; absent where they are not read. Never rejects. */
   readonly metrics?: ((now: Instant) => Promise<Result<AgentMetrics, PoolProblem>>) | undefined;
   readonly keyring?: (() => Promise<KeyringAnswer>) | undefined;
@@ -34,7 +38,7 @@ export interface ApiAgent {
 
 export interface ApiPoolOptions {
   readonly info: PoolInfo;
-  /** Between two rounds of requests, ms. It grows with the pool. */
+  /** Between two rounds of requests, ms. A large pool's member list isn't read in every round. */
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
   /** Whether health is judged from the first look, which must then tell a passing failure from a lasting one. */
@@ -44,7 +48,7 @@ export interface ApiPoolOptions {
 /** The minimum time between two rounds, and the maximum while the agent doesn't answer, ms. */
 const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
-/** How often the first look may ask again. The pauses grow, and add up to more than an election takes. */
+/** How often the first look may ask again. The pauses grow, and add up to more than `SETTLED_MS`. */
 const REPEATS_MAX = 6;
 
 export class ApiPool extends FedPool implements PoolSource {
@@ -52,6 +56,7 @@ export class ApiPool extends FedPool implements PoolSource {
   private failures = 0;
   private answers = 0;
   private size = 0;
+  private roundsUntilList = 0;
   private isRaftOnly = false;
   private isStopped = false;
   private isUndecided = false;
@@ -128,12 +133,15 @@ export class ApiPool extends FedPool implements PoolSource {
     this.answers += 1;
     this.isRaftOnly = false;
     this.size = reading.members?.length ?? this.size;
+    // A pool of servers is never large enough to be worth a delay.
+    this.roundsUntilList = PRODUCTS[this.options.info.kind].onlyServersGossip ? 1 : readScale(this.size);
     this.observer.handleReading(wallMs(), reading);
   }
 
   /** `raft` is what servers have said nonetheless. */
   private handleFailure(problem: PoolProblem, raft: AgentReading | undefined): void {
     const { observer, agent } = this;
+    this.roundsUntilList = 0;
     observer.reporterFailed(wallMs(), agent.reporter, problem);
     if (raft !== undefined || this.isRaftOnly)
       observer.setPoolProblems(raft ? [raftOnly(agent.reporter)] : []);
@@ -141,12 +149,35 @@ export class ApiPool extends FedPool implements PoolSource {
     if (raft !== undefined) observer.raft.handleWithoutList(wallMs(), [raft, ...(raft.otherReports ?? [])]);
   }
 
-  private askLater(): void {
+  /** `spentMs` is how long the last round took. */
+  private askLater(spentMs = 0): void {
     if (this.isStopped) return;
-    const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs) * readScale(this.size);
-    const backoffMs = intervalMs * 2 ** Math.min(8, this.failures);
-    const waitMs = Math.min(backoffMs, Math.max(BACKOFF_MS_MAX, intervalMs));
-    this.timer = setTimeout(() => void this.ask().then(() => this.askLater()), waitMs);
+    const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs);
+    const listMs = intervalMs * readScale(this.size);
+    const backoffMs = Math.min(listMs * 2 ** Math.min(8, this.failures), Math.max(BACKOFF_MS_MAX, listMs));
+
+    // A slow agent still gets a pause.
+    const waitMs = this.failures > 0 ? backoffMs : Math.max(intervalMs / 2, intervalMs - spentMs);
+    this.timer = setTimeout(() => void this.nextRound(), waitMs);
+  }
+
+  private async nextRound(): Promise<void> {
+    const startedAt = now();
+    this.roundsUntilList -= 1;
+    const reports = this.roundsUntilList > 0 ? await this.readRaft() : undefined;
+    if (this.isStopped) return;
+
+    if (reports === undefined) await this.ask();
+    else if (reports.length > 0) {
+      this.observer.raft.handleWithoutList(wallMs(), reports);
+      this.notify();
+    }
+    this.askLater(now() - startedAt);
+  }
+
+  /** If this breaks, the whole round that follows shows why. */
+  private readRaft(): Promise<readonly RaftReport[] | undefined> {
+    return this.agent.readRaft?.(now()).catch(() => undefined) ?? Promise.resolve([]);
   }
 
   protected traffic(): OwnTraffic {

@@ -1,6 +1,7 @@
 /**
  * One round of requests to a Consul agent: its member list, whether that list is complete, and Raft's peers.
  */
+import { groupBy } from "../../base/collections.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { readPrintedPeers } from "../../diagnose/evidence/raft.ts";
@@ -15,7 +16,9 @@ import {
   partitionMayBeFiltered,
   wholenessUnknown,
 } from "../../observe/client/connection/apiProblems.ts";
+import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolProblem, PoolType, RaftPeer } from "../../view/view.ts";
@@ -37,6 +40,7 @@ export class ConsulAgent implements ApiAgent {
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: readonly ListedMember[] | undefined;
+  private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
 
   /** A watch gives the servers that it may turn to as its `scope`. */
   constructor(
@@ -71,16 +75,19 @@ export class ConsulAgent implements ApiAgent {
     const { members } = list.value;
     const ownPeers = self.ok ? namedPeers(self.value, members) : [];
     const federated = () => this.otherDatacenters(now, self, members);
+    const lost = () => this.lostDatacenters(now);
+    const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
     const raft =
       this.scope === "listOnly"
         ? { problems: [] }
-        : await this.raft.read({ now, status, members, ownPeers, federated });
+        : await this.raft.read({ now, status, members, ownPeers, federated, lost });
 
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
       reporter: this.http.url,
       self: self.ok ? this.memberName(self.value) : undefined,
       members: members === this.lastList ? undefined : members,
+      ...(leftGracefully && { leftGracefully }),
       partial,
       // The clock counts the joins of one segment only.
       clock:
@@ -92,7 +99,18 @@ export class ConsulAgent implements ApiAgent {
       coordinates,
     };
     this.lastList = members;
+    this.lastRound = { at: now, self: reading.self };
     return ok(reading);
+  }
+
+  async readRaft(now: Instant): Promise<readonly RaftReport[] | undefined> {
+    if (this.scope === "listOnly") return [];
+    const raft = await this.raft.readAgain(now);
+    if (raft === undefined) return undefined;
+
+    const self = this.lastRound?.self;
+    this.lastRound = { at: now, self };
+    return [{ reporter: this.http.url, self, ...raft }, ...(raft.otherReports ?? [])];
   }
 
   /** The agent updates its metrics every ten seconds; until then we return the last answer. */
@@ -126,6 +144,34 @@ export class ConsulAgent implements ApiAgent {
     const { members } = list.value;
     if (members === null) return fail(notInWan(this.http.url));
     return members.length === 0 ? fail(allHidden(this.http.url)) : ok({ ...list.value, members });
+  }
+
+  /** Empty if the agent is a client. */
+  private async wanList(now: Instant): Promise<readonly ListedMember[]> {
+    const list = await this.failed.ask("wan", now, () => this.http.members(true));
+    return (list.ok ? list.value.members : undefined) ?? [];
+  }
+
+  /**
+   * Which servers have left by themselves since the last round. A crashed one can go from alive to left between two
+   * rounds too, but the WAN pool takes over 30 s to miss it. One that shuts down leaves the WAN pool first.
+   */
+  private async leftGracefully(now: Instant, members: readonly ListedMember[]): Promise<string[]> {
+    const before = leftServers(this.lastList ?? []).map(({ name }) => name);
+    const left = leftServers(members).filter(({ name }) => !before.includes(name));
+    if (left.length === 0 || now - (this.lastRound?.at ?? -Infinity) >= SETTLED_MS) return [];
+
+    const inWan = leftServers(await this.wanList(now)).map(({ name }) => name);
+    return left
+      .filter(({ name, tags }) => inWan.includes(`${name}.${tagValue(tags, "dc")}`))
+      .map(({ name }) => name);
+  }
+
+  private async lostDatacenters(now: Instant): Promise<string[]> {
+    const datacenters = groupBy(await this.wanList(now), ({ tags }) => tagValue(tags, "dc") ?? "");
+    return [...datacenters].flatMap(([name, servers]) =>
+      servers.some(({ status }) => status === "alive") ? [] : name,
+    );
   }
 
   private async otherDatacenters(
@@ -189,6 +235,10 @@ export class ConsulAgent implements ApiAgent {
     const coordinates = await this.failed.ask("coordinates", now, () => this.http.coordinates());
     return coordinates.ok ? coordinates.value : [];
   }
+}
+
+function leftServers(members: readonly ListedMember[]): ListedMember[] {
+  return members.filter(({ status, tags }) => status === "left" && tagValue(tags, "role") === "consul");
 }
 
 function namedPeers({ printedPeers }: ConsulSelf, members: readonly ListedMember[]): RaftPeer[] {

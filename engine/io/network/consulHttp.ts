@@ -49,11 +49,6 @@ const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
 /** Such agents send it with every answer, so it shows that no proxy drops their headers. */
 const POLICY_HEADER = "x-consul-default-acl-policy";
 
-export interface Autopilot extends ClusterHealth {
-  /** The agent's time, ms since 1970. */
-  readonly atMs: number;
-}
-
 export interface ConsulMemberList {
   /**
    * `null` for a client that was asked about the WAN. The same object as before if the body has the same
@@ -268,12 +263,8 @@ export class ConsulHttp {
   }
 
   /** What the leader knows of each server. */
-  async autopilot(): Promise<Result<Autopilot, PoolProblem>> {
-    const answer = await this.ask(this.inRegion(`${HEALTH_PATH}?`), ASIDE_TIMEOUT_MS);
-    if (!answer.ok) return answer;
-    const health = this.parse(HEALTH_PATH, answer.value, readClusterHealth);
-    const atMs = Date.parse(answer.value.headers.date ?? "") || wallMs();
-    return health.ok ? ok({ ...health.value, atMs }) : health;
+  autopilot(): Promise<Result<ClusterHealth, PoolProblem>> {
+    return this.read(this.inRegion(`${HEALTH_PATH}?`), readClusterHealth, ASIDE_TIMEOUT_MS);
   }
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {

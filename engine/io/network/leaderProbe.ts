@@ -13,12 +13,18 @@ type Status = Result<RaftStatus, PoolProblem>;
 /** How long a round of a watch waits. */
 const PATIENCE_MS = 1_000;
 
+/** Waits for the work, but only for a moment. */
+export function briefly(work: Promise<void>): Promise<void> {
+  return Promise.race([work, sleep(PATIENCE_MS, undefined, { ref: false })]);
+}
+
 export class LeaderProbe {
   readonly path = new LeaderPath();
   /** The latest answer to who leads. */
   status: Status | undefined;
   private pending: Promise<void> | undefined;
-  private hasDecided = false;
+  /** Whether there has ever been a result to show. */
+  hasDecided = false;
 
   constructor(
     private readonly askWhoLeads: (now: Instant) => Promise<Status>,
@@ -28,7 +34,7 @@ export class LeaderProbe {
   /** Begins an attempt, unless one is under way, and waits a moment for it. `known` saves asking who leads. */
   async send(now: Instant, known?: Status): Promise<void> {
     this.pending ??= this.run(now, known).finally(() => (this.pending = undefined));
-    await Promise.race([this.pending, sleep(PATIENCE_MS, undefined, { ref: false })]);
+    await briefly(this.pending);
   }
 
   /** Waits for the attempt, if there is no earlier result to show in its place. */
@@ -36,9 +42,15 @@ export class LeaderProbe {
     if (!this.hasDecided) await this.pending;
   }
 
+  /** Ends the wait for a first result. Attempts go on, and show when the path works again. */
+  giveUp(): void {
+    this.path.giveUp();
+    this.hasDecided = true;
+  }
+
   /** A leader that is named after an election hasn't been reached until an attempt says so. */
-  proofFor(status: Status): LeaderProof {
-    if (status.ok && status.value.leader === "") return { outcome: "unchecked" };
+  proofFor(status: Status | undefined): LeaderProof {
+    if (status?.ok && status.value.leader === "") return { outcome: "unchecked" };
     return this.path.proof ?? { outcome: "failed", reason: msg`An election may be under way.` };
   }
 

@@ -45,12 +45,19 @@ export class NomadAgent implements ApiAgent {
       this.raft.read({ now, status, members, federated }),
     ]);
 
+    // Nomad's gossip takes over 30 s to miss a server, so one that has crashed stopped answering the leader long ago.
+    const leftGracefully = members
+      .filter(({ status }) => status === "left")
+      .filter(({ tags }) => this.raft.followers.wasJustHeard(now, tagValue(tags, "id") ?? ""))
+      .map(({ name }) => name);
+
     const isChanged = list.value !== this.lastList;
     this.lastList = list.value;
     return ok({
       reporter: this.http.url,
       self,
       members: isChanged ? members : undefined,
+      leftGracefully,
       // Nomad's ACLs allow the whole list or nothing.
       partial: undefined,
       clock: stats.ok ? stats.value.clock : undefined,

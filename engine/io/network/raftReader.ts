@@ -18,16 +18,16 @@ import {
 } from "../../observe/client/connection/apiProblems.ts";
 import { Followers, SECOND_READING_MS } from "../../observe/client/raft/followers.ts";
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
+import type { ClusterHealth } from "../../protocol/products/agentJson.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
-import { DATACENTERS_MAX } from "../../view/federation.ts";
 import type { LeaderProof, PeerHealth } from "../../view/servers.ts";
 import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import type { FailedRequests } from "./apiPool.ts";
 import { BalancerCheck } from "./balancerCheck.ts";
-import { ASIDE_TIMEOUT_MS, type Autopilot, type ConsulHttp } from "./consulHttp.ts";
+import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import { SOCKETS_MAX } from "./http.ts";
-import { LeaderProbe } from "./leaderProbe.ts";
+import { briefly, LeaderProbe } from "./leaderProbe.ts";
 import type { OtherServers } from "./otherServers.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
@@ -43,16 +43,23 @@ export interface Round {
   readonly ownPeers?: readonly RaftPeer[];
   /** The other datacenters or regions. */
   readonly federated: () => Promise<Answer<readonly string[]>>;
+  /** Those of them that have no living server in the WAN list. */
+  readonly lost?: () => Promise<readonly string[]>;
 }
 
 export class RaftReader {
-  private readonly followers = new Followers();
+  readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
   private readonly ownLeader: LeaderProbe;
   /** By datacenter or region, as they were last listed. */
   private otherLeaders = new Map<string, LeaderProbe>();
   /** What Autopilot last found wrong. It stands until Autopilot is read again. */
   private unhealthy: readonly PeerHealth[] | undefined;
+  /** The requests to other datacenters. If there are many, they go on beside later rounds. */
+  private sweep: Promise<void> | undefined;
+  /** The last round, unless Raft has changed in it: its member list may be outdated then. */
+  private steadyRound: Round | undefined;
+  private lastGist: string | undefined;
   private rounds = 0;
   private hadLeader = true;
 
@@ -80,7 +87,7 @@ export class RaftReader {
 
     const readList = () => this.failed.ask("members", now, askForList);
     const [first, list] = await Promise.all([this.http.status(), readList()]);
-    const status = first.ok && this.otherServers ? ok(await this.balancer.confirm(first.value)) : first;
+    const status = await this.confirmed(first);
 
     // Without a leader, servers may refuse a good token.
     const hasLeader = status.ok && status.value.leader !== "";
@@ -110,6 +117,11 @@ export class RaftReader {
         problems: voters.problems.filter(({ kind }) => kind !== "partial"),
       }),
     };
+
+    const gist = JSON.stringify([status?.leader, status?.peers, this.followers.gone]);
+    this.steadyRound = gist === (this.lastGist ?? gist) ? round : undefined;
+    this.lastGist = gist;
+
     const hasFailed = proof.outcome === "failed" || voters.autopilot?.failure !== undefined;
     if (this.otherServers === undefined)
       return { ...own, isUndecided: this.isUndecided(hasFailed) || this.followers.isUndecided };
@@ -127,6 +139,15 @@ export class RaftReader {
       otherReports: [...ofServers, ...federated.reports],
       problems: [...(several ? [several] : own.problems), ...federated.problems],
     };
+  }
+
+  /** A whole round with the member list of the last one. Undefined if it takes a new list. */
+  async readAgain(now: Instant): Promise<RaftFacts | undefined> {
+    const round = this.steadyRound;
+    if (round === undefined) return undefined;
+
+    const status = await this.confirmed(await this.http.status());
+    return status.ok ? this.read({ ...round, now, status }) : undefined;
   }
 
   /** Ends a round whose member list failed. A watch goes on for as long as any server says who leads. */
@@ -164,6 +185,10 @@ export class RaftReader {
     this.otherServers?.end();
   }
 
+  private async confirmed(status: Answer<RaftStatus>): Promise<Answer<RaftStatus>> {
+    return status.ok && this.otherServers ? ok(await this.balancer.confirm(status.value)) : status;
+  }
+
   private async isBeyondAgent({ kind, cause }: PoolProblem): Promise<boolean> {
     return cause === "rpc" || (kind === "timeout" && (await this.http.answersForItself()));
   }
@@ -177,6 +202,7 @@ export class RaftReader {
   private isUndecided(hasFailed: boolean): boolean {
     const probes = [this.ownLeader, ...this.otherLeaders.values()];
     if (this.ownLeader.path.proof?.outcome === "broken") return false;
+    if (this.hadLeader && this.followers.isAnyLate) return true;
     return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
   }
 
@@ -212,48 +238,52 @@ export class RaftReader {
     return { ...facts, problems: [votersUnknown(raft.error, round.status.value.leader)] };
   }
 
-  private async readAutopilot(now: Instant): Promise<Answer<Autopilot>> {
+  private async readAutopilot(now: Instant): Promise<Answer<ClusterHealth>> {
     const answer = await this.failed.ask("health", now, () => this.http.autopilot());
     if (!answer.ok) return answer;
 
-    const { servers, atMs } = answer.value;
-    this.followers.update(now, servers);
-    this.unhealthy = this.followers.healthOf(servers, atMs).filter(({ isHealthy }) => !isHealthy);
+    this.followers.update(now, answer.value.servers);
+    this.unhealthy = this.followers.health.filter(({ isHealthy }) => !isHealthy);
     if (this.otherServers === undefined || !this.followers.needsSecondReading) return answer;
 
     await sleep(SECOND_READING_MS);
     return this.readAutopilot(now + SECOND_READING_MS);
   }
 
-  private factsOf({ servers, atMs, mayFail, term }: Autopilot, status: RaftStatus | undefined) {
+  private factsOf({ servers, mayFail, term }: ClusterHealth, status: RaftStatus | undefined) {
     const isSameLeader = servers.some(({ peer }) => peer.leader && peer.address === status?.leader);
-    const health = this.followers.healthOf(servers, atMs);
+    const { health } = this.followers;
     return { health, autopilot: { mayFail }, term: isSameLeader ? term : undefined };
   }
 
   /** The agent forwards each question to a server of that datacenter or region, through one of its own. */
-  private async readFederated({ now, status: own, federated }: Round) {
+  private async readFederated({ now, status: own, federated, lost }: Round) {
     const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
-    if (names?.ok)
-      this.otherLeaders = new Map(
-        names.value.slice(0, DATACENTERS_MAX).map((name) => [name, this.probeOf(name)]),
-      );
+    if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
 
     const probes = names === undefined ? [] : [...this.otherLeaders.values()];
-    for (const some of chunks(probes, SOCKETS_MAX)) await Promise.all(some.map((probe) => probe.send(now)));
-    await Promise.all(probes.map((probe) => probe.firstResult()));
+    this.sweep ??= sendAll(probes, now).finally(() => (this.sweep = undefined));
+    await (probes.every(({ hasDecided }) => hasDecided) ? briefly(this.sweep) : this.sweep);
+
+    const undecided = probes.filter(({ hasDecided }) => !hasDecided);
+    for (const name of undecided.length > 0 && lost ? await lost() : []) {
+      const probe = this.otherLeaders.get(name);
+      if (probe?.hasDecided === false) probe.giveUp();
+    }
+    await Promise.all(undecided.map((probe) => probe.firstResult()));
 
     const reports: RaftReport[] = [];
     const problems = names?.ok === false && isFailure(names.error) ? [datacentersUnknown(names.error)] : [];
     const hasFailed = problems.length > 0 || probes.some(({ path }) => path.proof?.outcome === "failed");
     for (const [cluster, probe] of this.otherLeaders) {
       const { status } = probe;
-      if (status === undefined) continue;
-      if (!status.ok && !isFailure(status.error)) problems.push(leaderUnknown(cluster, status.error));
+      if (status === undefined && !probe.hasDecided) continue;
+      if (status?.ok === false && !isFailure(status.error))
+        problems.push(leaderUnknown(cluster, status.error));
       reports.push({
         reporter: `${this.http.url}, ${cluster}`,
         self: undefined,
-        status: names !== undefined && status.ok ? status.value : undefined,
+        status: names !== undefined && status?.ok ? status.value : undefined,
         proof: probe.proofFor(status),
         forwardedTo: cluster,
       });
@@ -271,6 +301,10 @@ export class RaftReader {
       )
     );
   }
+}
+
+async function sendAll(probes: readonly LeaderProbe[], now: Instant): Promise<void> {
+  for (const some of chunks(probes, SOCKETS_MAX)) await Promise.all(some.map((probe) => probe.send(now)));
 }
 
 function failureOf(answer: Answer<unknown>): Pick<RaftFacts, "autopilot"> {

@@ -177,6 +177,7 @@ export class Observer {
     this.contact.answered(nowMs, reporter);
     const wasPartial = this.reporters.lastOf(reporter).partial !== undefined;
     const isPartial = partial !== undefined;
+    this.findings.signals.departures.confirmed = rest.leftGracefully;
     if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial);
     else this.reporters.repeatAnswer(reporter, nowMs);
 

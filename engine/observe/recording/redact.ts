@@ -137,12 +137,13 @@ export class Redactor {
     };
   }
 
-  private servers({ cluster, leader, gone, failure, ...counts }: ServerSummary): ServerSummary {
+  private servers({ cluster, leader, gone, unready, failure, ...counts }: ServerSummary): ServerSummary {
     return {
       ...counts,
       cluster: this.datacenter(cluster),
       leader: leader && this.member(leader),
       ...(gone && { gone: gone.map(this.member) }),
+      ...(unready && { unready: unready.map(({ name, why }) => ({ name: this.member(name), why })) }),
       ...(failure !== undefined && { failure: "" }),
     };
   }

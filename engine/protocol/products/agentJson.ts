@@ -6,7 +6,6 @@
 import { parseIp } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
-import { isoMs } from "../../base/time.ts";
 import { DIMENSIONS, type VivaldiCoordinate } from "../serf/coordinate.ts";
 import { SERF_STATUSES, type ListedMember, type SerfStatus, type Tags } from "../serf/tags.ts";
 import {
@@ -192,8 +191,8 @@ export interface ServerHealth {
   /** As Go prints a duration. It differs in each reading that Autopilot has renewed. */
   readonly lastContact: string;
   readonly isHealthy: boolean;
-  /** Since when, ms since 1970 on the leader's clock. */
-  readonly sinceMs: number;
+  /** The leader lists it as failed or left, or not at all. */
+  readonly isGone: boolean;
 }
 
 export interface ClusterHealth {
@@ -216,7 +215,7 @@ export function readClusterHealth(text: string): Result<ClusterHealth, string> {
       index: lastIndexOf(server),
       lastContact: asText(field(server, "LastContact")) ?? "",
       isHealthy: field(server, "Healthy") === true,
-      sinceMs: isoMs(asText(field(server, "StableSince")) ?? "") ?? 0,
+      isGone: ["failed", "left", "none"].includes(asText(field(server, "SerfStatus")) ?? ""),
     })),
     mayFail: typeof mayFail === "number" ? mayFail : undefined,
     term: asUint(field(leader, "LastTerm"), Number.MAX_SAFE_INTEGER) || undefined,

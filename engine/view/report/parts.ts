@@ -60,6 +60,8 @@ export type Subkind =
   | "unreached"
   /** One request to a datacenter's leader has failed. It takes several to make a finding. */
   | "requestFailed"
+  /** A server runs, but is leaving, has no vote yet, or hasn't caught up. */
+  | "serverUnready"
   /** Fewer servers run than a datacenter should have, and no list names the missing ones. */
   | "fewServers";
 

@@ -119,6 +119,11 @@ export class Contact {
     return this.isSilent || this.isOverdue(nowMs) ? (this.answeredAtMs ?? nowMs) : nowMs;
   }
 
+  /** Whether lists are read so often that a suspicion and a failure don't both fit between two of them. */
+  get isFrequent(): boolean {
+    return this.usualMs <= READ_INTERVAL_MS_DEFAULT;
+  }
+
   get isSilent(): boolean {
     return this.viewBuilder.get("isSilent") === true;
   }

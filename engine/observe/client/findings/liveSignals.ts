@@ -15,6 +15,7 @@ import {
   type Signal,
 } from "../../../diagnose/evidence/signals.ts";
 import type { Finding } from "../../../diagnose/model/finding.ts";
+import { allWithoutUdp } from "../../../diagnose/health/blockedPorts.ts";
 import type { Complaint } from "../../../diagnose/model/tally.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
@@ -22,6 +23,7 @@ import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts
 import { SETTLED_MS, timingsOf } from "../../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
 import type { Contact } from "../connection/contact.ts";
+import { Departures } from "./departures.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
 import { StoredCoordinates } from "./storedCoordinates.ts";
 import { KeyRefusals } from "./keyRefusals.ts";
@@ -56,6 +58,7 @@ export class LiveSignals {
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
   readonly coordinates: StoredCoordinates;
+  readonly departures: Departures;
   private recorded: Recorded[] = [];
   /** The servers behind the cuts that are, or have been, at least likely. */
   private behindCuts: readonly string[] = [];
@@ -69,6 +72,7 @@ export class LiveSignals {
     private readonly listMembers: () => readonly Member[],
   ) {
     this.coordinates = new StoredCoordinates(viewBuilder);
+    this.departures = new Departures(contact);
     this.disagreements = new Disagreements(viewBuilder);
   }
 
@@ -90,6 +94,7 @@ export class LiveSignals {
     rttMs?: number,
   ): void {
     const signal: Probe = { kind: "probe", atMs, from: THIS_MACHINE, to, over, outcome, rttMs };
+    if (over === "udp" && outcome === "answered") this.forgetClosedUdp();
     if (over !== "udp" || outcome !== "late") return this.record(atMs, to, signal);
 
     const isMissed = ({ member, signal: old }: Recorded): boolean =>
@@ -106,6 +111,23 @@ export class LiveSignals {
     };
   }
 
+  /**
+   * Drops the missed pings of a time in which UDP was closed everywhere, now that one is answered. They would blame
+   * the members that haven't been pinged again yet.
+   */
+  private forgetClosedUdp(): void {
+    const probes: Probe[] = [];
+    for (const { signal } of [...this.recorded].reverse()) {
+      if (signal.kind !== "probe") continue;
+      if (signal.over === "udp" && signal.outcome !== "silent") break;
+      probes.unshift(signal);
+    }
+    if (allWithoutUdp(probes).length === 0) return;
+
+    const missed = new Set<Signal>(probes.filter(({ over }) => over !== "tcp"));
+    this.recorded = this.recorded.filter(({ signal }) => !missed.has(signal));
+  }
+
   recordComplaint(atMs: number, complaint: Signal & Complaint): void {
     this.record(atMs, complaint.to, complaint);
   }
@@ -117,7 +139,9 @@ export class LiveSignals {
   }
 
   /** Records an event about a member that was in the state `before`. */
-  recordEvent({ atMs, kind, member, by, isAccusation }: PoolEvent, before: MemberState): void {
+  recordEvent(event: PoolEvent, before: MemberState): void {
+    const { atMs, kind, member, by, isAccusation } = event;
+    this.departures.record(event, before);
     if (before !== "failed" && (kind === "memberJoined" || before === "unknown"))
       this.recordStart(atMs, member);
 
@@ -184,12 +208,15 @@ export class LiveSignals {
     const knownUntilMs = this.contact.knownUntilMs(nowMs);
     const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, isWide ? WAN_SETTLED_MS : SETTLED_MS)];
     const { last, outages } = this;
-    const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages]);
+    const restarting = this.departures.recent(nowMs);
+    const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages, [...restarting]]);
 
     // A new array would have the pool examined again.
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
-    const members = this.withAges(knownUntilMs, listed, kind, new Map(pods));
+    const members = this.withAges(knownUntilMs, listed, kind, new Map(pods)).map((member) =>
+      restarting.has(member.name) ? { ...member, mayBeRestarting: true } : member,
+    );
     const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft, outages }];
     this.last = {
       listed,

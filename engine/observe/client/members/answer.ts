@@ -193,7 +193,9 @@ export interface AgentReading extends RaftReport {
   readonly members: readonly ListedMember[] | undefined;
   /** Set if there is no member list. The reading then has only what servers say about Raft. */
   readonly whyNoList?: PoolProblem;
-  /** A request has failed, and another round will show whether that lasts. */
+  /** The servers that are listed as left, and are known not to have crashed. Absent if the list shows that by itself. */
+  readonly leftGracefully?: readonly string[];
+  /** A request has failed or a follower is late, and another round will show whether that lasts. */
   readonly isUndecided?: boolean;
   /** What other servers say about Raft, those of other datacenters too. */
   readonly otherReports?: readonly RaftReport[];

@@ -78,7 +78,7 @@ export interface Change {
 }
 
 /** The longest that a member takes to leave, ms: Consul's two broadcasts of 5 s each, and 3 s to spread them. */
-const LEAVE_MS_MAX = 13_000;
+export const LEAVE_MS_MAX = 13_000;
 /** For this long, ms, a pool remembers a failed member. Source: memberlist config.go, GossipToTheDeadTime. */
 const DEAD_KEPT_MS = 30_000;
 /** Gossip reaches all members within this time, ms. */

@@ -6,6 +6,8 @@
  *     leader     index 2907      index 2907
  *     srv-2      index 2899      index 2899    stands still
  *     srv-3      index 2905      index 2907
+ *
+ * All times are our own. Autopilot's `StableSince` doesn't move when a server's health changes.
  */
 import type { Instant } from "../../../base/time.ts";
 import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
@@ -27,8 +29,12 @@ interface Trailing {
 export class Followers {
   /** The voters that are behind the leader, by address. */
   private trailing = new Map<string, Trailing>();
+  /** Since when each reading has called a server unhealthy, by address. */
+  private unhealthySince = new Map<string, Instant>();
+  /** When Autopilot last had new figures of a server, by its ID. */
+  private readonly heardAt = new Map<string, Instant>();
+  private last: { readonly at: Instant; readonly servers: readonly ServerHealth[] } = { at: 0, servers: [] };
   private readings = 0;
-  private lastFigures = "";
 
   /** Whether a follower trails in the only reading so far. */
   get needsSecondReading(): boolean {
@@ -40,15 +46,53 @@ export class Followers {
     return [...this.trailing.values()].some(({ isMoving, isStuck }) => !isMoving && !isStuck);
   }
 
+  /** Whether a server that gossips is unhealthy, and only further readings can show whether that lasts. */
+  get isAnyLate(): boolean {
+    return this.last.servers.some((server) => !server.isHealthy && !server.isGone && !this.healthOf(server));
+  }
+
+  /** Leaves out servers that only just became unhealthy, or may yet prove to stand still. */
+  get health(): PeerHealth[] {
+    return this.last.servers.flatMap((server) => this.healthOf(server) ?? []);
+  }
+
+  /** The addresses of the peers that the leader's gossip has lost. */
+  get gone(): string[] {
+    return this.last.servers.flatMap(({ peer, isGone }) => (isGone ? peer.address : [])).sort();
+  }
+
+  /** Whether the server with this ID answered the leader within the last `SETTLED_MS`. */
+  wasJustHeard(now: Instant, id: string): boolean {
+    return now - (this.heardAt.get(id) ?? -Infinity) < SETTLED_MS;
+  }
+
   update(now: Instant, servers: readonly ServerHealth[]): void {
+    this.updateTrailing(now, servers);
+    this.updateHeard(now, servers);
+
+    const unhealthy = servers.filter(({ isHealthy }) => !isHealthy).map(({ peer }) => peer.address);
+    this.unhealthySince = new Map(
+      unhealthy.map((address) => [address, this.unhealthySince.get(address) ?? now]),
+    );
+    this.last = { at: now, servers };
+  }
+
+  private updateHeard(now: Instant, servers: readonly ServerHealth[]): void {
+    for (const id of this.heardAt.keys()) if (!this.wasJustHeard(now, id)) this.heardAt.delete(id);
+
+    for (const { peer, lastContact, isHealthy } of servers) {
+      const before = this.last.servers.find((each) => each.peer.id === peer.id)?.lastContact ?? lastContact;
+      if (peer.leader || (isHealthy && lastContact !== before)) this.heardAt.set(peer.id, now);
+    }
+  }
+
+  private updateTrailing(now: Instant, servers: readonly ServerHealth[]): void {
     // A follower that we saw fall behind may only be restarting.
     const dueAt = now + (this.readings === 0 ? SECOND_READING_MS : SETTLED_MS);
     this.readings += 1;
 
     // If no figure has changed, it may be Autopilot that stands still.
-    const figures = JSON.stringify(servers);
-    const isRenewed = figures !== this.lastFigures;
-    this.lastFigures = figures;
+    const isRenewed = JSON.stringify(servers) !== JSON.stringify(this.last.servers);
 
     const before = this.trailing;
     this.trailing = new Map();
@@ -63,13 +107,13 @@ export class Followers {
     }
   }
 
-  /** Leaves out servers that only just became unhealthy, or may yet prove to stand still. `atMs` is the agent's time. */
-  healthOf(servers: readonly ServerHealth[], atMs: number): PeerHealth[] {
-    return servers.flatMap(({ peer: { address }, index, isHealthy, sinceMs }) => {
-      if (this.trailing.get(address)?.isStuck === true) return { address, isHealthy: false, stuckAt: index };
-      if (isHealthy && this.trailing.get(address)?.isMoving === false) return [];
-      return isHealthy || atMs - sinceMs >= SETTLED_MS ? { address, isHealthy } : [];
-    });
+  private healthOf({ peer: { address }, index, isHealthy }: ServerHealth): PeerHealth | undefined {
+    const trailing = this.trailing.get(address);
+    if (trailing?.isStuck === true) return { address, isHealthy: false, stuckAt: index };
+    if (isHealthy) return trailing?.isMoving === false ? undefined : { address, isHealthy };
+
+    const unhealthyMs = this.last.at - (this.unhealthySince.get(address) ?? Infinity);
+    return unhealthyMs >= SETTLED_MS ? { address, isHealthy } : undefined;
   }
 }
 

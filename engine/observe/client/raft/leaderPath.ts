@@ -41,6 +41,15 @@ export class LeaderPath {
     this.conclude({ outcome: isFailure(problem) ? "failed" : "unchecked", reason: problem.message });
   }
 
+  /** Calls the path broken without further attempts, because gossip has lost all servers at its far end too. */
+  giveUp(): void {
+    this.misses = { since: -Infinity, timeouts: 0, isLeaderNamed: false };
+    this.proof = {
+      outcome: "broken",
+      reason: this.proof?.reason ?? msg`The WAN pool lists all of them as failed.`,
+    };
+  }
+
   private miss(now: Instant, { kind, message }: PoolProblem, leader: string | undefined): void {
     const misses = (this.misses ??= { since: now, timeouts: 0, isLeaderNamed: false });
     misses.timeouts += Number(kind === "timeout");

@@ -363,6 +363,7 @@ describe("the servers and the subjects of findings", () => {
     mayFail: 0,
     areFollowersRead: true,
     isNoneBehind: true,
+    unready: [{ name: "planted-restarted", why: "noVote" }],
     proof: "failed",
     isAutopilotRead: true,
     failure: "planted-agent could not answer",

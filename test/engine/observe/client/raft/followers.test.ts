@@ -7,18 +7,17 @@ type Reading = readonly [seconds: number, ...indexes: number[]];
 
 function stuckAfter(readings: readonly Reading[], isAutopilotRenewed = true): string[] {
   const followers = new Followers();
-  let servers: ServerHealth[] = [];
   for (const [seconds, ...indexes] of readings) {
-    servers = indexes.map((index, at) => ({
+    const servers: ServerHealth[] = indexes.map((index, at) => ({
       peer: { id: "", node: "", address: `srv-${at + 1}`, voter: true, leader: at === 0 },
       index,
       lastContact: at === 2 && isAutopilotRenewed ? `${seconds}ms` : "0s",
       isHealthy: true,
-      sinceMs: 0,
+      isGone: false,
     }));
     followers.update(seconds * 1_000, servers);
   }
-  return followers.healthOf(servers, 0).flatMap(({ address, isHealthy }) => (isHealthy ? [] : address));
+  return followers.health.flatMap(({ address, isHealthy }) => (isHealthy ? [] : address));
 }
 
 const TRAILING: Reading = [0, 50, 40, 50];
@@ -45,4 +44,24 @@ it("gives a follower that it saw fall behind the time of a restart", () => {
   ];
   expect(stuckAfter(restart)).toEqual([]);
   expect(stuckAfter([...restart, [40, 60, 40, 60]])).toEqual(["srv-2"]);
+});
+
+it("hasn't heard a server whose figures Autopilot only repeats", () => {
+  const followers = new Followers();
+  const server = (id: string, lastContact: string): ServerHealth => {
+    const peer = { id, node: id, address: id, voter: true, leader: id === "leader" };
+    return { peer, lastContact, index: 9, isHealthy: true, isGone: false };
+  };
+  for (let now = 0; now <= 40_000; now += 5_000)
+    followers.update(now, [
+      server("leader", "0s"),
+      server("running", `${now}ns`),
+      server("crashed", `${Math.min(now, 10_000)}ns`),
+    ]);
+
+  expect(["leader", "running", "crashed"].map((id) => followers.wasJustHeard(45_000, id))).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });

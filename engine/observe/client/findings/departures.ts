@@ -1,0 +1,44 @@
+/**
+ * Remembers which members were seen to leave gracefully. The state "left" doesn't show that, because Autopilot also
+ * gives it to a server that has crashed.
+ *
+ *     alive, leaving for a moment, left      graceful
+ *     alive, suspect or failed, left         crashed
+ *     alive, leaving for 30 s, left          crashed: Autopilot removed it before the WAN pool missed it
+ */
+import type { PoolEvent } from "../../../view/event.ts";
+import type { MemberState } from "../../../view/view.ts";
+import type { Contact } from "../connection/contact.ts";
+import { LEAVE_MS_MAX } from "../members/belief.ts";
+
+/** How long a planned restart may take, ms. A pod may have to wait for its volume and its image. */
+const RESTART_MS_MAX = 300_000;
+
+export class Departures {
+  /** The `leftGracefully` of an API's latest reading. If it is set, no other member counts. */
+  confirmed: readonly string[] | undefined;
+  private readonly leavingSinceMs = new Map<string, number>();
+  private readonly leftAtMs = new Map<string, number>();
+
+  constructor(private readonly contact: Contact) {}
+
+  /** Takes a change of a member that was in the state `before`. */
+  record({ atMs, kind, member, by }: PoolEvent, before: MemberState): void {
+    const leavingMs = atMs - (this.leavingSinceMs.get(member) ?? -Infinity);
+    this.leavingSinceMs.delete(member);
+    this.leftAtMs.delete(member);
+    if (kind === "memberLeaving" && before === "alive") this.leavingSinceMs.set(member, atMs);
+    if (kind !== "memberLeft" || !this.contact.hasLastedSince(atMs)) return;
+
+    const wasRunning = before === "alive" || leavingMs <= LEAVE_MS_MAX;
+    const wouldSeeCrash = this.confirmed?.includes(member) ?? (by === member || this.contact.isFrequent);
+    if (wasRunning && wouldSeeCrash) this.leftAtMs.set(member, atMs);
+  }
+
+  /** The members that left gracefully, and so recently that they may be restarting. */
+  recent(nowMs: number): Set<string> {
+    for (const [member, atMs] of this.leftAtMs)
+      if (nowMs - atMs >= RESTART_MS_MAX) this.leftAtMs.delete(member);
+    return new Set(this.leftAtMs.keys());
+  }
+}
