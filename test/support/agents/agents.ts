@@ -80,6 +80,7 @@ export interface RunningAgent {
   /** Runs the agent's own command line against it and gives back stdout. */
   command(...args: string[]): Promise<string>;
   signal(signal: NodeJS.Signals): void;
+  readonly exited: Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -374,7 +375,7 @@ function launch(
   args: readonly string[],
   folder?: string,
   onLine?: (line: string) => void,
-): Pick<RunningAgent, "pid" | "log" | "signal" | "stop"> {
+): Pick<RunningAgent, "pid" | "log" | "signal" | "exited" | "stop"> {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
   running.add(child);
   let output = "";
@@ -386,6 +387,7 @@ function launch(
     pid: child.pid ?? -1,
     log: () => output,
     signal: (signal) => void child.kill(signal),
+    exited: gone,
     stop: async () => {
       child.kill("SIGCONT");
       child.kill("SIGKILL");
