@@ -229,8 +229,8 @@ export function acceptOption(): Option {
   return new Option(
     "--accept <condition>",
     "don't count a known condition: leftovers=N for up to N old failed clients, the NAME of an absent member or datacenter, or a cut link DC:DC (repeatable)",
-  ).argParser((text: string, before: readonly Condition[] = []) => [
-    ...before,
+  ).argParser((text: string, before: readonly Condition[] | undefined) => [
+    ...(before ?? []),
     ...text.split(",").map(readCondition),
   ]);
 }

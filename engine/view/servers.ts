@@ -55,6 +55,8 @@ export const PROOF_OUTCOMES = ["broken", "failed", "reached", "unchecked"] as co
 export interface LeaderProof {
   readonly outcome: (typeof PROOF_OUTCOMES)[number];
   readonly reason?: Message;
+  /** When a broken path first failed, ms on the reader's clock. Absent if its datacenter was gone at the first reading. */
+  readonly since?: number;
 }
 
 export function isAnswered({ hasOnlyProof }: RaftAnswer): boolean {

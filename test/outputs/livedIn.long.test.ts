@@ -38,7 +38,7 @@ function watched(names: readonly string[], seed: number, ...accepted: string[]) 
   return {
     cluster,
     watch: (seconds: number) => Array.from({ length: seconds / STEP_S }, step),
-    cutOffNyc(forMs: number): void {
+    cutOffNyc: (forMs: number): void => {
       const to = names.filter((name) => name !== "nyc");
       assert(cluster.inject({ fault: { kind: "partition", from: ["nyc"], to, isOneWay: false }, forMs }).ok);
     },

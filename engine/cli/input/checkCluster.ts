@@ -16,6 +16,7 @@ import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
 import type { Background, Condition } from "../../view/background.ts";
 import { backgroundOf, startTracking } from "../../view/incidents/track.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/poolFacts.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
@@ -87,13 +88,9 @@ export async function checkCluster(
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
-    const readRaft = () => {
-      const main = readBeside()?.main;
-      return main && cluster?.watch.raftFor(main).answers;
-    };
     const { checkPool } = await loadPings();
     const run = await checkPool(
-      { ...pings, readRaft, onProgress },
+      { ...pings, readRaft: () => cluster && raftIn(cluster), onProgress },
       stopped,
       options.output === "text" ? firstLookPrinter(background) : undefined,
     );
@@ -138,6 +135,12 @@ function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSe
     .map(({ main }) => main)
     .filter((main) => main !== found.main && !isPinged(main));
   return watch.read({ main: found.main, parts: [...found.parts, ...unanswered], strangers });
+}
+
+/** What the APIs say about Raft, which the pings of a secured cluster can't ask for. */
+function raftIn(cluster: WatchedCluster): readonly RaftAnswer[] | undefined {
+  const main = readSessions(cluster)?.main;
+  return main && cluster.watch.raftFor(main).answers;
 }
 
 /** Why the addresses that the user gave didn't answer. */

@@ -47,10 +47,9 @@ interface Losses {
   readonly running: number;
 }
 
-/** Clients that have only just failed may be restarting, so they count as running. */
+/** Clients that have only just failed may be restarting, so at least half of them must have stayed away. */
 function isLarge({ failed, running }: Losses): boolean {
-  const settled = failed.filter(hasSettled).length;
-  return isWave(settled, running + failed.length - settled);
+  return isWave(failed.length, running) && 2 * failed.filter(hasSettled).length >= failed.length;
 }
 
 /** Failures that follow each other closely are one wave, if they are enough. All others together may be a slow one. */

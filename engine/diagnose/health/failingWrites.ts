@@ -17,6 +17,9 @@ interface Path {
   readonly answer: RaftAnswer;
 }
 
+/** Paths that break within this time have one cause. */
+const TOGETHER_MS = 120_000;
+
 /** An agent answers for itself, but not what it must pass on. If that fails at home, other datacenters add nothing. */
 export function brokenPaths(tally: Tally): Found[] {
   const paths = allServers(tally.pool).flatMap((servers) => {
@@ -31,7 +34,10 @@ export function brokenPaths(tally: Tally): Found[] {
 
   const remote = paths.filter((path) => !own.includes(path));
   const broken = remote.filter(isToBlame);
-  const isCutOff = broken.length > 1 && broken.length === remote.length;
+  // A retired datacenter and one that dies today don't show that home is at fault.
+  const starts = broken.map(({ answer }) => answer.proof?.since ?? -Infinity);
+  const brokeTogether = Math.max(...starts) <= Math.min(...starts) + TOGETHER_MS;
+  const isCutOff = broken.length > 1 && broken.length === remote.length && brokeTogether;
   return (isCutOff ? broken.slice(0, 1) : broken).map((path) =>
     toOthers(tally, home.servers, path, isCutOff ? broken : [path]),
   );

@@ -63,7 +63,7 @@ export function behindCuts(tally: Tally): Set<string> {
   const unheard = sitesOf(tally).filter((site) => isChanging(site.servers) && !isHeard(tally, site));
   return new Set([
     ...wanCuts(tally).flatMap(({ accused }) => accused),
-    ...unheard.flatMap(namesIn).filter((name) => !tally.wasStopped(name)),
+    ...unheard.flatMap(namesIn).filter((name) => !isStillStopped(tally, name)),
   ]);
 }
 
@@ -92,7 +92,17 @@ export function withoutAccusations(tally: Tally): PoolSignals {
 }
 
 export function isStopped(tally: Tally, { servers }: Site): boolean {
-  return servers.every(({ name }) => tally.wasStopped(name));
+  return servers.every(({ name }) => isStillStopped(tally, name));
+}
+
+/** Whether its host has refused a connection, and it hasn't answered since. An earlier restart says nothing about a cut. */
+function isStillStopped(tally: Tally, name: string): boolean {
+  return (
+    tally
+      .ownProbes(name)
+      .filter(({ outcome }) => outcome !== "silent")
+      .at(-1)?.outcome === "refused"
+  );
 }
 
 export function namesIn({ servers }: Pick<Site, "servers">): string[] {
@@ -177,7 +187,7 @@ function accusation(tally: Tally, by: Site, of: Site): Accusation | undefined {
 
 /** A server that its own datacenter misses too isn't just behind a cut. */
 function hasOwnTrouble(tally: Tally, server: string, home: Site, accuser: Site): boolean {
-  if (tally.wasStopped(server)) return true;
+  if (isStillStopped(tally, server)) return true;
   if (home.misses?.has(server) !== true) return false;
 
   // If sfo can only receive, it takes over the suspicions about its servers, while its own reach nobody.

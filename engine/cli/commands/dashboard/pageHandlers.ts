@@ -13,7 +13,7 @@ import { previewRules, requestedSides } from "../../../remediate/firewall/rulesV
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
-import type { Handlers, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
+import type { Handlers, Params, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
 
 export interface ShownPool {
   readonly view: PoolView;
@@ -72,10 +72,7 @@ export function pageHandlers({ poolOf, readers, sendSnapshot }: PageHandlersOpti
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
     openRecovery: ({ pool, datacenter }) => referToRecovery(poolOf(pool), datacenter),
-    accept: ({ conditions, isAccepted }) => {
-      const flag = `--accept ${quoteIfNeeded(conditions.join(","))}`;
-      return refuse(`Start the dashboard again ${isAccepted ? "with" : "without"} ${flag}.`);
-    },
+    accept: referToAccept,
     includeRanges: () => poolCommand("includeMembers", ""),
     openPool: ({ pool, page }) =>
       page === "separate"
@@ -195,4 +192,9 @@ function notRecorded(): Promise<never> {
 
 function refuse(why: string): Promise<never> {
   return Promise.reject(new Error(why));
+}
+
+function referToAccept({ conditions, isAccepted }: Params<"accept">): Promise<never> {
+  const flag = `--accept ${quoteIfNeeded(conditions.join(","))}`;
+  return refuse(`Start the dashboard again ${isAccepted ? "with" : "without"} ${flag}.`);
 }

@@ -58,7 +58,11 @@ export class LeaderPath {
     const isBroken = misses.timeouts >= 2 || now - misses.since >= LASTING_MS;
     const reason =
       kind === "timeout" ? msg`The agent answers for itself, but what it passes on times out.` : message;
-    this.proof = { outcome: isBroken ? "broken" : "failed", reason };
+    this.proof = {
+      outcome: isBroken ? "broken" : "failed",
+      reason,
+      ...(isBroken && misses.since > -Infinity && { since: misses.since }),
+    };
   }
 
   private conclude(proof: LeaderProof | undefined): void {

@@ -153,6 +153,17 @@ it.each([
   expect((await watch.after(1)).kinds).toEqual([]);
 });
 
+it("doesn't blame home if the other datacenters stop answering long after one another", async () => {
+  const watch = await healthy();
+  watch.fault = [/dc=nyc/, 500, REJECTED];
+  await watch.after(15);
+  watch.fault = [/dc=/, 500, REJECTED];
+  expect(await watch.after(3)).toMatchObject({
+    kinds: ["forwardingFails", "forwardingFails"],
+    subject: { kind: "link" },
+  });
+});
+
 it.each([
   [/consistent$/, 502, "Bad Gateway"],
   [/dc=ams/, 500, "No path to datacenter"],

@@ -66,6 +66,20 @@ it("tells an outage with its own duration, the dead server before it, and the ne
   ]);
 });
 
+it("remembers what is accepted after a reload, for any way into the cluster, until that is taken back", () => {
+  const conditions = [{ kind: "name", name: "old" }] as const;
+  const window = new Window();
+  window.stories.accept("fra", conditions, true);
+  window.see(FRA, 5);
+  window.reloadAfter(3_600);
+  window.see(FRA, 5);
+  expect(window.stories.backgroundOf(["api", "fra"]).accepted).toEqual(conditions);
+  expect(window.stories.backgroundOf(["ams"]).accepted).toEqual([]);
+
+  window.stories.accept("fra", conditions, false);
+  expect(window.stories.backgroundOf(["fra"]).accepted).toEqual([]);
+});
+
 it("tells a cut that is only possible", () => {
   const window = new Window();
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
