@@ -11,6 +11,8 @@ export interface Capture extends Truth {
   /** By IP address and route. */
   readonly http: Record<string, CapturedApi>;
   readonly gathered: Gathered;
+  /** The values of `--accept`. Older captures have no background. */
+  readonly accepted?: readonly string[];
 }
 
 export const CAPTURE_FILE = "capture.json";

@@ -5,7 +5,7 @@ import { Lab } from "../netns/lab.ts";
 import { eventually, findAgent } from "../support/agents/agents.ts";
 import { curl, type HttpAnswer } from "../support/agents/curl.ts";
 import { PROTECTIONS, Security, startSecured } from "../support/agents/secured.ts";
-import { datacentersOf } from "./places.ts";
+import { datacenterAt, datacentersOf } from "./places.ts";
 import { GOSSIP_KEY, PRODUCTS, type Product } from "./products.ts";
 import type { PlannedAgent, Scene, Site } from "./scene.ts";
 import { Visitors } from "./visitors.ts";
@@ -147,12 +147,12 @@ export class Cluster {
   /** The agents that belong in the witness's member list. Nomad's regions share one pool. */
   get pool(): Agent[] {
     const isNomad = this.scene.product === "nomad";
-    const isListed = { own: true, remote: isNomad, third: isNomad, foreign: this.isMerged };
+    const isListed = { own: true, remote: isNomad, third: isNomad, foreign: this.isMerged, retired: false };
     return this.agents.filter(({ site }) => isListed[site]);
   }
 
   bootstrapExpect({ site }: Agent): number {
-    return site === "own" ? this.scene.bootstrapExpect : this.at(site).length;
+    return site === "own" ? this.scene.bootstrapExpect : Math.max(1, this.at(site).length);
   }
 
   joinAddresses({ site }: Agent): string[] {
@@ -190,7 +190,7 @@ export class Cluster {
     return new Security({
       product,
       folder: this.file("tls"),
-      datacenters: datacentersOf(this.scene),
+      datacenters: [...datacentersOf(this.scene), datacenterAt(this.scene, "retired")],
       without: PROTECTIONS.filter((protection) => !this.has(protection)),
       gossipKey: GOSSIP_KEY,
     });

@@ -1,8 +1,20 @@
 /** The datacenters of a scene, or Nomad's regions, and whether a headline blames the wrong one. */
 import type { PlannedAgent, Scene, Site } from "./scene.ts";
 
-const DATACENTERS: Record<Site, string> = { own: "dc1", remote: "dc2", third: "dc3", foreign: "dc1" };
-const REGIONS: Record<Site, string> = { own: "global", remote: "west", third: "east", foreign: "global" };
+const DATACENTERS: Record<Site, string> = {
+  own: "dc1",
+  remote: "dc2",
+  third: "dc3",
+  foreign: "dc1",
+  retired: "dc9",
+};
+const REGIONS: Record<Site, string> = {
+  own: "global",
+  remote: "west",
+  third: "east",
+  foreign: "global",
+  retired: "north",
+};
 
 export function datacenterAt({ product }: Scene, site: Site): string {
   return (product === "nomad" ? REGIONS : DATACENTERS)[site];
@@ -21,6 +33,8 @@ export function touchedDatacenters(scene: Scene): string[] {
 /** JSON has no field for the place, so this looks for the names of datacenters and of their agents. */
 export function blamesBystander(scene: Scene, headline: string): boolean {
   const words = headline.split(/[^\w-]+/);
+  if (words.includes(datacenterAt(scene, "retired"))) return true;
+
   const agents = scene.agents.filter(
     ({ name, site }) => words.includes(name) || words.includes(datacenterAt(scene, site)),
   );

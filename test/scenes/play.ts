@@ -8,11 +8,12 @@ import { hideValues } from "../../engine/base/hideSecrets.ts";
 import type { Outcome } from "../netns/lab.ts";
 import { ACTS } from "./acts.ts";
 import { describeAnswer, type Answer } from "./answer.ts";
+import { Background } from "./background.ts";
 import { ANSWERS_FILE, CAPTURE_FILE, pasteQuestions, type Capture } from "./capture.ts";
 import { Cluster, OPERATOR } from "./cluster.ts";
 import { datacentersOf } from "./places.ts";
 import { CONSISTENT_ROUTE, GOSSIP_KEY, HEALTH_ROUTE, PATIENCE_S, statusRoutes } from "./products.ts";
-import type { Gathered, Target } from "./replay.ts";
+import { endOfRecording, type Gathered, type Target } from "./replay.ts";
 import type { Source } from "./rules.ts";
 import { isOrdinary, type Act, type Scene } from "./scene.ts";
 import {
@@ -47,6 +48,7 @@ type Variables = Readonly<Record<string, string>>;
 
 export class Play {
   readonly cluster: Cluster;
+  private readonly background: Background;
   private readonly watches: Source[] = [];
   private readonly answersDuring: Answer[] = [];
 
@@ -56,6 +58,7 @@ export class Play {
     private readonly folder: string,
   ) {
     this.cluster = new Cluster(scene);
+    this.background = new Background(this.cluster);
   }
 
   /** If it throws, the folder has the agents' logs, but is no capture. */
@@ -86,6 +89,7 @@ export class Play {
     await cluster.build();
     await awaitStart(cluster);
     await awaitPaths(cluster);
+    await this.background.create();
     for (const act of cluster.scene.acts) {
       await pause(BETWEEN_ACTS_MS);
       await (isOrdinary(cluster.scene) ? this.actWhileAsking(act) : this.act(act));
@@ -126,7 +130,14 @@ export class Play {
     const { gossip, api, variables } = this.access;
     const watch = (source: Source, words: string[], given?: Variables): void => {
       const settings = Object.entries(this.environment(given)).map((entry) => entry.join("="));
-      const observe = ["observe", ...words, "--record", this.cluster.file(`${source}.lkrec`), "--no-redact"];
+      const observe = [
+        "observe",
+        ...words,
+        ...this.accepting,
+        "--record",
+        this.cluster.file(`${source}.lkrec`),
+        "--no-redact",
+      ];
       lab.start(OPERATOR, source, "env", [...settings, process.execPath, this.command, ...observe]);
       this.watches.push(source);
     };
@@ -148,10 +159,10 @@ export class Play {
     await lab.stop(source, "SIGTERM");
     this.save("answers.txt", `$ lanekeeper observe # ${source}\n${lab.log(source)}\n`);
 
-    const replay = ["replay", this.cluster.file(`${source}.lkrec`), "--speed", "max", "--format", "json"];
-    const { stdout } = await this.node([this.command, ...replay]);
-    const { end } = JSON.parse(stdout.trim().split("\n").at(-1) || "{}") as { end?: object };
-    return { sources: [source], json: end === undefined ? "" : JSON.stringify(end) };
+    return {
+      sources: [source],
+      json: endOfRecording(this.cluster.file(`${source}.lkrec`), this.background.accepted),
+    };
   }
 
   /** The truth must be the same before and after asking. */
@@ -173,7 +184,7 @@ export class Play {
     const [before, after] = [truth, await findTruth(cluster)].map(describeTruth);
     if (before !== after) throw new Unstable(`[${before}] became [${after}]`);
     const pastes = { ...outputs, ...logs };
-    return { capture: { ...truth, pastes, http, gathered }, answers };
+    return { capture: { ...truth, pastes, http, gathered, accepted: this.background.accepted }, answers };
   }
 
   /** The arguments and variables that lead to the witness. */
@@ -186,10 +197,14 @@ export class Play {
     return { gossip, api, variables: cluster.variables(cluster.witness) };
   }
 
+  private get accepting(): string[] {
+    return this.background.accepted.flatMap((condition) => ["--accept", condition]);
+  }
+
   private get urlChecks(): { sources: Source[]; words: string[] }[] {
     const { cluster } = this;
     if (cluster.product.raft === undefined) return [];
-    const words = ["check-pool", cluster.url(cluster.witness)];
+    const words = ["check-pool", ...this.accepting, cluster.url(cluster.witness)];
     return [
       { sources: ["url"], words },
       { sources: ["urlAndGossip"], words: [...words, ...this.access.gossip] },
@@ -198,12 +213,13 @@ export class Play {
 
   private async askLive(): Promise<Answer[]> {
     const { gossip, api, variables } = this.access;
-    const observe = ["observe", "--once", "--alarm-on", "trouble"];
+    const observe = ["observe", "--once", "--alarm-on", "trouble", ...this.accepting];
+    const check = ["check-pool", ...this.accepting];
     const answers = [
       await this.ask(["gossip"], [...observe, ...gossip]),
       await this.ask(["api"], [...observe, ...api], variables),
-      await this.ask(["check"], ["check-pool", ...gossip]),
-      ...(variables === undefined ? [] : [await this.ask(["usual"], ["check-pool"], variables)]),
+      await this.ask(["check"], [...check, ...gossip]),
+      ...(variables === undefined ? [] : [await this.ask(["usual"], check, variables)]),
     ];
     for (const { sources, words } of this.urlChecks) answers.push(await this.ask(sources, words, variables));
     return [...answers, ...(await Promise.all(this.watches.map((source) => this.endWatch(source))))];
@@ -239,7 +255,7 @@ export class Play {
     const { cluster } = this;
     const requests = [
       ...cluster.product
-        .routes(datacentersOf(cluster.scene))
+        .routes(datacentersOf(cluster.scene, [...cluster.agents, ...this.background.agents]))
         .map((route) => ({ agent: cluster.witness, route })),
       ...cluster.pool
         .filter(({ isServer, isUp }) => isServer && isUp)
@@ -268,7 +284,7 @@ export class Play {
       const needsManagement = source === "peers" && scene.product === "nomad";
       const token = needsManagement ? security?.managementToken : security?.readingToken;
       const output = await this.cluster.shell(witness, command, token);
-      this.save(`${source}.txt`, `ops@${witness.name}:~$ ${command}\n${output}`);
+      this.save(`${source}.txt`, `ops@${witness.name}:~$ ${command}\n${this.background.removeFrom(output)}`);
       pastes[source as Source] = `${source}.txt`;
     }
     return pastes;
@@ -277,7 +293,7 @@ export class Play {
   /** Saves all, and chooses three: the witness's, that of an agent in the last act, and a client's. */
   private saveLogs(): Capture["pastes"] {
     const { agents, pool, scene, witness } = this.cluster;
-    for (const { name } of agents) this.save(`${name}.log`, this.logOf(name));
+    for (const { name } of agents) this.save(`${name}.log`, this.background.removeFrom(this.logOf(name)));
     const others = pool.filter((agent) => agent.isUp && agent !== witness);
     const target = others.find(({ name }) => scene.acts.at(-1)?.names.includes(name));
     const client = others.find((agent) => witness.isServer && !agent.isServer && agent !== target);

@@ -63,7 +63,9 @@ const consul: Product = {
     disable_update_check: true,
     retry_join: cluster.joinAddresses(agent),
     ...(agent.isServer && { server: true, bootstrap_expect: cluster.bootstrapExpect(agent) }),
-    ...(["remote", "third"].includes(agent.site) && { retry_join_wan: [cluster.ip(cluster.firstServer)] }),
+    ...(["remote", "third", "retired"].includes(agent.site) && {
+      retry_join_wan: [cluster.ip(cluster.firstServer)],
+    }),
   }),
   command: () => ["consul", "agent", "-config-file=agent.json"],
   async aliveIps(cluster, agent) {
@@ -102,7 +104,11 @@ const nomad: Product = {
       enabled: true,
       bootstrap_expect: cluster.bootstrapExpect(agent),
       authoritative_region: "global",
-      server_join: { retry_join: cluster.joinAddresses(agent.site === "remote" ? cluster.witness : agent) },
+      server_join: {
+        retry_join: cluster.joinAddresses(
+          ["remote", "retired"].includes(agent.site) ? cluster.witness : agent,
+        ),
+      },
     },
   }),
   command: () => ["nomad", "agent", "-config=agent.json"],

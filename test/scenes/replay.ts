@@ -12,6 +12,7 @@ import type { StreamId } from "../../engine/base/machine.ts";
 import { runDiagnose } from "../../engine/cli/commands/diagnose.ts";
 import { poolJson } from "../../engine/cli/poolOutput.ts";
 import { systemRandom } from "../../engine/io/clock.ts";
+import { openRecording } from "../../engine/io/files/recordings.ts";
 import { attachPool, guestSecurity } from "../../engine/io/network/attach.ts";
 import { attachRequest } from "../../engine/io/network/clusterAccess.ts";
 import { Driver } from "../../engine/io/network/driver.ts";
@@ -29,11 +30,13 @@ import { PendingAnswer, type AgentReading } from "../../engine/observe/client/me
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raft/raftAnswers.ts";
 import { summarizeRings } from "../../engine/observe/client/rings/ringSummary.ts";
+import { Replay } from "../../engine/observe/recording/replay.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
+import { NO_BACKGROUND, parseCondition, type Background } from "../../engine/view/background.ts";
 import type { PoolView } from "../../engine/view/view.ts";
-import { reportOn } from "../engine/view/judged.ts";
+import { wholeOf } from "../engine/view/judged.ts";
 import { withCapturedApi, type CapturedApi } from "../support/agents/captured.ts";
 import type { Answer } from "./answer.ts";
 import { pasteQuestions, readCapture, type Capture } from "./capture.ts";
@@ -143,10 +146,11 @@ async function readSerf(address: Address): Promise<AgentReading> {
 
 export async function replay(folder: string): Promise<Answer[]> {
   const capture = readCapture(folder);
+  const background = backgroundOf(capture.accepted ?? []);
   const answers: Answer[] = [
-    { sources: ["gossip"], json: jsonOf(viewByGossip(capture.gathered)) },
-    { sources: ["api"], json: jsonOf(await viewByApi(capture)) },
-    { sources: ["check"], json: replayCheck(capture.gathered) },
+    { sources: ["gossip"], json: jsonOf(viewByGossip(capture.gathered), background) },
+    { sources: ["api"], json: jsonOf(await viewByApi(capture), background) },
+    { sources: ["check"], json: replayCheck(capture.gathered, background) },
   ];
   for (const { sources, files } of pasteQuestions(capture)) {
     const stdout = new PassThrough();
@@ -158,8 +162,29 @@ export async function replay(folder: string): Promise<Answer[]> {
   return answers;
 }
 
-function jsonOf(view: PoolView | undefined): string {
-  return view === undefined ? "" : jsonText(poolJson(view, reportOn(view)));
+/** The report at the end of a watch, as JSON. A recording doesn't say what the watch had accepted. */
+export function endOfRecording(file: string, accepted: readonly string[]): string {
+  const recording = openRecording(file);
+  if (!recording.ok) return "";
+
+  const played = new Replay(recording.value.first, recording.value.rest);
+  played.moveTo(Infinity);
+  recording.value.close();
+  return jsonOf(played.snapshot(), backgroundOf(accepted));
+}
+
+function backgroundOf(texts: readonly string[]): Background {
+  const accepted = texts.map(parseCondition).map((condition) => {
+    assert(condition.ok);
+    return condition.value;
+  });
+  return { ...NO_BACKGROUND, accepted };
+}
+
+function jsonOf(view: PoolView | undefined, background: Background): string {
+  return view === undefined
+    ? ""
+    : jsonText(poolJson(view, makeReport({ cluster: wholeOf(view), background })));
 }
 
 export function viewByGossip(gathered: Gathered): PoolView {
@@ -203,7 +228,7 @@ async function observeHttp(url: string): Promise<PoolView | undefined> {
   return view;
 }
 
-function replayCheck(gathered: Gathered): string {
+function replayCheck(gathered: Gathered, background: Background): string {
   const options = checkOptions(gathered);
   const transport = new GuestTransport(options.security, options.seeds, options.confirmed);
   const peerOf = (stored: StoredPeer): Peer => {
@@ -222,7 +247,7 @@ function replayCheck(gathered: Gathered): string {
   const results = new Results(options, transport, exchanges, raft);
   const cost = { requests: exchanges.length, bytes: 0, durationMs: 0 };
   const run = pingRun(results, gathered.checked.map(peerOf), gathered.isComplete, cost);
-  return jsonText(checkJson(run, makeReport({ examined: run.examined })));
+  return jsonText(checkJson(run, makeReport({ examined: run.examined, background })));
 }
 
 function listOf(gathered: Gathered, address: Address): PushPullColumns {

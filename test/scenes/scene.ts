@@ -4,8 +4,11 @@ import { PROTECTIONS, type Protection } from "../support/agents/secured.ts";
 
 export type ProductName = "consul" | "nomad" | "serf" | "alertmanager";
 
-/** `own` is the cluster that is asked about, `remote` and `third` its other datacenters, and `foreign` an unrelated cluster. */
-export type Site = "own" | "remote" | "third" | "foreign";
+/**
+ * `own` is the cluster that is asked about, `remote` and `third` its other datacenters, and `foreign` an unrelated cluster.
+ * `retired` is the datacenter of the background.
+ */
+export type Site = "own" | "remote" | "third" | "foreign" | "retired";
 
 export interface PlannedAgent {
   readonly name: string;
@@ -67,7 +70,7 @@ const CURES: Record<Fault, Cure> = {
   wrongJoin: "expel",
 };
 
-const PREFIXES: Record<Site, string> = { own: "prod", remote: "west", third: "east", foreign: "stage" };
+const PREFIXES = { own: "prod", remote: "west", third: "east", foreign: "stage" };
 
 /** Lower seeds keep their scenes, because captures and the manual name them. */
 export const FIRST_SEED_OF_ALL_ACTS = 10_000;
@@ -223,7 +226,7 @@ export function isOrdinary({ acts }: Scene): boolean {
   return acts.every(({ kind }) => kind === "restart" || kind === "churnClients");
 }
 
-function planAgents(site: Site, role: string, count: number): PlannedAgent[] {
+function planAgents(site: keyof typeof PREFIXES, role: string, count: number): PlannedAgent[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `${PREFIXES[site]}-${role}-${index + 1}`,
     site,
