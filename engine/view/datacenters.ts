@@ -1,6 +1,7 @@
 /** Which datacenter a member is shown in, and the one line that sums a datacenter up on every screen. */
+import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
-import { hasRaft, isWanPool } from "../base/products.ts";
+import { hasRaft, isWanPool, productOfRole, PRODUCTS } from "../base/products.ts";
 import { countsServers } from "./findingKinds.ts";
 import { wholeText } from "./formatting.ts";
 import { hasLeft, isActive, takesPart } from "./memberStates.ts";
@@ -33,10 +34,19 @@ export function ownDatacenter(view: PoolView): string {
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
   if (tagged !== "" || (addressOf(view, id) !== "" && !isObserver(view, id))) return tagged;
-  if (view.info.poolType === "lan") return ownDatacenter(view);
+
   const [, suffix = ""] = /\.([^.]+)$/.exec(memberName(view, id)) ?? [];
+  if (suffix !== "" && !isObserver(view, id) && hasOnlyServers(view)) return suffix;
+  if (view.info.poolType === "lan") return ownDatacenter(view);
   return hasRaft(view.info.kind) ? suffix : "";
 }
+
+/** Whether this is Nomad's pool, which spans its regions. A gossip address doesn't say so, but the members' tags do. */
+const hasOnlyServers = memoize((view: PoolView): boolean => {
+  const agent = view.columns.state.findIndex((code, id) => isActive(stateOf(code)) && !isObserver(view, id));
+  const product = productOfRole(tagRecord(view, Math.max(0, agent))["role"]);
+  return product !== undefined && PRODUCTS[product].onlyServersGossip;
+});
 
 /** Whether the member is a server. A member that has lost its tags counts if the diagnosis takes it for one. */
 export function isServer(view: PoolView, id: MemberId): boolean {
