@@ -194,6 +194,15 @@ function datacentersOf({ reasons, seen }: Gathered): string[] {
   return [...seen.clusters, ...seen.remote, ...cutOff];
 }
 
+/** The reasons that weren't set aside. A check's note about failed members goes with the last of them. */
+export function stillOpen(reasons: readonly Reason[], accepted: readonly SetAside[]): Reason[] {
+  const aside = new Set(accepted.flatMap((each) => each.reasons));
+  const members = new Set([...aside].flatMap(({ member }) => member?.name ?? []));
+  return reasons.filter(
+    (reason) => !aside.has(reason) && reason.aboutFailed?.every((name) => members.has(name)) !== true,
+  );
+}
+
 /** What was seen, without the accepted members, datacenters and links, so that they mark no row. */
 export function withoutAccepted(seen: Seen, accepted: readonly SetAside[]): Seen {
   if (accepted.length === 0) return seen;

@@ -13,7 +13,7 @@ import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { isTest, type PoolView } from "../view/view.ts";
-import { conditionsFor, setAside, withoutAccepted, type SetAside } from "./accepted.ts";
+import { conditionsFor, setAside, stillOpen, withoutAccepted, type SetAside } from "./accepted.ts";
 import { acceptedLine, leftoversLine } from "./backgroundLines.ts";
 import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
@@ -56,8 +56,7 @@ export function makeReport(readings: Readings, given: Hints = {}): Report {
   const explained = explain(reasons);
 
   const aside = setAside(background.accepted, { reasons: explained, seen }, cluster);
-  const isAside = new Set(aside.flatMap((each) => each.reasons));
-  const open = joinStates(explained.filter((reason) => !isAside.has(reason)))
+  const open = joinStates(stillOpen(explained, aside))
     .map(withoutBlame)
     .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, seen) }));
 

@@ -203,5 +203,11 @@ function unlessFailed({ members }: Results, some: readonly Named[], effect: Effe
 
 function about(members: readonly Named[], sentence: (names: Message) => Message, effect = UNRELIABLE): Gap[] {
   const names = members.map(({ name }) => name);
-  return names.length === 0 ? [] : [gap(sentence(listed(names, NAMES_MAX)), effect)];
+  if (names.length === 0) return [];
+  return [
+    {
+      ...gap(sentence(listed(names, NAMES_MAX)), effect),
+      ...(effect === EXPECTED && { aboutFailed: names }),
+    },
+  ];
 }

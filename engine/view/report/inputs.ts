@@ -27,6 +27,8 @@ export interface Gap {
   readonly subject?: Subject;
   /** Its row in the report, if its kind doesn't say. With the status `ok` it is only a note. */
   readonly effect?: Effect;
+  /** Set on a note that only says why these failed members weren't reached. */
+  readonly aboutFailed?: readonly string[];
   /** What to do about it. For a question, what protects data while it is open. */
   readonly step?: Step | undefined;
 }
