@@ -9,11 +9,10 @@ import { shownName, stateOf } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
 import { fullNamesIn, homeOf, kindOf, type Gathered, type Reason, type ReasonKind } from "./reason.ts";
 
-export interface SetAside extends Pick<Accepted, "condition" | "state"> {
+export interface SetAside extends Pick<Accepted, "condition" | "state" | "datacenter"> {
   readonly reasons: readonly Reason[];
-  /** The member, as `name.datacenter`, or the datacenter that the rows leave out. */
+  /** The member that the rows leave out, as `name.datacenter`. */
   readonly member?: string;
-  readonly datacenter?: string;
 }
 
 /** The ways in which a member is absent, for good or on and off. */
@@ -148,7 +147,8 @@ function isAbsence(reason: Reason, seen: Seen): boolean {
   const { subject, names = [] } = reason;
   if (kindOf(reason) !== "serversDown" || subject === undefined) return ABSENCES.includes(kindOf(reason));
 
-  const { size = 0, running = 0 } = leadershipOf(whereIs(subject).join(), seen);
+  const servers = reason.live?.view.servers ?? seen.servers;
+  const { size = 0, running = 0 } = leadershipOf(whereIs(subject).join(), { ...seen, servers });
   return running + names.length >= size;
 }
 
@@ -240,6 +240,7 @@ export function withoutAccepted(seen: Seen, accepted: readonly SetAside[]): Seen
     acceptedServers: accepted.flatMap(({ member = "", reasons }) =>
       reasons.length > 0 ? (gone.get(member) ?? []) : [],
     ),
+    acceptedDatacenters: accepted.flatMap(({ datacenter }) => datacenter ?? []),
     links: withoutCutLinks(seen, cuts),
   };
 }

@@ -26,7 +26,7 @@ export function acceptedLine(accepted: readonly Accepted[]): Message {
   return accepted.length === 0 ? "" : msg`Accepted: ${joinMessages(accepted.map(acceptedText), "; ")}.`;
 }
 
-function acceptedText({ condition, state, problems }: Accepted): Message {
+function acceptedText({ condition, state, datacenter, problems }: Accepted): Message {
   if (condition.kind === "leftovers") {
     const count = problems.find(({ kind }) => kind === "failed")?.names.length ?? 0;
     return state === "exceeded"
@@ -40,6 +40,8 @@ function acceptedText({ condition, state, problems }: Accepted): Message {
       : msg`the absence of ${condition.name}`;
   if (state === "home")
     return msg`not ${conditionText(condition)}, because it is the datacenter that is asked`;
-  if (state === "unknown") return msg`${subject} (this matches nothing)`;
+  if (state === "unknown") return msg`${subject} (no list that was read has this name)`;
+  if (condition.kind === "link" && datacenter !== undefined)
+    return msg`${subject}, so an outage of ${datacenter} would go unseen`;
   return state === "back" ? msg`${subject} (not needed now)` : subject;
 }

@@ -61,7 +61,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   { causes: ["offWan"], effects: ["cutOff"], share: "membersInPool" },
 
   // Pings show why an API lists members as failed.
-  { causes: [...KEPT_OUT, "networkDown"], effects: ["serversDown"], share: "membersInPool" },
+  { causes: [...KEPT_OUT, "networkDown"], effects: ["serversDown", "flapping"], share: "membersInPool" },
   { causes: ["split"], effects: ["serversDown", "networkDown", "clientsDown"], share: "pool" },
 
   // Without a quorum there is no leader, and without a leader no write.

@@ -156,7 +156,7 @@ function wan(seen: Seen, how: Hints): Facts {
 
 /** `ams (3 of 3 servers, led by ams-server-1)` */
 function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: Hints): Facts {
-  const { kind, poolTypes, clusters, remote } = seen;
+  const { kind, poolTypes, clusters, remote, acceptedDatacenters = [] } = seen;
   const others = ofEach(
     remote.map((cluster) => leadershipOf(cluster, seen)),
     (each) => remoteServers(each, seen),
@@ -170,6 +170,11 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
         others.facts,
         seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts,
       ),
+    };
+  if (remote.length === 0 && clusters.length <= 1 && acceptedDatacenters.length > 0)
+    return {
+      status: "unchecked",
+      facts: msg`${listed(acceptedDatacenters)} can't be reached, which you have accepted`,
     };
   if (remote.length === 0 && clusters.length <= 1)
     return { status: "ok", facts: msg`no other datacenter; peerings aren't checked` };

@@ -103,9 +103,10 @@ function compose(
 ): Report {
   const seen = withoutAccepted(gathered.seen, aside);
   const { problems, notes, explained } = rate({ ...gathered, seen });
-  const accepted = aside.map(({ condition, state, reasons }) => ({
+  const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
     state,
+    datacenter,
     problems: rate({ ...gathered, reasons: joinStates(reasons) }).problems,
   }));
 

@@ -5,6 +5,7 @@
 import type { Address } from "../base/address.ts";
 import type { RaftKind } from "../base/products.ts";
 import type { Via } from "../base/via.ts";
+import type { Background } from "./background.ts";
 import type { PingResult } from "./checkResult.ts";
 import type { Origin } from "./columns.ts";
 import type { ViewDelta } from "./delta.ts";
@@ -185,6 +186,7 @@ export type WorkerCommand =
       readonly kind: "check";
       readonly request: AttachRequest;
       readonly isOnePool?: boolean;
+      readonly background?: Background | undefined;
       readonly lastSeen: ReadonlyMap<string, Address>;
       /** The pool as it is watched, with what its APIs say about Raft. */
       readonly watched?: PoolView | undefined;

@@ -27,6 +27,8 @@ export interface Seen {
   readonly servers: readonly Leadership[];
   /** The datacenter of each missing server whose absence is accepted. `servers` still counts it as missing. */
   readonly acceptedServers?: readonly string[];
+  /** The datacenters that are left out, because their absence is accepted. */
+  readonly acceptedDatacenters?: readonly string[];
   readonly rings: "none" | "unread" | "read";
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
@@ -97,7 +99,10 @@ export function ownServers(seen: Seen): Leadership[] {
 export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
   const all = servers.filter((each) => each.cluster === cluster);
   const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
-  const { size = 0, running = 0 } = [best, ...all].find((each) => each?.size) ?? {};
+  // An answer that was forwarded has the number of peers, but no list that shows which of them run.
+  const counts = [best, ...all].filter((each) => each?.size);
+  const { size = 0, running = 0 } =
+    counts.find((each) => each?.running || each?.gone?.length) ?? counts[0] ?? {};
   const { proof, failure } = all.find((each) => each.failure !== undefined) ?? {};
   const failed = { ...(proof && { proof }), ...(failure !== undefined && { failure }) };
   return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running };

@@ -111,12 +111,13 @@ async function check({
   lastSeen,
   isOnePool,
   watched,
+  background,
 }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
   const readRaft = () => watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer));
 
   const run = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool, readRaft });
   if (!run.ok) return reply({ kind: "problem", problem: run.error });
-  reply({ kind: "checked", result: pingResult(run.value, Date.now()) });
+  reply({ kind: "checked", result: pingResult(run.value, Date.now(), background) });
 }
 
 async function attach(request: AttachRequest): Promise<void> {

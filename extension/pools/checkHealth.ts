@@ -84,6 +84,7 @@ async function checkInTurn(
     const known = {
       lastSeen: new Map(membersOf(session).map(({ name, ip, port }) => [name, { ip, port }])),
       isOnePool: isMeantAsOnePool(pool, statuses.clusterOf(pool.id)),
+      background: statuses.clusterOf(pool.id)?.readings.background,
       watched: session?.view,
     };
 

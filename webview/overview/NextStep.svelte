@@ -75,5 +75,7 @@
     </p>
   {/if}
   {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
-  {#if worst !== undefined && worst.subkind !== "leftovers"}<AcceptButton problem={worst} />{/if}
+  {#if worst?.toAccept !== undefined && worst.subkind !== "leftovers"}<p>
+      <AcceptButton problem={worst} />
+    </p>{/if}
 </section>

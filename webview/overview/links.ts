@@ -201,6 +201,10 @@ function wanLink(from: Group, to: Group, whole: WholeCluster, report: Report): D
       finding: worst.live?.finding,
     };
 
+  const accepted = report.accepted.flatMap((each) => each.problems);
+  if (accepted.some((each) => isOnLink(each, [from.datacenter, to.datacenter])))
+    return { from, to, kind: "question", label: t`unreachable`, detail: t`accepted` };
+
   const missing = [to, from].find((end) => isMissing(end, whole, report));
   return missing === undefined
     ? { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) }

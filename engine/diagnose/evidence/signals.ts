@@ -68,6 +68,8 @@ export interface States {
   readonly isLeaderMissed?: boolean;
   /** Only in a pool that is watched. */
   readonly outages?: readonly Outage[];
+  /** Members without tags that were already gone while a watch saw all voters run. */
+  readonly nonVoters?: ReadonlySet<string>;
 }
 
 /** A cluster was found without a leader, and none has been seen since. `id` and `kind` are those of the finding. */

@@ -142,7 +142,9 @@ export function serversIn(states: States): Servers[] {
   // An observer has no datacenter, and would pass for a cluster without servers.
   const agents = states.members.filter(({ agent }) => agent.isObserver !== true);
   const byName = groupBy(agents, clusterName);
-  const untagged = (byName.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
+  const untagged = (byName.get("") ?? []).filter(
+    (member) => member.ip === "" && !isPresent(member) && states.nonVoters?.has(member.name) !== true,
+  );
   const clusters = [...byName].filter(([, members]) => members.some(isPresent));
 
   const listed = clusters.map(([cluster, members]) => {

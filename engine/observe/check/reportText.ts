@@ -5,6 +5,7 @@ import { t } from "../../base/message.ts";
 import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
 import { findingParts } from "../../diagnose/steps/findingText.ts";
 import { makeReport } from "../../judge/makeReport.ts";
+import type { Background } from "../../view/background.ts";
 import { toPage, type PingResult } from "../../view/checkResult.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { gapsIn } from "../../view/report/released.ts";
@@ -38,9 +39,9 @@ export function pingHints({ sideNames, members }: CheckRun): Hints {
   return { sides: sideNames, network };
 }
 
-export function pingResult(run: PingRun, atMs: number): PingResult {
+export function pingResult(run: PingRun, atMs: number, background?: Background): PingResult {
   const { examined } = run;
-  const report = makeReport({ examined }, pingHints(run));
+  const report = makeReport({ examined, background }, pingHints(run));
   const network = report.rows.find(({ check, status }) => check === "network" && status === "ok");
 
   // The page has the whole cluster's report, so this leaves out what the check couldn't see.
@@ -51,7 +52,12 @@ export function pingResult(run: PingRun, atMs: number): PingResult {
           ...report,
           rows: report.rows.filter(({ status, problems }) => status !== "unchecked" || problems.length > 0),
         };
-  return { atMs, examined, blocks: toPage(documentOf(run, shown, true), hideSecrets) };
+  const backgroundLines = { leftovers: "", accepted: "" };
+  return {
+    atMs,
+    examined,
+    blocks: toPage(documentOf(run, { ...shown, backgroundLines }, true), hideSecrets),
+  };
 }
 
 /** A larger matrix would push the headline off the screen. */

@@ -87,7 +87,7 @@ groups:
         expr: |
           max by (pool, dc) (lanekeeper_problem{check="members", status="error", subject="members"}) and on (pool) (
             lanekeeper_findings{kind="clientsDown"}
-            or lanekeeper_up unless on (pool) lanekeeper_findings{certainty=~"certain|likely"}
+            or lanekeeper_up unless on (pool) (lanekeeper_check{check="servers"} or lanekeeper_findings{certainty=~"certain|likely"})
           )
         for: 2m
         labels: { severity: critical }

@@ -82,6 +82,8 @@ export interface Accepted {
   readonly condition: Condition;
   /** `back`: its subject was read as present. `unknown`: no list has that name. `home`: it names the datacenter that is asked. */
   readonly state: "applies" | "back" | "unknown" | "home" | "exceeded";
+  /** The datacenter that is out of sight because of it. The report says nothing about that one. */
+  readonly datacenter?: string | undefined;
   readonly problems: readonly Problem[];
 }
 
@@ -107,9 +109,11 @@ export const CHECK_TITLES: Readonly<Record<Check, Message>> = {
 
 /** The tone of a report, a row, or any other selection of problems in the report's order. */
 export function toneOf(problems: readonly Pick<Problem, "tone">[]): Tone {
-  // A doubt may rank before failed clients, but doesn't make them look better.
-  const { tone = "well" } = problems.find((problem) => problem.tone !== "doubt") ?? problems[0] ?? {};
-  return tone;
+  const [first] = problems;
+  if (first?.tone === "merge") return "merge";
+
+  // News may rank before an old outage or old failures, but doesn't make them look better.
+  return TONES.find((tone) => tone !== "merge" && problems.some((each) => each.tone === tone)) ?? "well";
 }
 
 export function hasProblem(

@@ -4,7 +4,7 @@ import { toTerminal } from "../../../engine/base/terminal.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { conditionText, parseCondition } from "../../../engine/view/background.ts";
 import { outcomeOf } from "../../../engine/view/report/released.ts";
-import { reportDocument, type Report } from "../../../engine/view/report/report.ts";
+import { reportDocument, toneOf, type Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { wholeOf } from "../view/judged.ts";
@@ -133,3 +133,14 @@ it.each([
   "fra:fra",
   "a:b:c",
 ])("%j is refused", (text) => expect(parseCondition(text).ok).toBe(false));
+
+it("an accepted cut from home says which datacenter is out of sight", () => {
+  const report = lookAt(new LivedIn(10, "old").set("failed", ...RETIRED), "fra:old");
+  expect(report.rows.find(({ check }) => check === "wan")?.status).toBe("unchecked");
+  expect(textOf(report.backgroundLines.accepted)).toContain("an outage of old would go unseen");
+});
+
+it("a dead server takes the headline from a dead datacenter, but doesn't soften its color", () => {
+  const { problems } = lookAt(new LivedIn(10, "ams", "old").set("failed", ...RETIRED, "srv-3"));
+  expect([problems[0]?.names, toneOf(problems)]).toEqual([["srv-3"], "outage"]);
+});

@@ -20,6 +20,7 @@ import type { Complaint } from "../../../diagnose/model/tally.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";
+import type { ServerSummary } from "../../../view/servers.ts";
 import { SETTLED_MS, timingsOf } from "../../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
 import type { Contact } from "../connection/contact.ts";
@@ -62,6 +63,7 @@ export class LiveSignals {
   private recorded: Recorded[] = [];
   /** The servers behind the cuts that are, or have been, at least likely. */
   private behindCuts: readonly string[] = [];
+  private nonVoters: ReadonlySet<string> = new Set();
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
   private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
@@ -217,7 +219,11 @@ export class LiveSignals {
     const members = this.withAges(knownUntilMs, listed, kind, new Map(pods)).map((member) =>
       restarting.has(member.name) ? { ...member, mayBeRestarting: true } : member,
     );
-    const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft, outages }];
+    const all: Signal[] = [
+      ...recorded,
+      ...signals,
+      { kind: "states", members, isComplete, raft, outages, nonVoters: this.nonVoters },
+    ];
     this.last = {
       listed,
       recorded,
@@ -256,6 +262,14 @@ export class LiveSignals {
     return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered")
       ? []
       : recorded;
+  }
+
+  /** While Raft shows that all voters run, notes who is gone. Should Raft become unreadable, those can't cost the quorum. */
+  handleServers(servers: readonly ServerSummary[]): void {
+    const [own, other] = servers.filter(({ running }) => running > 0);
+    if (own?.mayFail === undefined || other !== undefined || own.running < own.size) return;
+    if (own.mayFail < Math.floor((own.size - 1) / 2)) return;
+    this.nonVoters = new Set(this.last.listed.filter(({ ip }) => ip === "").map(({ name }) => name));
   }
 
   /** When a cut ends, forgets who failed and came back during it. That would count as flapping for ten more minutes. */

@@ -127,9 +127,9 @@ export class ReadSchedule {
   }
 
   private retryKey(now: Instant): Read | undefined {
-    // In a large pool, a few that lack the key may have been asked in a row.
+    // In a large pool, a few that lack the key may have been asked in a row. A retry is too rare to spend on one that is gone.
     const isOpen = this.isKeyOutdated && !this.doMostRefuse;
-    const others = isOpen ? [...this.asked.values()].filter(({ isGivenUp }) => !isGivenUp) : [];
+    const others = isOpen ? [...this.asked.values()].filter((one) => one.isPresent && !one.isGivenUp) : [];
     const chosen = least([...others, ...this.refusing], (one) => one.readAt);
     this.keyRetryAt = chosen === undefined ? NEVER : now + KEY_RETRY_MS;
     this.isKeyOutdated &&= chosen !== undefined;

@@ -143,3 +143,19 @@ it("pays for an answer that is larger than the one before", () => {
   schedule.ended(700, read, 2_000_000);
   expect(schedule.deadline).toBe(5_000);
 });
+
+it("retries an outdated key only with members that run, however many have left", () => {
+  const pool = new Pool();
+  const gone = [6, 7, 8, 9].map(endpoint);
+  for (const each of gone) {
+    pool.schedule.add(each, false);
+    pool.schedule.answered(each, 1_000);
+  }
+  pool.schedule.learn(9, new Map([...pool.listed, ...gone.map(({ text }) => [text, "left"] as const)]));
+  for (const n of [1, 2, 3]) pool.schedule.keyRefused(0, endpoint(n));
+
+  const retried = [1, 2, 3, 4, 5, 6].map(
+    (n) => pool.schedule.next(n * 30_000, () => true)?.endpoint.text ?? "",
+  );
+  expect(retried.map((text) => pool.listed.get(text))).toEqual(Array(6).fill("alive"));
+});
