@@ -55,6 +55,17 @@ sockets() {
     awk -v port=":$(printf %04X "$2")$" -v state="${3:-}" '$2 ~ port && (state == "" || $4 == state) { print "socket", $10 }'
 }
 
+# The table of sockets always has a heading. Without the table, an agent that runs would look stopped.
+with_sockets() {
+  grep -qs . /proc/net/udp || refuse "can't tell whether the agent runs, because /proc/net/udp can't be read here." \
+    "Run $task on the agent's own Linux host, with /proc mounted. On other systems, follow cure.txt by hand."
+}
+
+# A server in a container has sockets of its own, but its lock on Raft's log shows from outside too.
+is_running() { [ -n "$(sockets udp "$port")" ] || is_locked "$data/raft/raft.db" || is_locked "$data/raft/wal/wal-meta.db"; }
+
+is_locked() { [ -e "$1" ] && command -v flock >/dev/null && ! flock -n "$1" true; }
+
 is_reset() { exists "$work"/old-*/serf; }
 
 # A new Raft has no snapshot. A restore leaves one on every server.

@@ -54,6 +54,9 @@ guard_task() {
     reset | restore | resume) from_step 4; on_leaving; from_step 6; with_letter ;;
     check) on_server ;;
   esac
+
+  # A server that can't be reset shouldn't leave either.
+  case $task in leave | reset | restore) with_sockets ;; esac
 }
 
 # Advice that several tasks give.

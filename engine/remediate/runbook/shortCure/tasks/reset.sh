@@ -6,7 +6,7 @@ reset() {
     refuse "$name was reset before, and has data again." \
       "Keep it running, and continue with step 8. To start over and LOSE all writes since the restore, add --again."
   fi
-  if [ -n "$(sockets udp "$port")" ]; then
+  if is_running; then
     ! is_reset || refuse "$name was reset, and runs." "Continue with step 7. To give it another key, stop it first."
     [ "$rpc" = - ] || refuse "the agent still runs, and may be in Raft again." "$leave_again"
     refuse "the agent still runs." "Stop whatever restarts it, and run: systemctl stop $program"

@@ -141,7 +141,7 @@ export class Hosts {
     const { subfolder, serfSnapshot } = this.product.files;
     const agents = this.journal.case.members.map(({ name }) => ({
       name,
-      runs: this.read(`${name}/udp`) !== "",
+      runs: this.read(`${name}/udp`).includes(":"),
       log: this.read(`${name}/data${subfolder}/raft/raft.db`),
       joins: this.read(`${name}/data${subfolder}/${serfSnapshot}`),
       config: readdirSync(this.at(`${name}/config`)),
@@ -180,6 +180,7 @@ export class Hosts {
     const data = `${name}/data${files.subfolder}`;
     for (const file of ["raft/raft.db", files.keyring, files.serfSnapshot])
       this.write(`${data}/${file}`, "old");
+    this.write(`${name}/udp`, "heading\n");
     this.write(`${name}/config/agent.hcl`, "");
     this.write(`${name}/state.bin`, `data of ${side}`);
     this.write(`${name}/meta.json`, `{"ID":"3-900-${NOW}"}`);

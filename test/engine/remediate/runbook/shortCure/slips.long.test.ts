@@ -334,6 +334,25 @@ describe.skipIf(process.platform !== "linux").each([
     expect(slip(moment, "b1", moment.line)).toMatch(/^exit 1.*has data already/);
   });
 
+  it.each(["leave", "reset", "restore"])(
+    "refuses to %s where the table of sockets is missing or empty",
+    (task) => {
+      const moment = before(task);
+      for (const table of ["./missing", "/dev/null"]) {
+        const script = moment.script.replaceAll("/proc/net/udp", table);
+        expect(slip({ ...moment, script }, moment.host, moment.line)).toMatch(
+          /^exit 1.*can't tell whether the agent runs.*Nothing was changed/,
+        );
+      }
+    },
+  );
+
+  it("resets no server that holds Raft's lock, although it has no socket here", () => {
+    const moment = before("reset");
+    const line = `systemctl stop ${product}; flock $(find data -name raft.db | head -n 1) sh cure.sh reset b`;
+    expect(slip(moment, "b1", line)).toMatch(/^exit 1.*the agent still runs/);
+  });
+
   it("resets a restored server only on request, and then forgets the restore", () => {
     const moment = before("check");
     slip(moment, "b1", `systemctl stop ${product}`);

@@ -5,7 +5,7 @@ program=${0##*/} me=${PWD##*/} data=data
 [ -d data/server ] && data=data/server
 
 die() { echo "$1" >&2; exit 1; }
-runs() { [ -s "../$1/udp" ]; }
+runs() { grep -q : "../$1/udp"; }
 is_new() { [ -e "../$1/config/zz-gossip-key.hcl" ]; }
 unlist() { grep -vx "$1" ../shared >../shared.new; cat ../shared.new >../shared; }
 
@@ -52,7 +52,7 @@ for last; do :; done
 [ "$program" = systemctl ] || runs "$me" || case $* in *inspect*) ;; *) die "connect: connection refused" ;; esac
 token=${CONSUL_HTTP_TOKEN:-${NOMAD_TOKEN:-}}
 case $* in
-  stop*) : >udp ;;
+  stop*) echo heading >udp ;;
   start* | restart*)
     awk -v me="$me" -v inode=$$ '$1 == me { printf "1: 00000000:%04X - 07 - - - - - %s\n", $3, inode }' ../agents >udp
     mkdir -p $data/raft/snapshots
@@ -65,7 +65,7 @@ case $* in
     is_new "$me" || [ "$last" = -stale ] || [ "$token" = token-a ] || die "Unexpected response code: 403 (ACL not found)"
     list_peers "$last" ;;
   *members*) list_members "$last"; [ -z "${MEMBERS_ERROR:-}" ] || die "$MEMBERS_ERROR" ;;
-  leave) unlist "$me"; : >udp; : >left ;;
+  leave) unlist "$me"; echo heading >udp; : >left ;;
   *remove-peer*) unlist "$me" ;;
   *force-leave*) : >"../$last/left"; if leader >/dev/null; then unlist "$last"; fi ;;
   *"snapshot save"*) tar czf "$last" meta.json state.bin ;;
