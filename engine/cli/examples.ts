@@ -44,7 +44,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   redact: ["lanekeeper redact pool.lkrec --output to-give-away.lkrec"],
   rehearse: ["lanekeeper rehearse .", "lanekeeper rehearse consul.d --format json"],
   rules: ["lanekeeper rules", "lanekeeper rules lan-join-other-datacenter"],
-  firewall: ["lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.4:8301 --format nftables --output rules"],
+  firewall: [
+    "lanekeeper firewall --allow",
+    "lanekeeper firewall --allow consul.d --allow-from dc1=10.1.0.0/16 --format ufw",
+    "lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.4:8301 --format nftables --output rules",
+  ],
   "force-leave": [
     "lanekeeper force-leave web-3",
     "lanekeeper force-leave web-3 --from members.txt",

@@ -1,6 +1,6 @@
 /**
- * `lanekeeper firewall`: writes a rule set for two sides of a pool. Exit codes: 0 written, 1 refused or beyond
- * the platform's limits, 2 wrong use.
+ * `lanekeeper firewall`: writes a rule set for two sides of a pool, or with `--allow` the ports that a cluster needs.
+ * Exit codes: 0 written, 1 refused or beyond the platform's limits, 2 wrong use.
  */
 import { stat } from "node:fs/promises";
 import { fail, type Result } from "../../base/result.ts";
@@ -30,6 +30,7 @@ import { Option, type Command } from "commander";
 import {
   apiOptions,
   kubeOptions,
+  onePoolOption,
   RenamedOption,
   rosterOptions,
   SAME_AS_FROM,
@@ -51,12 +52,41 @@ export interface FirewallOptions extends RosterOptions, SideOptions {
   readonly confirmWithin: string;
 }
 
+type GivenOptions = Omit<FirewallOptions, "a" | "b"> & Partial<SideOptions> & { readonly allow?: boolean };
+
+const ONLY_FOR_SIDES = [
+  "a",
+  "b",
+  "assign",
+  "wan",
+  "serverRpc",
+  "wholeAddresses",
+  "raftIsApart",
+  "widen",
+  "confirmWithin",
+];
+
 export function addCommand(program: Command): void {
   kubeOptions(
     apiOptions(rosterOptions(serverOptions(program.command("firewall")), "a folder of agent configs")),
   )
-    .description("write firewall rules that separate two sides of a pool; applies none")
+    .description("write firewall rules that open a cluster's ports, or separate two sides; applies none")
     .argument("[source...]", SAME_AS_FROM)
+    .addOption(
+      new Option(
+        "--allow",
+        "print the ports that the cluster needs; with --format, the rules that open them",
+      ).conflicts(ONLY_FOR_SIDES),
+    )
+    .addOption(
+      new Option(
+        "--allow-from <dc=ranges>",
+        "admit a datacenter from these IP ranges (default: its living members), or a failed member by its name; may be repeated",
+      )
+        .argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value])
+        .implies({ allow: true }),
+    )
+    .addOption(onePoolOption())
     .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .addOption(
@@ -101,12 +131,18 @@ export function addCommand(program: Command): void {
       "seconds until applied rules are rolled back unless you confirm them on the host; 0 turns this off",
       "60",
     )
-    .action(async (sources: string[], given: Omit<FirewallOptions, "a" | "b"> & Partial<SideOptions>) => {
-      const { a, b, ...options } = await withSources(sources, given);
-      process.exitCode = await (a === undefined || b === undefined
-        ? askForSides(options)
-        : firewall({ ...options, a, b }));
+    .action(async (sources: string[], given: GivenOptions, command: Command) => {
+      const hasFormat = command.getOptionValueSource("firewallFormat") !== "default";
+      process.exitCode = await runFirewall(await withSources(sources, given), hasFormat);
     });
+}
+
+async function runFirewall({ a, b, allow, ...options }: GivenOptions, hasFormat: boolean): Promise<number> {
+  if (allow === true) {
+    const { firewallAllow } = await import("./firewallAllow.ts");
+    return firewallAllow({ ...options, firewallFormat: hasFormat ? options.firewallFormat : undefined });
+  }
+  return a === undefined || b === undefined ? askForSides(options) : firewall({ ...options, a, b });
 }
 
 async function askForSides(options: RosterOptions): Promise<number> {
@@ -114,7 +150,7 @@ async function askForSides(options: RosterOptions): Promise<number> {
   const found = source.ok ? suggestionText(source.value.roster) : "";
   return exitWith(
     2,
-    `name the two sides with --a and --b: a datacenter, IP ranges, or names such as 'dev-*'. ${found}`.trimEnd(),
+    `name the two sides with --a and --b: a datacenter, IP ranges, or names such as 'dev-*'. To open ports instead, use --allow. ${found}`.trimEnd(),
   );
 }
 

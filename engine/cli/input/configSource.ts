@@ -28,15 +28,21 @@ export async function readConfigRoster(
   if (!a.ok) return a;
   const b = parseLane(options.b);
   if (!b.ok) return b;
-  const run = await prepareReading([options.from]);
+  const configs = await readFleet([options.from]);
+  if (!configs.ok) return configs;
+  const lanes = lanesOfSides(configs.value, [a.value, b.value], options.product);
+  if (!lanes.ok) return lanes;
+  return ok({ roster: rosterOfLanes(configs.value, ...lanes.value).roster, observerIps: ownAddresses() });
+}
+
+export async function readFleet(paths: readonly string[]): Promise<Result<Fleet, string>> {
+  const run = await prepareReading(paths);
   if (!run.ok) return run;
-  const { workspace, options: session } = run.value;
+
+  const { workspace, options } = run.value;
   for (const { path, reason } of workspace.unreadable)
     warn(`note: the rules lack any agents of ${path}, which was not read: ${reason}`);
-  const configs = createSession(workspace.texts, session).fleet;
-  const lanes = lanesOfSides(configs, [a.value, b.value], options.product);
-  if (!lanes.ok) return lanes;
-  return ok({ roster: rosterOfLanes(configs, ...lanes.value).roster, observerIps: ownAddresses() });
+  return ok(createSession(workspace.texts, options).fleet);
 }
 
 type Pair = readonly [a: readonly ConfigLane[], b: readonly ConfigLane[]];

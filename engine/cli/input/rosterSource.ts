@@ -97,10 +97,7 @@ export async function readRoster(
   const isNamedOneWay = hasApi(options) ? sources.length === places.length : sources.length > 0;
   if (!isNamedOneWay) return fail(`name one source: a file with a member list; or ${NAME_A_POOL}`);
 
-  // A mistyped file name must not be looked up as a host name.
-  const mistyped = places.find(
-    (from) => apiOf(from) === undefined && /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from),
-  );
+  const mistyped = places.find(looksLikeFile);
   if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
 
   if (places.length === sources.length) return readLive(places, options, readViews);
@@ -124,6 +121,11 @@ export async function readRoster(
   if (!kind.ok) return fail(`${name} ${kind.error}`);
   const roster = { ...found.roster, kind: kind.value };
   return ok({ ...found, roster, evidence, view: undefined, observerIps: ownAddresses() });
+}
+
+/** A mistyped file name must not be looked up as a host name. */
+export function looksLikeFile(source: string): boolean {
+  return apiOf(source) === undefined && /[/\\]|\.(?:txt|json|hcl|log|out|md|ya?ml|t?gz)$/i.test(source);
 }
 
 async function readFiles(files: readonly string[]): Promise<Result<Evidence, string>> {

@@ -18,6 +18,7 @@ import {
 } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import type { Condition } from "../background.ts";
+import { isMerge } from "../findingKinds.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
 import type { PoolProblem, PoolView } from "../view.ts";
@@ -126,6 +127,19 @@ export function hasProblem(
 /** The merges, also those that are over but have left members behind. */
 export function mergesIn({ problems, notes }: Report): Problem[] {
   return [...problems, ...notes].filter(({ kind }) => kind === "merge" || kind === "pastMerge");
+}
+
+/** Any sign that the cluster has another one's members: a merge, what it left behind, a doubt, or an open question. */
+export function suspectedMerge({
+  problems,
+  notes = [],
+}: Pick<Report, "problems"> & Partial<Report>): Problem | undefined {
+  return (
+    problems.find(({ finding }) => finding !== undefined && isMerge(finding)) ??
+    [...problems, ...notes].find(
+      ({ kind }) => kind === "merge" || kind === "pastMerge" || kind === "question",
+    )
+  );
 }
 
 export function problemsIn({ problems }: Report, datacenter: string): Problem[] {

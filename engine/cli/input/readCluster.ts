@@ -1,0 +1,53 @@
+/** Reads a live cluster once, with its federation, for the commands that act on all of it. */
+import { existsSync } from "node:fs";
+import { listed, t } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { parseClusterAccess } from "../../io/network/clusterAccess.ts";
+import { makeReport } from "../../judge/makeReport.ts";
+import type { Report } from "../../view/report/report.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { problemText } from "../terminal.ts";
+import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";
+import { WatchedCluster } from "./watchedCluster.ts";
+
+export interface ClusterOptions extends RosterOptions {
+  readonly onePool?: boolean;
+}
+
+export interface ReadCluster {
+  readonly whole: WholeCluster;
+  readonly report: Report;
+}
+
+/** Fails unless every source answers, and all are of one cluster. */
+export async function readCluster(options: ClusterOptions): Promise<Result<ReadCluster, string>> {
+  const file = sourcesOf(options).find((source) => source === "-" || existsSync(source));
+  if (file !== undefined)
+    return fail(t`${file} isn't a live cluster. Give the URL or the gossip address of an agent.`);
+  const mistyped = sourcesOf(options).find(looksLikeFile);
+  if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
+
+  const access = await parseClusterAccess(sourcesOf(options), { poolType: "lan", cidr: [], ...options });
+  if (!access.ok) return access;
+
+  const cluster = await WatchedCluster.open(access.value, {
+    isOnePool: options.onePool === true,
+    wantsFederation: () => true,
+  });
+  try {
+    const failures = cluster.named.flatMap(({ view, problem }) =>
+      view === undefined ? (problem ?? []) : [],
+    );
+    const found = cluster.watch.clusters();
+    const { whole, readings } = found[0] ?? {};
+    if (failures.length > 0 || whole === undefined) return fail(failures.map(problemText).join(" "));
+    if (found.length > 1)
+      return fail(
+        t`${listed(found.map(({ main }) => main.pool.name))} aren't shown to be one cluster. Give one at a time.`,
+      );
+
+    return ok({ whole, report: makeReport({ ...readings }) });
+  } finally {
+    await cluster.end();
+  }
+}

@@ -1,0 +1,40 @@
+/** Who listens on which ports in a cluster. It comes from a live cluster (`liveLayout.ts`) or from agent configs. */
+import type { Cidr } from "../../../base/address.ts";
+import type { ProductId } from "../../../base/products.ts";
+
+export interface Layout {
+  readonly product: ProductId;
+  readonly datacenters: readonly Datacenter[];
+  /** Whether the servers of two different datacenters talk to each other. */
+  readonly areFederated: (a: string, b: string) => boolean;
+  /** What the source leaves open, one sentence each. */
+  readonly warnings: readonly string[];
+}
+
+/** Also a region of Nomad, or the one pool of a product without datacenters, whose name may be "". */
+export interface Datacenter {
+  readonly name: string;
+  readonly listeners: readonly Listener[];
+  /** The addresses of its members that count. */
+  readonly hosts: readonly Host[];
+}
+
+/** A port, and what it is for. `gossip` is the LAN pool, or the product's only one. */
+export interface Listener {
+  readonly purpose: "gossip" | "wanGossip" | "rpc" | "grpc";
+  readonly port: number;
+}
+
+export interface Host {
+  readonly name: string;
+  readonly ip: string;
+  readonly isServer: boolean;
+}
+
+/** What the user gave with `--allow-from`. */
+export interface AllowedSources {
+  /** By datacenter. Ranges that were given without one are under "". */
+  readonly ranges: ReadonlyMap<string, readonly Cidr[]>;
+  /** The members that count even if they have failed. */
+  readonly members: readonly string[];
+}

@@ -1,0 +1,162 @@
+/** The ports and addresses that the members of a live cluster advertise. */
+import { groupBy } from "../../../base/collections.ts";
+import { listed, t } from "../../../base/message.ts";
+import { hasRaft, hasWanPool, isWanPool, productNamed, type ProductId } from "../../../base/products.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { clusterName, isServer, type RosterMember } from "../../../diagnose/evidence/member.ts";
+import { CLI } from "../../../view/commandWords.ts";
+import { shownDatacenter } from "../../../view/datacenters.ts";
+import { isActive } from "../../../view/memberStates.ts";
+import { mayLackMembers } from "../../../view/poolFacts.ts";
+import { suspectedMerge, type Report } from "../../../view/report/report.ts";
+import { memberName, stateOf } from "../../../view/view.ts";
+import type { WholeCluster } from "../../../view/wholeCluster.ts";
+import { rosterOfView } from "../roster.ts";
+import type { AllowedSources, Datacenter, Layout, Listener } from "./layout.ts";
+
+/** A member as one pool lists it, with the name and the state that it has in the whole cluster. */
+interface Entry extends RosterMember {
+  readonly datacenter: string;
+  readonly isInWan: boolean;
+  /** Its names in all pools, such as `srv-1` and `srv-1.fra`. */
+  readonly names: readonly string[];
+}
+
+/** Fails while a merge is suspected, because the rules would then admit the other cluster for good. */
+export function liveLayout(
+  whole: WholeCluster,
+  report: Report,
+  sources: AllowedSources,
+): Result<Layout, string> {
+  const merge = suspectedMerge(report);
+  if (merge !== undefined)
+    return fail(
+      t`No ports are opened while a merge is suspected, because the rules would admit both sides. ${merge.sentence} ${CLI.checkPool} shows what to do.`,
+    );
+
+  const entries = entriesOf(whole);
+  const unknown = sources.members.filter((name) => !entries.some(({ names }) => names.includes(name)));
+  if (unknown.length > 0) return fail(t`No member is named ${listed(unknown)}.`);
+
+  const counts = ({ state, names }: Entry): boolean =>
+    isActive(state) || names.some((name) => sources.members.includes(name));
+  const counted = entries.filter((entry) => counts(entry) && entry.ip !== "");
+  if (counted.length === 0) return fail(t`No member is listed as alive, so the cluster's ports are unknown.`);
+
+  const product = productOf(whole, counted);
+  const byDatacenter = groupBy(entries, ({ datacenter }) => (hasRaft(product) ? datacenter : ""));
+  const datacenters = [...byDatacenter].map(([name, members]) =>
+    toDatacenter(
+      name,
+      members.filter((entry) => entry.ip !== "" && counts(entry)),
+    ),
+  );
+
+  const withoutRanges = [...byDatacenter].filter(
+    ([name]) => !sources.ranges.has(name) && !sources.ranges.has(""),
+  );
+  const warnings = [
+    ...aboutUnread(whole, datacenters),
+    ...aboutFailed(
+      withoutRanges.flatMap(([, members]) => members),
+      counted,
+    ),
+  ];
+  return ok({ product, datacenters, areFederated: () => true, warnings });
+}
+
+function entriesOf(whole: WholeCluster): Entry[] {
+  return whole.pools.flatMap(({ view }) => {
+    const { kind, poolType, members } = rosterOfView(view);
+    return members.flatMap((member) => {
+      const row = whole.rowOf({ view, id: member.id });
+      if (row === undefined || member.agent.isObserver) return [];
+
+      const name = memberName(whole.view, row);
+      return {
+        ...member,
+        name,
+        names: [name, ...whole.placesOf(row).map((place) => memberName(place.view, place.id))],
+        state: stateOf(whole.view.columns.state[row]),
+        datacenter: clusterName(member) || shownDatacenter(view, member.id),
+        isInWan: isWanPool(kind, poolType),
+      };
+    });
+  });
+}
+
+function productOf({ own }: WholeCluster, members: readonly Entry[]): ProductId {
+  const { kind } = rosterOfView(own);
+  return kind === "ring" ? productNamed(...members.map(({ system = "" }) => system)) : kind;
+}
+
+function toDatacenter(name: string, members: readonly Entry[]): Datacenter {
+  return {
+    name,
+    listeners: members.flatMap(listenersOf).filter(({ port }) => port > 0),
+    hosts: members.flatMap((member) =>
+      [member.ip, member.agent.rpcIp ?? member.ip].map((ip) => ({
+        name: member.name,
+        ip,
+        isServer: isServer(member),
+      })),
+    ),
+  };
+}
+
+function listenersOf(member: Entry): Listener[] {
+  const { isInWan, port, agent } = member;
+  const gossip: Listener = { purpose: isInWan ? "wanGossip" : "gossip", port };
+  if (!isServer(member)) return [gossip];
+  return [gossip, { purpose: "wanGossip", port: agent.wanJoinPort }, { purpose: "rpc", port: agent.rpcPort }];
+}
+
+function aboutUnread({ pools, own }: WholeCluster, datacenters: readonly Datacenter[]): string[] {
+  const warnings: string[] = [];
+  const has = ({ listeners }: Datacenter, purpose: Listener["purpose"]): boolean =>
+    listeners.some((listener) => listener.purpose === purpose);
+
+  if (pools.every(({ view }) => view.info.poolType !== own.info.poolType || mayLackMembers(view)))
+    warnings.push(t`Some members may be hidden, as by ACLs. Their addresses and ports are missing here.`);
+  if (!hasWanPool(rosterOfView(own).kind)) return warnings;
+
+  if (
+    datacenters.some((each) => has(each, "wanGossip")) &&
+    pools.every(({ view }) => view.info.poolType === "lan")
+  )
+    warnings.push(t`The WAN pool wasn't read, so other datacenters are missing. Add the URL of a server.`);
+
+  const remote = datacenters
+    .filter((each) => has(each, "wanGossip") && !has(each, "gossip"))
+    .map(({ name }) => name);
+  if (remote.length > 0)
+    warnings.push(
+      t`LAN gossip and clients are missing for ${listed(remote)}, where only the servers are known. Ask an agent there too.`,
+    );
+  return warnings;
+}
+
+function aboutFailed(entries: readonly Entry[], counted: readonly Entry[]): string[] {
+  const countedNames = new Set(counted.map(({ name }) => name));
+  const addressed = new Set(entries.filter(({ ip }) => ip !== "").map(({ name }) => name));
+  const failed = [...new Set(entries.filter(({ state }) => state === "failed").map(({ name }) => name))];
+
+  const admitted = failed.filter((name) => countedNames.has(name));
+  const leftOut = failed.filter((name) => !countedNames.has(name) && addressed.has(name));
+  const forgotten = failed.filter((name) => !addressed.has(name));
+
+  const warnings: string[] = [];
+  if (admitted.length > 0)
+    warnings.push(
+      t`${listed(admitted)} ${admitted.length}{has|have} failed, but ${admitted.length}{is|are} admitted. Check that no other host has taken ${admitted.length}{its address|their addresses}.`,
+    );
+  if (leftOut.length > 0)
+    warnings.push(
+      t`${listed(leftOut)} ${leftOut.length}{has|have} failed, and ${leftOut.length}{isn't|aren't} admitted.${CLI.allowMember}`,
+    );
+  if (forgotten.length > 0)
+    warnings.push(
+      t`Gossip no longer has an address for ${listed(forgotten)}. To admit ${forgotten.length}{it|them}, add the URL of an agent${CLI.orAllowRange}.`,
+    );
+  return warnings;
+}

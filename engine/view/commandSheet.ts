@@ -1,0 +1,26 @@
+/** Commands for the user to run, grouped by where they run. A terminal and the dashboard show the same sheet. */
+
+export interface CommandSheet {
+  /** The answer in a sentence or two. If there are no commands, it says why. */
+  readonly summary: string;
+  /** What to know before running anything. */
+  readonly warnings: readonly string[];
+  readonly table?: { readonly head: readonly string[]; readonly rows: readonly (readonly string[])[] };
+  readonly groups: readonly CommandGroup[];
+  readonly notes: readonly string[];
+}
+
+export interface CommandGroup {
+  /** Such as `In fra, on fra-1 at 10.1.0.4`. */
+  readonly where: string;
+  readonly lines: readonly string[];
+  readonly undo?: readonly string[];
+}
+
+export function refusedSheet(why: string): CommandSheet {
+  return { summary: why, warnings: [], groups: [], notes: [] };
+}
+
+/** The firewalls for which there are rules that open ports. */
+export const ALLOW_FORMATS = ["nftables", "iptables", "ufw", "firewalld"] as const;
+export type AllowFormat = (typeof ALLOW_FORMATS)[number];
