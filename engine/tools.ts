@@ -58,6 +58,8 @@ export { isIsolationStep, resume } from "./remediate/runbook/runbook.ts";
 export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { runbookView } from "./remediate/runbook/runbookView.ts";
+export { cleanUpSheet } from "./remediate/runbook/cleanUp.ts";
+export { liveAllowSheet } from "./remediate/firewall/allow/allowSheet.ts";
 export { leaveOne } from "./remediate/runbook/leaveOne.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";

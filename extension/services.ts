@@ -36,6 +36,9 @@ export function createServices(context: vscode.ExtensionContext) {
   const linting = own(new Linting(script("lintWorker.mjs"), log));
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
+  const statuses = own(
+    new PoolStatuses(sessions, new Stories(workspaceState), () => runbooks.raftSessions()),
+  );
 
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },
@@ -47,7 +50,7 @@ export function createServices(context: vscode.ExtensionContext) {
         vscode.Uri.joinPath(context.globalStorageUri, "lanekeeper-demo").fsPath,
     ),
     globalState: new StoredState(context.globalState, warn),
-    statuses: own(new PoolStatuses(sessions, new Stories(workspaceState), () => runbooks.raftSessions())),
+    statuses,
     histories: new PoolHistories(() => readSettings().historyBytesMax),
     recordings: {
       running: own(new RunningRecordings(startThread)),
@@ -56,6 +59,6 @@ export function createServices(context: vscode.ExtensionContext) {
     },
     clusters: own(new TestClusters(script("clusterWorker.mjs"), sessions)),
     ruleSets: own(new RuleSets(workspaceState)),
-    remediations: new Remediations(actions, own(new MergeCauses(sessions, runbooks, linting))),
+    remediations: new Remediations(actions, own(new MergeCauses(sessions, runbooks, linting)), statuses),
   };
 }

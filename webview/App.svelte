@@ -21,6 +21,7 @@
   import Tabs from "./frame/Tabs.svelte";
   import GossipKeys from "./health/GossipKeys.svelte";
   import { t } from "./l10n.ts";
+  import { selectionMenu } from "./members/memberMenu.ts";
   import GossipMessages from "./messages/Messages.svelte";
   import Health from "./pages/Health.svelte";
   import Members from "./pages/Members.svelte";
@@ -29,6 +30,7 @@
   import Timeline from "./pages/Timeline.svelte";
   import type { Page } from "./protocol.ts";
   import TimeBar from "./recording/TimeBar.svelte";
+  import CommandSheet from "./remediation/CommandSheet.svelte";
   import { dashboard } from "./state/dashboard.svelte.ts";
   import { keepState, keptState } from "./vscodeApi.ts";
 
@@ -80,7 +82,7 @@
     if (event.key === "Escape" && !isHelpShown) return selection.clear();
     const act = actionForKey(event, arePlainKeysOn);
     // "pause" is handled by the recording's time bar.
-    if (act === undefined || act === "pause" || isHelpShown) return;
+    if (act === undefined || act === "pause" || isHelpShown || remedy.sheet !== undefined) return;
     event.preventDefault();
     ACTS[act]();
   }
@@ -136,7 +138,13 @@
     pools={pools.filter(({ id, partOf }) => id !== (status?.partOf ?? status?.id) && partOf === undefined)}
   />
   <Messages />
-  <div id="page" class="page page-{page}" role="tabpanel" aria-labelledby={`tab-${page}`}>
+  <div
+    id="page"
+    class="page page-{page}"
+    role="tabpanel"
+    aria-labelledby={`tab-${page}`}
+    data-vscode-context={selectionMenu(dashboard.whole, selection.ids)}
+  >
     {#if page === "separate" && remedy.runbook !== undefined}
       <Separate view={pool.view} />
     {:else if view === undefined}
@@ -154,6 +162,9 @@
   </div>
   {#if view !== undefined}<Foot {view} isStale={areAllListsOld} />{/if}
 </div>
+{#if remedy.sheet !== undefined}
+  <CommandSheet subject={remedy.sheet} onclose={() => (remedy.sheet = undefined)} />
+{/if}
 {#if isHelpShown}
   <ShortcutSheet arePlainOn={arePlainKeysOn} onplain={setPlainKeys} onclose={() => (isHelpShown = false)} />
 {/if}

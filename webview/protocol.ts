@@ -6,6 +6,7 @@ import * as v from "valibot";
 import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/vitals.ts";
 import type { CheckResult } from "../engine/view/checkResult.ts";
 import type { ClusterStatus } from "../engine/view/cluster.ts";
+import { ALLOW_FORMATS, type ChosenMember, type CommandSheet } from "../engine/view/commandSheet.ts";
 import type { EventLog } from "../engine/view/event.ts";
 import type { KeyringAnswer } from "../engine/view/keyring.ts";
 import type { Playback } from "../engine/view/playback.ts";
@@ -42,6 +43,13 @@ export interface PageTarget {
   readonly rules?: RulesSubject;
 }
 
+/** Commands that are shown above any page. */
+export type SheetSubject =
+  /** Force-leaves for these members; by default for all that have failed. */
+  | { readonly kind: "cleanUp"; readonly members?: readonly ChosenMember[] }
+  /** Rules that open the cluster's ports, also to the failed members of these names. */
+  | { readonly kind: "allow"; readonly members: readonly string[] };
+
 /** In the place of a pool's id: the page that shows all observed pools. */
 export const ALL_POOLS = "*";
 
@@ -65,6 +73,7 @@ export type Push =
   /** There is no view yet. `waitsFor` says why, such as `an answer of 10.1.0.4:8301`. */
   | { readonly kind: "waiting"; readonly waitsFor: string }
   | ({ readonly kind: "page" } & PageTarget)
+  | { readonly kind: "sheet"; readonly sheet: SheetSubject }
   /**
    * The status of each observed pool, the worst first, so that every page can show trouble in another pool.
    */
@@ -198,6 +207,7 @@ export function requestSchemas() {
     /** Allows IP ranges of the pool's `leftOut`. */
     includeRanges: v.strictObject({ ranges: v.pipe(v.array(shortText), v.maxLength(RANGES_NAMED_MAX)) }),
     ...rulesSchemas(shortText, memberIds),
+    ...sheetSchemas(shortText, index),
     forceLeaveCommands: v.strictObject({ pool, members: memberIds }),
     /** Shows the recovery with peers.json. `datacenter` is "" if it is unknown. */
     openRecovery: v.strictObject({ pool: shortText, datacenter: shortText }),
@@ -258,6 +268,19 @@ function rulesSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSc
     previewRules: v.strictObject(rules),
     /** Opens the previewed rules as a document, or saves all their files in a new folder of the workspace. */
     writeRules: v.strictObject({ ...rules, to: v.picklist(["document", "workspace"]) }),
+  };
+}
+
+function sheetSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema<number>) {
+  const chosen = v.strictObject({ poolId: shortText, member: index });
+  return {
+    cleanUpCommands: v.strictObject({
+      members: v.exactOptional(v.pipe(v.array(chosen), v.maxLength(MEMBERS_MAX), v.readonly())),
+    }),
+    allowRules: v.strictObject({
+      members: v.pipe(v.array(shortText), v.maxLength(MEMBERS_MAX), v.readonly()),
+      format: v.picklist(ALLOW_FORMATS),
+    }),
   };
 }
 
@@ -337,6 +360,8 @@ interface Results {
   wireMessages: WireAnswer;
   whoChanged: string;
   previewRules: RulesView;
+  cleanUpCommands: CommandSheet;
+  allowRules: CommandSheet;
 }
 
 type Schemas = ReturnType<typeof requestSchemas>;

@@ -50,6 +50,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.4:8301 --format nftables --output rules",
   ],
   "force-leave": [
+    "lanekeeper force-leave --failed",
     "lanekeeper force-leave web-3",
     "lanekeeper force-leave web-3 --from members.txt",
     "lanekeeper force-leave --a dc1 --b dc2 --from 10.1.0.4:8301",

@@ -7,7 +7,7 @@ import { listed, msg } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
 import { isWave, NEWS_MS } from "../view/background.ts";
 import { roleOf } from "../view/role.ts";
-import { leadershipOf, type Seen } from "../view/seen.ts";
+import { isKnownClient } from "../view/seen.ts";
 import { fullName } from "../view/subject.ts";
 import { idsWith, stateCode } from "../view/view.ts";
 import { fullNamesIn, homeOf, kindOf, type Gathered, type Named, type Reason } from "./reason.ts";
@@ -62,19 +62,8 @@ function oldFailedClients({ reasons, seen }: Gathered): Named[] {
       (reason) => reason.kind === "failed" && !divisions.some((each) => SHARED.datacenter(each, reason)),
     )
     .flatMap(({ member }) => member ?? [])
-    .filter((member) => (member.seenForMs ?? Infinity) >= NEWS_MS && isKnownClient(member, seen));
-}
-
-/** Gossip forgets a failed member's tags. It is still a client if every server of its datacenter is accounted for. */
-function isKnownClient({ cluster, isClient, isServer }: Named, seen: Seen): boolean {
-  const datacenter = cluster || homeOf(seen);
-  if (isServer || !seen.clusters.includes(datacenter)) return false;
-  if (isClient === true) return true;
-
-  const { size = 0, running = 0 } = leadershipOf(datacenter, seen);
-  const gone =
-    seen.servers.find((each) => each.cluster === datacenter && each.gone !== undefined)?.gone ?? [];
-  return size > 0 && running + gone.length >= size;
+    .filter((member) => (member.seenForMs ?? Infinity) >= NEWS_MS)
+    .filter((member) => isKnownClient({ ...member, cluster: member.cluster || homeOf(seen) }, seen));
 }
 
 /** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */

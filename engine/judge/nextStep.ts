@@ -7,6 +7,7 @@ import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
 import { CHECK_TITLES, type Problem } from "../view/report/report.ts";
 import { placeOf, type Seen } from "../view/seen.ts";
 import { isMergeInDoubt } from "./reason.ts";
+import { PLAIN_NAME, remediesFor } from "./remedies.ts";
 
 /** `problems` has the most urgent first. */
 export function nextStep(
@@ -20,7 +21,9 @@ export function nextStep(
 
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : (problems.map(stepOf).find((step) => step.some(isUrgent)) ?? []);
-  const step = [...urgent.filter(isUrgent), ...own].map((part) => withSource(part, commands));
+  const step = [...urgent.filter(isUrgent), ...own, ...remediesFor(first, problems, seen, commands)].map(
+    (part) => withSource(part, commands),
+  );
 
   if (isMergeInDoubt(first))
     return [
@@ -71,8 +74,6 @@ function withoutFinding({ kind, check, status, step }: Problem, { toSettle, toWa
 }
 
 const COMMANDS_MAX = 3;
-/** Any other name could be taken for an option, or needs quotes. */
-const PLAIN_NAME = /^\w[\w.-]*$/;
 
 /** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
 function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leaveAll }: Hints): Step {
@@ -95,7 +96,7 @@ function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leave
 
   const start = msg`Start ${count}{its agent|their agents} again, or read ${count}{its log|their logs}.`;
   if (count > COMMANDS_MAX && leaveAll !== undefined)
-    return run(msg`${start} If they are gone for good, this writes a script that removes them:`, leaveAll);
+    return run(msg`${start} If they are gone for good, this prints the commands that remove them:`, leaveAll);
   return [
     {
       text: msg`${start} ${count}{If it|For each that} is gone for good, run this in ${placeOf(seen)}:`,

@@ -11,10 +11,16 @@ export interface CommandSheet {
 }
 
 export interface CommandGroup {
-  /** Such as `In fra, on fra-1 at 10.1.0.4`. */
+  /** Such as `In fra, on fra-1 (10.1.0.4)`. */
   readonly where: string;
   readonly lines: readonly string[];
   readonly undo?: readonly string[];
+}
+
+/** A member by the id of its pool, as a page or a menu names it. */
+export interface ChosenMember {
+  readonly poolId: string;
+  readonly member: number;
 }
 
 export function refusedSheet(why: string): CommandSheet {

@@ -27,6 +27,8 @@ import { isIncomplete } from "./poolFacts.ts";
 
 /** The runbooks that separate one pool. */
 export interface Remediation {
+  /** Some pool of the cluster has an unfinished runbook. */
+  readonly isSeparating?: boolean;
   /** Newest first. */
   readonly runbooks: readonly RunbookView[];
   /**

@@ -69,6 +69,14 @@ export function ringsOfKeys(keys: readonly string[]): Pick<Ring, "role" | "pages
   return [...new Map(rings.map((ring) => [ring.role, ring])).values()];
 }
 
+/** The ring that an instance's name suggests, as in `mimir-compactor-0`; by default the ingesters'. */
+export function ringOfInstance(name: string): Pick<Ring, "role" | "pages"> | undefined {
+  const named = RINGS.filter(({ role }) => role !== "" && name.includes(role));
+  return (
+    named.sort((a, b) => b.role.length - a.role.length)[0] ?? RINGS.find(({ role }) => role === "ingester")
+  );
+}
+
 /** The page of the ring that a log message names. Other parts, such as rulers, also ask the ingesters' ring. */
 export function ringPageIn(message: string): string | undefined {
   if (/\bpartition \d+: /.test(message))

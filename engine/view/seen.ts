@@ -116,6 +116,20 @@ export function hasUntriedLeader(seen: Seen): boolean {
   );
 }
 
+/** Gossip forgets a failed member's tags. It is still a client if every server of its datacenter is accounted for. */
+export function isKnownClient(
+  { cluster: datacenter, isClient, isServer }: Omit<DownMember, "name" | "state">,
+  seen: Seen,
+): boolean {
+  if (isServer || !seen.clusters.includes(datacenter)) return false;
+  if (isClient === true) return true;
+
+  const { size = 0, running = 0 } = leadershipOf(datacenter, seen);
+  const gone =
+    seen.servers.find((each) => each.cluster === datacenter && each.gone !== undefined)?.gone ?? [];
+  return size > 0 && running + gone.length >= size;
+}
+
 export function namesIn(down: readonly DownMember[], wanted: DownMember["state"]): string[] {
   return down
     .filter(({ state }) => state === wanted)

@@ -20,6 +20,7 @@ import {
   pageOf,
   type PageTarget,
   type Push,
+  type SheetSubject,
   type ShownResult,
 } from "../../webview/protocol.ts";
 import { seedText } from "../pools/pool.ts";
@@ -39,6 +40,7 @@ export interface DashboardTarget extends Omit<PageTarget, "page"> {
   /** A page's name, of this release or an earlier one. */
   readonly page?: string;
   readonly result?: ShownResult;
+  readonly sheet?: SheetSubject;
   /** Leaves the focus where it is, such as in the tree, whose keys need it. */
   readonly keepsFocus?: boolean;
 }
@@ -165,7 +167,7 @@ export class DashboardPanel {
   }
 
   private aim(): void {
-    const { member, of = this.poolId, runbook, rules } = this.target;
+    const { member, of = this.poolId, runbook, rules, sheet } = this.target;
     const page = pageOf(this.target.page);
     this.target = {};
     if (this.result !== undefined) this.push({ kind: "result", result: this.result });
@@ -177,6 +179,7 @@ export class DashboardPanel {
         ...(rules && { rules }),
       });
     else if (member !== undefined) this.push({ kind: "select", pool: of, members: [member] });
+    if (sheet !== undefined) this.push({ kind: "sheet", sheet });
   }
 
   controlRecording(command: RecordingCommand): void {

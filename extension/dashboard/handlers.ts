@@ -17,6 +17,7 @@ import type { Services } from "../services.ts";
 import { commandOfButton } from "../testClusters/buttons.ts";
 import type { TestCluster } from "../testClusters/testCluster.ts";
 import type { TestClusters } from "../testClusters/testClusters.ts";
+import { sheetHandlers } from "../unmix/commandSheets.ts";
 import { rulesHandlers } from "../unmix/firewall.ts";
 import { grantAccess } from "../unmix/grantAccess.ts";
 import type { Remediations } from "../unmix/remediations.ts";
@@ -67,6 +68,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     ...runbookHandlers(poolId, services),
     ...clusterHandlers(poolId, clusters, remediations),
     ...rulesHandlers(services, poolId),
+    ...sheetHandlers(services, poolId),
     ...timeHandlers(panel),
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
     accept: ({ conditions, isAccepted }) =>

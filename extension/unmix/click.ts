@@ -15,6 +15,7 @@ import {
   type PoolView,
   type SidesRule,
 } from "../../engine/index.ts";
+import type { ChosenMember } from "../../engine/view/commandSheet.ts";
 
 /**
  * The argument of a command: a row of any tree, a code lens, or a request of the dashboard or a notification.
@@ -26,6 +27,8 @@ export interface Clicked {
   readonly edge?: string;
   readonly member?: MemberId;
   readonly members?: readonly MemberId[];
+  /** All members that are selected on the dashboard, if they are several. */
+  readonly selected?: readonly ChosenMember[];
   readonly datacenters?: readonly [a: string, b: string] | undefined;
   readonly lanes?: readonly [a: string, b: string];
   readonly ruleSetId?: string;
@@ -37,14 +40,20 @@ export type Click =
   | { readonly kind: "palette" }
   | { readonly kind: "pool"; readonly poolId: string }
   | { readonly kind: "edge" | "finding" | "dc"; readonly poolId: string; readonly name: string }
-  | { readonly kind: "members"; readonly poolId: string; readonly members: readonly MemberId[] }
+  | {
+      readonly kind: "members";
+      readonly poolId: string;
+      readonly members: readonly MemberId[];
+      /** The selected members of other pools. */
+      readonly elsewhere?: readonly ChosenMember[];
+    }
   | { readonly kind: "link"; readonly poolId: string; readonly datacenters: readonly [a: string, b: string] }
   | { readonly kind: "lanes"; readonly lanes: readonly [a: string, b: string] }
   | { readonly kind: "ruleSet"; readonly id: string; readonly file: string | undefined }
   | { readonly kind: "runbook"; readonly id: string };
 
-/** `rows`: all selected rows; those of another pool are left out. */
-export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = [clicked]): Click {
+/** `rows`: all selected rows. */
+export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = selectionOf(clicked)): Click {
   const {
     poolId,
     id = "",
@@ -63,12 +72,26 @@ export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = [cl
   if (poolId === undefined) return { kind: "palette" };
   if (datacenters !== undefined) return { kind: "link", poolId, datacenters };
   if (edge !== undefined) return { kind: "edge", poolId, name: edge };
-  const chosen =
-    member === undefined ? members : rows.flatMap((row) => (row.poolId === poolId ? (row.member ?? []) : []));
-  if (chosen.length > 0) return { kind: "members", poolId, members: chosen };
+  if (member !== undefined) return clickOnMembers(poolId, rows);
+  if (members.length > 0) return { kind: "members", poolId, members };
   const [, kind, name = ""] = id.slice(poolId.length).split("/").map(decodeURIComponent);
   const isNamed = (kind === "edge" || kind === "finding" || kind === "dc") && name !== "";
   return isNamed ? { kind, poolId, name } : { kind: "pool", poolId };
+}
+
+/** A click on a member outside the selection is about that member alone. */
+function selectionOf(clicked: Clicked): readonly Clicked[] {
+  const { selected = [], poolId, member } = clicked;
+  return selected.some((each) => each.poolId === poolId && each.member === member) ? selected : [clicked];
+}
+
+function clickOnMembers(poolId: string, rows: readonly Clicked[]): Click {
+  const chosen = rows.flatMap((row) =>
+    row.poolId === undefined || row.member === undefined ? [] : { poolId: row.poolId, member: row.member },
+  );
+  const members = chosen.filter((each) => each.poolId === poolId).map(({ member }) => member);
+  const elsewhere = chosen.filter((each) => each.poolId !== poolId);
+  return { kind: "members", poolId, members, ...(elsewhere.length > 0 && { elsewhere }) };
 }
 
 /** Undefined if the click doesn't give each side a member, so that the user has to choose. */

@@ -1,6 +1,6 @@
 /**
- * The command *Force-Leave Commands…*: one line for one failed member, a script for more, or the reason why
- * it can't work yet.
+ * The command *Force-Leave Commands…*: the dashboard's list of commands for failed clients, one line for a member that
+ * needs more thought, scripts for two sides, or the reason why it can't work yet.
  */
 import * as vscode from "vscode";
 import {
@@ -12,8 +12,11 @@ import {
   type Place,
   type PoolView,
 } from "../../engine/index.ts";
+import { suspectedMerge } from "../../engine/view/report/report.ts";
+import { isTest } from "../../engine/view/view.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
+import type { SheetSubject } from "../../webview/protocol.ts";
+import { COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
 import { pickOne, showStatusMessage } from "../quickInput.ts";
@@ -32,10 +35,38 @@ async function generateForceLeave(services: Services, click: Click): Promise<voi
   const view = await chooseView(services, click);
   if (view === undefined) return;
   if (rosterOfView(view).kind === "ring") throw new Error(textOf((await loadTools()).RING_WAY));
+
+  const sheet = await cleanUpFor(services, view, click);
+  if (sheet !== undefined)
+    return vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId: view.info.id, sheet });
+
   const place = await chooseMember(services, view, click);
   if (place === "sides")
     await openScripts(services, "poolId" in click ? click : { kind: "pool", poolId: view.info.id });
   else if (place !== undefined) await offerLine(services, place);
+}
+
+/** Undefined unless this is an ordinary cleanup: of a selection, or of clients that get a command without a question. */
+async function cleanUpFor(
+  { statuses }: Services,
+  view: PoolView,
+  click: Click,
+): Promise<SheetSubject | undefined> {
+  const poolId = view.info.id;
+  const { whole, report } = statuses.clusterOf(poolId) ?? {};
+  if (whole === undefined || report === undefined || suspectedMerge(report) !== undefined) return undefined;
+  if (click.kind !== "members" && click.kind !== "pool" && click.kind !== "palette") return undefined;
+
+  const members =
+    click.kind === "members"
+      ? [...click.members.map((member) => ({ poolId, member })), ...(click.elsewhere ?? [])]
+      : undefined;
+  const sheet: SheetSubject = { kind: "cleanUp", ...(members && { members }) };
+  if (members !== undefined && members.length > 1) return sheet;
+
+  // In a test cluster, the line for one member comes with a button that applies it.
+  if (isTest(view)) return undefined;
+  return (await loadTools()).cleanUpSheet(whole, report, members).groups.length > 0 ? sheet : undefined;
 }
 
 /** The member that was clicked, or a failing one that the user picks. Undefined if the user cancelled. */

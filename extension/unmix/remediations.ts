@@ -2,6 +2,7 @@
 import * as vscode from "vscode";
 import { NO_REMEDIATION, type Remediation } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
+import type { PoolStatuses } from "../pools/poolStatuses.ts";
 import { loadTools } from "../tools.ts";
 import type { MergeCauses } from "./mergeCauses.ts";
 import type { RunbookActions } from "./runbookActions.ts";
@@ -10,20 +11,29 @@ export class Remediations {
   constructor(
     private readonly actions: RunbookActions,
     readonly causes: MergeCauses,
+    private readonly statuses: PoolStatuses,
   ) {}
 
   readonly onChange = (listener: () => void) =>
     vscode.Disposable.from(this.actions.runbooks.onChange(listener), this.causes.onChange(listener));
 
   async of(poolId: string): Promise<Remediation> {
-    if (!this.actions.runbooks.list().some((runbook) => runbook.poolId === poolId))
-      return { ...NO_REMEDIATION, joinLines: this.causes.of(poolId) };
+    const joinLines = this.causes.of(poolId);
+    const mainOf = (id: string): string => this.statuses.get(id)?.partOf ?? id;
+    const inCluster = () =>
+      this.actions.runbooks.list().filter((runbook) => mainOf(runbook.poolId) === mainOf(poolId));
+    if (inCluster().length === 0) return { ...NO_REMEDIATION, joinLines };
+
     const { runbookView } = await loadTools();
     const nowMs = Date.now();
-    const runbooks = this.actions.runbooks.list().filter((runbook) => runbook.poolId === poolId);
+    const all = inCluster().map((runbook) => ({
+      isOwn: runbook.poolId === poolId,
+      view: runbookView(runbook, nowMs),
+    }));
     return {
-      runbooks: runbooks.map((runbook) => runbookView(runbook, nowMs)),
-      joinLines: this.causes.of(poolId),
+      runbooks: all.filter(({ isOwn }) => isOwn).map(({ view }) => view),
+      isSeparating: all.some(({ view }) => view.now !== undefined),
+      joinLines,
     };
   }
 

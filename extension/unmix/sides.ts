@@ -63,6 +63,9 @@ interface ChosenSides {
 
 /** Undefined if the user cancelled. The datacenters of the pool's cluster are offered too. */
 export async function chooseSides(observed: Observed, click: Click): Promise<ChosenSides | undefined> {
+  if (click.kind === "members" && click.elsewhere !== undefined)
+    throw new Error(t`The selected members are in different pools. Select members of one pool.`);
+
   const { sessions, statuses } = observed;
   const view = await chooseView(observed, click);
   if (view === undefined) return undefined;

@@ -120,7 +120,7 @@ it("each is forced out by its own name, or named as left out", async () => {
   expect(script).not.toMatch(/[\u001b\u202e]/);
   const lost = NAMES.filter(
     (name) =>
-      !script.includes(`\nleave ${shellWord(name)}`) &&
+      !script.includes(`\n  leave ${shellWord(name)}`) &&
       !out.includes(`left out: ${escapeControlChars(name)}: `),
   );
   expect(lost).toEqual([]);

@@ -228,10 +228,10 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       .first()
       .click({ button: "right" });
     await clickMenu("Force-Leave");
-    const notice = workbench.notice("If east-c1 is gone for good");
-    await notice.waitFor();
+    const sheet = (await workbench.webview(".command-group")).locator("dialog");
     await workbench.screenshot("federation-force-leave");
-    await notice.getByRole("button", { name: "Copy Command" }).click();
+    await sheet.getByRole("button", { name: "Copy: " }).click();
+    await sheet.getByRole("button", { name: "Close" }).click();
     await expect
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("consul force-leave east-c1");

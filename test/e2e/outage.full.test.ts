@@ -172,6 +172,8 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   });
 
   it("gives firewall rules from the link between its datacenters", async () => {
+    await page.locator(".link-state").click();
+    await page.getByTitle("More actions for this link").click();
     await page.getByRole("button", { name: "Firewall Rules to Block fra ↔ ams" }).click();
     const preview = await workbench.webview(".rules pre");
     await workbench.screenshot("outage-1-rules");
@@ -188,10 +190,10 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     expect(await workbench.notice("").count()).toBe(0);
 
     await page.getByRole("button", { name: "Show Force-Leave Commands" }).click();
-    const notice = workbench
-      .notice("run this on ams-server-1")
-      .filter({ hasText: "consul force-leave ams-web-2" });
-    await notice.getByRole("button", { name: "Copy Command" }).click();
+    await page
+      .locator(".command-group", { hasText: /In ams, on ams-.*consul force-leave ams-web-2/s })
+      .waitFor();
+    await page.locator("dialog").getByRole("button", { name: "Close" }).click();
   });
 
   it("puts the typed server before that client when it dies, and still knows the leader", async () => {

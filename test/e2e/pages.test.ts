@@ -63,6 +63,7 @@ async function open(
   const handlers = pageHandlers({
     poolOf: () => ({ view: pushes.find((push) => push.kind === "snapshot")?.view ?? merged, words }),
     readers: () => [],
+    cluster: () => expect.unreachable(),
     sendSnapshot: () => undefined,
   });
   await page.exposeFunction("answer", async (request: unknown) =>
@@ -175,7 +176,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
 
     await link.click();
     const details = page.getByRole("complementary", { name: "Details of fra ↔ sfo" });
-    await details.getByRole("button", { name: "Firewall Rules to Block fra ↔ sfo" }).waitFor();
+    await details.getByTitle("More actions for this link").waitFor();
     expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Members", "Timeline"]);
     await look(page, "link");
   });

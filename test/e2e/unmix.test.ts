@@ -332,7 +332,7 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
       await item.click({ timeout: 1_000 }).catch(() => undefined);
       return (await item.count()) === 0;
     });
-    await workbench.notice("gone for good").getByRole("button", { name: "Copy Command" }).click();
+    await (await workbench.webview(".command-group")).getByRole("button", { name: "Copy: " }).click();
     await expect
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("serf force-leave dc2-web-2");

@@ -27,6 +27,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   "README.md": { host: "a1" },
   [`${DOCS}/separate-pools.md`]: { host: "a1" },
   [`${DOCS}/firewall.md`]: { host: "a1" },
+  [`${DOCS}/ports.md`]: { host: "rt" },
   [`${DOCS}/observe.md`]: { host: "rt" },
   [`${DOCS}/merges.md`]: { host: "rt" },
   [`${DOCS}/automation.md`]: { host: "rt" },

@@ -16,6 +16,7 @@
   import { CERTAINTY_LABELS, toBeCertainText } from "../words.ts";
   import { runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
 
   interface Props {
     whole: WholeCluster;
@@ -90,7 +91,11 @@
           <Sentence text={runbookStep} />
         </p>
       {:else if finding.firstStep !== ""}
-        <p><strong>{t`First step:`}</strong> <Sentence text={finding.firstStep} /></p>
+        <p>
+          <strong>{t`First step:`}</strong>
+          <Sentence text={finding.firstStep} />
+          <OpenPortsButton {problem} />
+        </p>
       {/if}
       {#if finding.toBeCertain !== ""}<p class="quiet">
           <Sentence text={toBeCertainText(source.view, source.finding)} />

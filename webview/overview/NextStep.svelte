@@ -10,8 +10,9 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import AcceptButton from "./AcceptButton.svelte";
   import { kindOf } from "./checkMarks.ts";
-  import { failedByPool, runbookStepFor } from "./findingActions.ts";
+  import { runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
 
   let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
@@ -25,18 +26,16 @@
     const [datacenter = ""] = datacentersIn(worst.subject);
     dashboard.send("openRecovery", { pool: worst.live.view.info.id, datacenter });
   }
-
-  function showForceLeave(): void {
-    for (const failed of failedByPool(whole)) dashboard.send("forceLeaveCommands", failed);
-  }
 </script>
 
 <section class="next-step kind-{kindOf(report)}" aria-label={t`What to do`}>
   {#if runbookStep !== undefined}
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
-    {#each step as { text, commands = [], caution, needsSource }, at (at)}
-      {#if needsSource && lead !== undefined && dashboard.pool.isLive}
+    {#each step as { text, commands = [], caution, needsSource, opensPortsFor }, at (at)}
+      {#if opensPortsFor !== undefined && worst !== undefined}
+        <p class="step-offer"><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
+      {:else if needsSource && lead !== undefined && dashboard.pool.isLive}
         <p>
           <Sentence {text} />
           <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
@@ -59,10 +58,15 @@
       {/if}
     {/each}
   {/if}
-  {#if dashboard.pool.isLive && step.some(({ offersForceLeave }) => offersForceLeave)}
+  {#if dashboard.pool.isLive && worst?.subkind !== "leftovers" && step.some(({ offersForceLeave }) => offersForceLeave)}
     <p>
       {t`For clients that are gone for good:`}
-      <Button label={t`Show Force-Leave Commands`} look="tool" needsPool onclick={showForceLeave} />
+      <Button
+        label={t`Show Force-Leave Commands`}
+        look="tool"
+        needsPool
+        onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
+      />
     </p>
   {/if}
   {#if dashboard.pool.isLive && report.problems.some(({ cause }) => cause?.kind === "wrongKey")}

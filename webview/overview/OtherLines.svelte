@@ -7,6 +7,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import AcceptButton from "./AcceptButton.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
 
   let { report }: { report: Report } = $props();
 
@@ -22,10 +23,24 @@
 {#if errors.length > 0 || leftovers !== undefined || accepted.length > 0}
   <div class="other-lines">
     {#each errors.slice(0, OTHERS_MAX) as problem, at (at)}
-      <p><strong>{t`Also:`}</strong> <Sentence text={problem.label} /> <AcceptButton {problem} /></p>
+      <p>
+        <strong>{t`Also:`}</strong>
+        <Sentence text={problem.label} />
+        <OpenPortsButton {problem} />
+        <AcceptButton {problem} />
+      </p>
     {/each}
     {#if leftovers !== undefined}
-      <p class="quiet"><Sentence text={backgroundLines.leftovers} /> <AcceptButton problem={leftovers} /></p>
+      <p class="quiet">
+        <Sentence text={backgroundLines.leftovers} />
+        {#if dashboard.pool.isLive}<Button
+            label={t`Clean Up…`}
+            look="link"
+            needsPool
+            onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
+          />{/if}
+        <AcceptButton problem={leftovers} />
+      </p>
     {/if}
     {#if accepted.length > 0}
       <p class="quiet">

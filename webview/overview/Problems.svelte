@@ -5,6 +5,7 @@
   import Sentence from "../controls/Sentence.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Findings from "./Findings.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
 
   let { problems, isBrief = false }: { problems: readonly Problem[]; isBrief?: boolean } = $props();
 
@@ -12,7 +13,7 @@
   const findings = $derived(liveAmong(problems));
 </script>
 
-{#each problems.filter(({ live }) => live === undefined) as { sentence }, at (at)}
-  <p><Sentence text={sentence} /></p>
+{#each problems.filter(({ live }) => live === undefined) as problem, at (at)}
+  <p><Sentence text={problem.sentence} /> <OpenPortsButton {problem} /></p>
 {/each}
 {#if whole && findings.length > 0}<Findings {findings} {whole} {isBrief} lead={report.problems[0]} />{/if}

@@ -1,7 +1,8 @@
 <script lang="ts">
-  /** Leads to the firewall rules that would cut a merge or a federation. Other links have none, nor has the past. */
+  /** Leads to the rules that block a link: a button for a merge, and a menu for a federation, which is rarely unwanted. */
   import { offersRules } from "../../engine/view/remediation.ts";
   import Button from "../controls/Button.svelte";
+  import MoreMenu from "../controls/MoreMenu.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { endsText, isFederation, type Link } from "./links.ts";
@@ -9,12 +10,18 @@
   let { link, look, onrules }: { link: Link; look: "link" | "tool"; onrules: (link: Link) => void } =
     $props();
 
-  const label = $derived.by(() => {
-    if (link.kind === "merge")
-      return offersRules(link.to.view, link.finding) ? t`Firewall Rules` : t`How to Separate`;
-    const { whole } = dashboard;
-    return whole && isFederation(link, whole) ? t`Firewall Rules to Block ${endsText(link)}` : "";
-  });
+  const { whole, pool } = $derived(dashboard);
 </script>
 
-{#if label !== "" && dashboard.pool.isLive}<Button {label} {look} onclick={() => onrules(link)} />{/if}
+{#if pool.isLive && link.kind === "merge"}
+  <Button
+    label={offersRules(link.to.view, link.finding) ? t`Firewall Rules` : t`How to Separate`}
+    {look}
+    onclick={() => onrules(link)}
+  />
+{:else if pool.isLive && whole !== undefined && isFederation(link, whole)}
+  <MoreMenu
+    label={t`More actions for this link`}
+    actions={[{ label: t`Firewall Rules to Block ${endsText(link)}`, run: () => onrules(link) }]}
+  />
+{/if}

@@ -58,7 +58,7 @@
     </ul>
   {/if}
   <Problems {problems} isBrief />
-  <p class="offers-row">
+  <div class="offers-row">
     {#if canPing(view) && liveAmong(problems).length === 0}
       <Button
         label={t`Check Pool Health…`}
@@ -68,7 +68,7 @@
       />
     {/if}
     {@render action()}
-  </p>
+  </div>
 {/snippet}
 
 <div class="selected" bind:this={panel}>

@@ -4,7 +4,7 @@ import { mayBeOnePool } from "../../engine/view/meant.ts";
 import { isOver } from "../../engine/view/poolFacts.ts";
 import { edgeOfFinding, offersRules, type RunbookView } from "../../engine/view/remediation.ts";
 import { isCompared } from "../../engine/view/report/places.ts";
-import { idsWith, stateCode, type FindingRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
+import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import type { Message } from "../l10n.ts";
 
@@ -59,17 +59,6 @@ function ofOther(view: PoolView, finding: FindingRow, { isObserved }: Situation)
   const members = finding.members.length > 0 && "members";
   // More pings can confirm a cause. Once it is certain, looking at the members is the better next step.
   return finding.certainty === "certain" ? [members, "timeline", check] : [check, members, "timeline"];
-}
-
-/** A force-leave works only in the member's own pool. */
-export function failedByPool(whole: WholeCluster): { pool: string; members: MemberId[] }[] {
-  const failed = idsWith(whole.view, whole.view.columns.state, stateCode("failed")).map((row) =>
-    whole.placeOf(row),
-  );
-  return whole.pools.flatMap(({ view }) => {
-    const members = failed.filter((place) => place.view === view).map(({ id }) => id);
-    return members.length === 0 ? [] : { pool: view.info.id, members };
-  });
 }
 
 export function canPing({ info }: PoolView): boolean {

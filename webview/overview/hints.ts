@@ -5,7 +5,7 @@ import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { groupsOf, hasLeft } from "./groups.ts";
 
-export function pageHints(whole: WholeCluster): Hints {
+export function pageHints(whole: WholeCluster, mayOpenPorts = false): Hints {
   const [toSettle = t`Open a grey check to see what is missing.`] = connectionNotes(whole);
   return {
     leader: t`this needs an answer from a server, on its RPC port or through an agent's API`,
@@ -13,6 +13,8 @@ export function pageHints(whole: WholeCluster): Hints {
     network: t`a health check pings the members, to find blocked ports and links`,
     toSettle: [{ text: toSettle }],
     toWait: [{ text: t`If it lasts, read the logs of those agents.` }],
+    // The page has a button in place of the command.
+    openPorts: mayOpenPorts ? "" : undefined,
     sides: sideNames(whole),
   };
 }

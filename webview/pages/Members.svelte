@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The Members page: who is in the pool, and what is odd about them? */
   import { MediaQuery } from "svelte/reactivity";
+  import { suspectedMerge } from "../../engine/view/report/report.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
@@ -8,6 +9,7 @@
   import { t } from "../l10n.ts";
   import { FIRST_COLUMNS, TABLE_COLUMNS, type ColumnKey } from "../members/columns.ts";
   import MemberDetails from "../members/MemberDetails.svelte";
+  import { toChosen } from "../members/memberMenu.ts";
   import MemberTable from "../members/MemberTable.svelte";
   import { shownIds, sortedBy, sortIds, type Sort } from "../members/order.ts";
   import Toolbar from "../members/Toolbar.svelte";
@@ -34,7 +36,7 @@
   const ids = $derived(sortIds(view, shown, sorts, dashboard.named));
   const selected = $derived([...selection.ids]);
   const places = $derived(selected.map((id) => dashboard.whole?.placeOf(id) ?? { view, id }));
-  /** The pool of the selected members. Commands are for one pool, so there are none for members of several. */
+  /** The pool of the selected members. Rules and scripts are for one pool, so there are none for members of several. */
   const source = $derived(
     places.every((place) => place.view === places[0]?.view) ? places[0]?.view : undefined,
   );
@@ -88,10 +90,15 @@
         />
       {/if}
     {/if}
-    {#if source !== undefined && !isRing}<ForceLeave
-        view={source}
-        members={places.map(({ id }) => id)}
-      />{/if}
+    {#if !isRing && places.length > 1 && suspectedMerge(dashboard.report) === undefined}
+      <Button
+        label={t`Force-Leave Commands`}
+        needsPool
+        onclick={() => dashboard.showSheet({ kind: "cleanUp", members: places.map(toChosen) })}
+      />
+    {:else if !isRing && source !== undefined}
+      <ForceLeave view={source} members={places.map(({ id }) => id)} />
+    {/if}
     <Button label={t`Clear Selection`} look="link" onclick={() => selection.clear()} />
   </div>
 {/if}

@@ -16,7 +16,7 @@
   import Findings from "../overview/Findings.svelte";
   import Legend from "../overview/Legend.svelte";
   import { kindOf } from "../overview/checkMarks.ts";
-  import { isFederation, KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
+  import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import NextStep from "../overview/NextStep.svelte";
   import { isOwn } from "../overview/open.ts";
   import OtherLines from "../overview/OtherLines.svelte";
@@ -24,7 +24,6 @@
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
   import RecentChanges from "../overview/RecentChanges.svelte";
-  import RulesButton from "../overview/RulesButton.svelte";
   import Selected from "../overview/Selected.svelte";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -37,9 +36,6 @@
   const picture = $derived(pictureOf(whole, report));
   const result = $derived(pool.isLive && dashboard.result?.of === "health" ? dashboard.result : undefined);
   const findings = $derived(otherFindings(report));
-  const [federation, ...otherFederations] = $derived(
-    picture.links.filter((link) => link.kind !== "merge" && isFederation(link, whole)),
-  );
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
@@ -87,15 +83,6 @@
           {#if picture.hidden > 0}<span class="quiet">
               {t`${picture.hidden} more groups aren't drawn. See Members.`}
             </span>{/if}
-          {#if federation !== undefined && otherFederations.length === 0}
-            <RulesButton link={federation} look="link" {onrules} />
-          {:else if federation !== undefined && pool.isLive}
-            <Button
-              label={t`Firewall Rules to Block a Link…`}
-              look="link"
-              onclick={() => dashboard.send("chooseRuleSides", { pool: federation.to.view.info.id })}
-            />
-          {/if}
           <Button
             label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
             look="link"

@@ -2,7 +2,7 @@
 import { parseFilter } from "../../engine/view/filter.ts";
 import { NO_REMEDIATION, type Remediation, type RunbookView } from "../../engine/view/remediation.ts";
 import type { MemberId } from "../../engine/view/view.ts";
-import type { RulesSubject } from "../protocol.ts";
+import type { RulesSubject, SheetSubject } from "../protocol.ts";
 import { keepState, keptState } from "../vscodeApi.ts";
 
 /** The filter that all pages share. */
@@ -100,6 +100,7 @@ export class RemedyState {
   current = $state.raw<Remediation>(NO_REMEDIATION);
   /** The sides whose firewall rules the Separate page previews. */
   rules = $state.raw<RulesSubject | undefined>();
+  sheet = $state.raw<SheetSubject | undefined>();
   private chosenId = $state(keptState().runbook ?? "");
 
   /** The chosen runbook, or else the newest; undefined if there is none. */

@@ -16,6 +16,7 @@ import {
   type PostedPush,
   type RequestName,
   type RulesSubject,
+  type SheetSubject,
   type ShownCluster,
   type ShownResult,
 } from "../protocol.ts";
@@ -84,7 +85,7 @@ class Dashboard {
     const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
     return makeReport(
       { cluster, pings: status?.pings, gaps: status?.gaps, background: status?.background },
-      cluster && pageHints(cluster),
+      cluster && pageHints(cluster, pool.isLive && this.remedy.current.isSeparating !== true),
     );
   });
   /** The report's findings, also those that are out of date. */
@@ -186,6 +187,10 @@ class Dashboard {
     this.goTo("separate", subject);
   }
 
+  showSheet(subject: SheetSubject): void {
+    this.remedy.sheet = subject;
+  }
+
   closeResult(): void {
     this.send("closeResult", {});
     this.result = undefined;
@@ -215,6 +220,7 @@ class Dashboard {
     if (push.kind === "detached" || (push.kind === "snapshot" && push.hasNewIds)) {
       this.selection.restore([]);
       remedy.rules = undefined;
+      remedy.sheet = undefined;
     }
     if (pool.view !== undefined && pool.isLive)
       this.announcer.handle(
@@ -235,6 +241,7 @@ class Dashboard {
     else if (push.kind === "federation") this.federation.handle(push);
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
+    else if (push.kind === "sheet") this.showSheet(push.sheet);
     else if (push.kind === "result") this.result = push.result;
     else if (push.kind === "selection") this.selection.restore(push.members);
     else if (push.kind === "select") {

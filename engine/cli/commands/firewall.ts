@@ -67,26 +67,10 @@ const ONLY_FOR_SIDES = [
 ];
 
 export function addCommand(program: Command): void {
-  kubeOptions(
-    apiOptions(rosterOptions(serverOptions(program.command("firewall")), "a folder of agent configs")),
-  )
+  const firewallCommand = allowOptions(program.command("firewall"));
+  kubeOptions(apiOptions(rosterOptions(serverOptions(firewallCommand), "a folder of agent configs")))
     .description("write firewall rules that open a cluster's ports, or separate two sides; applies none")
     .argument("[source...]", SAME_AS_FROM)
-    .addOption(
-      new Option(
-        "--allow",
-        "print the ports that the cluster needs; with --format, the rules that open them",
-      ).conflicts(ONLY_FOR_SIDES),
-    )
-    .addOption(
-      new Option(
-        "--allow-from <dc=ranges>",
-        "admit a datacenter from these IP ranges (default: its living members), or a failed member by its name; may be repeated",
-      )
-        .argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value])
-        .implies({ allow: true }),
-    )
-    .addOption(onePoolOption())
     .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .addOption(
@@ -135,6 +119,25 @@ export function addCommand(program: Command): void {
       const hasFormat = command.getOptionValueSource("firewallFormat") !== "default";
       process.exitCode = await runFirewall(await withSources(sources, given), hasFormat);
     });
+}
+
+function allowOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option(
+        "--allow",
+        "print the ports that the cluster needs; with --format, the rules that open them",
+      ).conflicts(ONLY_FOR_SIDES),
+    )
+    .addOption(
+      new Option(
+        "--allow-from <dc=ranges>",
+        "admit a datacenter from these IP ranges (default: its living members), or a failed member by its name; may be repeated",
+      )
+        .argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value])
+        .implies({ allow: true }),
+    )
+    .addOption(onePoolOption());
 }
 
 async function runFirewall({ a, b, allow, ...options }: GivenOptions, hasFormat: boolean): Promise<number> {

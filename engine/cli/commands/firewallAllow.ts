@@ -1,7 +1,7 @@
 /** `lanekeeper firewall --allow`: prints the ports that a cluster needs, and the rules that open them. */
 import { existsSync } from "node:fs";
 import { paragraph, script, table, title, warning, type Document } from "../../base/document.ts";
-import { either, t } from "../../base/message.ts";
+import { t } from "../../base/message.ts";
 import { fail, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
@@ -13,6 +13,7 @@ import { liveLayout } from "../../remediate/firewall/allow/liveLayout.ts";
 import { parseSources } from "../../remediate/firewall/allow/sources.ts";
 import { commentText } from "../../remediate/firewall/plainText.ts";
 import { ALLOW_FORMATS } from "../../view/commandSheet.ts";
+import { hasOpenRunbook } from "../input/openRunbook.ts";
 import { readCluster, type ClusterOptions } from "../input/readCluster.ts";
 import { sourcesOf } from "../input/rosterSource.ts";
 import { exitWith, terminalOf, warn, type CommandProblem } from "../terminal.ts";
@@ -25,11 +26,13 @@ export interface AllowOptions extends ClusterOptions {
   readonly output?: string;
 }
 
+const FORMATS = ALLOW_FORMATS.join("|");
+
 export async function firewallAllow(options: AllowOptions): Promise<number> {
   const { firewallFormat, output, allowFrom = [] } = options;
   const format = ALLOW_FORMATS.find((id) => id === firewallFormat);
   if (format === undefined && (firewallFormat ?? output) !== undefined)
-    return exitWith(2, t`--allow writes rules for a host's firewall. Use --format ${either(ALLOW_FORMATS)}.`);
+    return exitWith(2, t`--allow writes rules for a host's firewall. Use --format ${FORMATS}.`);
 
   const sources = parseSources(allowFrom);
   if (!sources.ok) return exitWith(2, `--allow-from: ${sources.error}`);
@@ -37,6 +40,9 @@ export async function firewallAllow(options: AllowOptions): Promise<number> {
   if (!layout.ok) return exitWith(layout.error.code, layout.error.text);
   const sheet = allowSheet(layout.value, sources.value, format);
   if (!sheet.ok) return exitWith(2, sheet.error);
+
+  if (await hasOpenRunbook())
+    warn(t`./unmix has an open runbook. If it is about this cluster, finish it before you open ports.`);
 
   const { groups } = sheet.value;
   if (output !== undefined) {
@@ -48,7 +54,11 @@ export async function firewallAllow(options: AllowOptions): Promise<number> {
 
   const document = [
     ...documentOf({ ...sheet.value, groups: output === undefined ? groups : [] }),
-    paragraph(format === undefined ? t`For the rules, add --format ${either(ALLOW_FORMATS)}.` : ""),
+    paragraph(
+      format === undefined
+        ? t`For the rules, add --format ${FORMATS}.`
+        : t`For another firewall, use --format ${FORMATS}.`,
+    ),
   ];
   process.stdout.write(toTerminal(document, terminalOf(process.stdout)));
   return 0;

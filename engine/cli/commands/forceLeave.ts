@@ -1,5 +1,5 @@
 /**
- * `lanekeeper force-leave`: prints the command for one member, or a script for each side.
+ * `lanekeeper force-leave`: prints the command for one member or for each failed client, or a script for each side.
  * Exit codes: 0 written, 1 no member may be removed, 2 wrong use.
  */
 import { existsSync } from "node:fs";
@@ -33,7 +33,14 @@ import {
 } from "../input/rosterSource.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
-import { apiOptions, bothSidesOptions, SAME_AS_FROM } from "../options.ts";
+import {
+  apiOptions,
+  askServersOption,
+  bothSidesOptions,
+  cidrOption,
+  onePoolOption,
+  SAME_AS_FROM,
+} from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
 import { forceLeaveMember } from "./forceLeaveMember.ts";
 
@@ -43,6 +50,7 @@ export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
   readonly a?: string;
   readonly b?: string;
   readonly assign: readonly string[];
+  readonly failed?: boolean;
   readonly filter?: string;
   readonly style?: string;
   readonly output?: string;
@@ -53,10 +61,22 @@ export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
 export function addCommand(program: Command): void {
   apiOptions(bothSidesOptions(program.command("force-leave")))
     .description(
-      "print the command that removes a failed member, or a script for each of two sides; runs none",
+      "print the commands that remove failed members, or a script for each of two sides; runs none",
     )
-    .argument("[name]", "the failed member; leave it out with --a and --b, or --filter")
+    .argument("[name]", "the failed member; leave it out with --failed, --a and --b, or --filter")
     .argument("[source...]", SAME_AS_FROM)
+    .addOption(
+      new Option("--failed", "print one command for each failed client, by datacenter").conflicts([
+        "a",
+        "b",
+        "filter",
+        "style",
+        "output",
+      ]),
+    )
+    .addOption(cidrOption("with --failed and a gossip address: IP ranges of members that may be asked too"))
+    .addOption(askServersOption())
+    .addOption(onePoolOption())
     .option("--a <side>", "side A: a datacenter, IP ranges, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .option(
@@ -77,21 +97,37 @@ export function addCommand(program: Command): void {
 }
 
 async function runForceLeave(words: readonly string[], given: ForceLeaveOptions): Promise<number> {
+  if (given.failed === true) return cleanUp(words, given);
+
+  // Only --failed needs to know the servers, to tell them from clients.
+  const { askServers: _askServers, ...options } = given;
   const isScript = (given.a ?? given.b ?? given.filter) !== undefined;
   const [name, ...sources] = words;
-  if (isScript) return forceLeave(await withSources(words, given));
-  // After `force-leave n1 n2`, n2 must not be looked up as a host.
-  if (name === undefined || !sources.every((source) => /:|^-$/.test(source) || existsSync(source)))
+  if (isScript) return forceLeave(await withSources(words, options));
+  if (name === undefined || !sources.every(isSource))
     return exitWith(
       2,
-      `name one member, and then a URL, HOST:PORT or an existing file: ${FOR_ONE}. For more members, use --filter state:failed, or --a and --b`,
+      `name one member, and then a URL, HOST:PORT or an existing file: ${FOR_ONE}. For more members, use --failed, or --a and --b`,
     );
   if ((given.output ?? given.style) !== undefined)
     return exitWith(
       2,
       `--output and --format are for scripts. Leave them out, or use --filter ${quoteIfNeeded(name)}`,
     );
-  return forceLeaveMember(name, await withSources(sources, given));
+  return forceLeaveMember(name, await withSources(sources, options));
+}
+
+async function cleanUp(words: readonly string[], given: ForceLeaveOptions): Promise<number> {
+  if (!words.every(isSource))
+    return exitWith(2, `--failed takes a URL or HOST:PORT, and no names. For one member, use ${FOR_ONE}`);
+
+  const { forceLeaveFailed } = await import("./forceLeaveFailed.ts");
+  return forceLeaveFailed(await withSources(words, given));
+}
+
+/** After `force-leave n1 n2`, n2 must not be looked up as a host. */
+function isSource(word: string): boolean {
+  return /:|^-$/.test(word) || existsSync(word);
 }
 
 const FOR_ONE = "`lanekeeper force-leave NAME [SOURCE]`";

@@ -3,7 +3,6 @@ import { t } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { RING_WAY } from "../../diagnose/steps/steps.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
@@ -12,6 +11,7 @@ import { PoolWords } from "../input/accessArguments.ts";
 import { readRoster, sourcesOf, type RosterOptions, type RosterSource } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
+import { printForget } from "./forgetInstance.ts";
 
 /** A member, with the list that has it and the options that read that list. */
 interface Listed {
@@ -21,10 +21,10 @@ interface Listed {
 }
 
 export async function forceLeaveMember(name: string, options: RosterOptions): Promise<number> {
-  const source = await readRoster(options);
+  const source = await readRoster({ ...options, takesRingPage: true });
   if (!source.ok) return exitWith(2, source.error);
   const { roster } = source.value;
-  if (roster.kind === "ring") return exitWith(1, RING_WAY);
+  if (roster.kind === "ring") return printForget(source.value, name);
 
   const own = listedIn(source.value, options);
   const hasName = ({ member }: Listed): boolean => member.name === name;
@@ -112,7 +112,7 @@ function notFailedText(member: RosterMember, failed: string): string {
     const left = t`${name} has already left, and needs no force-leave. It can still rejoin when it starts.`;
     return isServer(member)
       ? t`${left} If it had joined by mistake, it may have changed or copied Raft's data. A runbook checks that: \`${plan}\``
-      : t`${left} To prevent that, remove its join and set its data folder aside, or rotate the gossip key.`;
+      : t`${left} To prevent that, remove its join and set its data folder aside, or rotate the gossip key. To erase its name from the list at once, force-leave it with \`-prune\`.`;
   }
 
   const runs = t`${name} is ${state}, not failed, and a member that runs comes back at once.`;

@@ -19,6 +19,7 @@ import type { Hints } from "../../view/report/inputs.ts";
 interface Access extends ApiFlags {
   readonly keyFile?: string;
   readonly label?: string;
+  readonly onePool?: boolean;
   readonly via?: string | undefined;
 }
 
@@ -44,7 +45,12 @@ export class PoolWords {
   private readonly place: string | undefined;
   private readonly access: PoolAccess;
 
-  constructor(pool: string | undefined, access: PoolAccess) {
+  /** `others`: the further addresses that the user gave for the same cluster. */
+  constructor(
+    pool: string | undefined,
+    access: PoolAccess,
+    private readonly others: readonly string[] = [],
+  ) {
     const api = apiOf(pool);
     this.place = api === undefined ? pool : undefined;
     this.access = { ...access, ...api };
@@ -122,9 +128,10 @@ export class PoolWords {
         ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
         : view && this.howToPing(view),
       source: isInKubernetes ? "URL" : source,
-      leaveAll: isInKubernetes
+      leaveAll: isInKubernetes ? undefined : `lanekeeper force-leave --failed ${this.wholeCluster()}`,
+      openPorts: isInKubernetes
         ? undefined
-        : `lanekeeper force-leave --filter state:failed ${this.reading(view)}`,
+        : `lanekeeper firewall --allow ${this.wholeCluster()} --format nftables`,
     };
   }
 
@@ -132,6 +139,21 @@ export class PoolWords {
   separating([a = "", b = ""]: readonly string[], view?: PoolView, more: readonly string[] = []): string {
     const sides = `--a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}`;
     return joined("lanekeeper unmix plan", this.planning(view), sides, ...more, "-o unmix");
+  }
+
+  /** For commands that read the cluster in every way that the user gave. */
+  private wholeCluster(): string {
+    const { place, others, access } = this;
+    const addresses = [place ?? [], others]
+      .flat()
+      .map((address) => quoteIfNeeded(apiOf(address) ? withoutLogin(address) : address));
+    return joined(
+      ...addresses,
+      wordsOf({ ...API, ...GOSSIP, onePool: "--one-pool" }, access),
+      this.poolType,
+      access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "",
+      access.askServers === false ? "--no-ask-servers" : "",
+    );
   }
 
   private howToPing(view: PoolView): string {

@@ -29,7 +29,7 @@ function layoutOf(fleet: Fleet, sources: AllowedSources, product?: GossipProduct
 
   const byDatacenter = groupByDatacenter(agents, sources);
   const names = [...byDatacenter.keys()];
-  const obstacle = whyNotOneCluster(agents) ?? askForRanges(names, sources);
+  const obstacle = whyNotOneCluster(agents) ?? askForRanges(names, sources, first.product);
   if (obstacle !== undefined) return fail(obstacle);
 
   const areFederated = (a: string, b: string): boolean =>
@@ -83,13 +83,18 @@ function groupByDatacenter(agents: readonly Agent[], { ranges }: AllowedSources)
 }
 
 /** Configs rarely list every host, and a join address may be another cluster's. */
-function askForRanges(names: readonly string[], { ranges, members }: AllowedSources): string | undefined {
+function askForRanges(
+  names: readonly string[],
+  { ranges, members }: AllowedSources,
+  product: GossipProduct,
+): string | undefined {
   if (members.length > 0)
     return t`${listed(members)} ${members.length}{isn't an IP range|aren't IP ranges}. Only a live cluster's members can be named.`;
 
   const missing = ranges.has("") ? [] : names.filter((name) => !ranges.has(name));
+  const unnamed = hasRaft(product) ? "DC=RANGE" : "RANGE";
   const flags = missing.map(
-    (name) => `--allow-from ${quoteIfNeeded(name === "" ? "RANGE" : `${name}=RANGE`)}`,
+    (name) => `--allow-from ${quoteIfNeeded(name === "" ? unnamed : `${name}=RANGE`)}`,
   );
   return missing.length === 0
     ? undefined
@@ -128,7 +133,8 @@ function mayFederate(fleet: Fleet, some: readonly Agent[] = [], others: readonly
       (join) => join.list === federationListOf(agent.product) && fleet.ownersOf(join, agent).length === 0,
     );
 
-  const [lanes, otherLanes] = [lanesOf(some), lanesOf(others)];
+  const lanes = lanesOf(some);
+  const otherLanes = lanesOf(others);
   if (lanes.length === 0 || otherLanes.length === 0 || [...some, ...others].some(joinsUnknownHost))
     return true;
   return lanes.some((lane) => otherLanes.some((other) => fleet.federates(lane, other)));

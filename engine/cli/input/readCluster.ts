@@ -4,9 +4,11 @@ import { listed, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { parseClusterAccess } from "../../io/network/clusterAccess.ts";
 import { makeReport } from "../../judge/makeReport.ts";
+import { asOnePool } from "../../view/meant.ts";
 import type { Report } from "../../view/report/report.ts";
-import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
 import { problemText } from "../terminal.ts";
+import { listsOfMembers } from "./memberLists.ts";
 import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
@@ -19,8 +21,11 @@ export interface ReadCluster {
   readonly report: Report;
 }
 
-/** Fails unless every source answers, and all are of one cluster. */
-export async function readCluster(options: ClusterOptions): Promise<Result<ReadCluster, string>> {
+/** Fails unless every source answers, and all are of one cluster. `asksMembers` adds the lists of further members. */
+export async function readCluster(
+  options: ClusterOptions,
+  { asksMembers = false } = {},
+): Promise<Result<ReadCluster, string>> {
   const file = sourcesOf(options).find((source) => source === "-" || existsSync(source));
   if (file !== undefined)
     return fail(t`${file} isn't a live cluster. Give the URL or the gossip address of an agent.`);
@@ -46,7 +51,15 @@ export async function readCluster(options: ClusterOptions): Promise<Result<ReadC
         t`${listed(found.map(({ main }) => main.pool.name))} aren't shown to be one cluster. Give one at a time.`,
       );
 
-    return ok({ whole, report: makeReport({ ...readings }) });
+    const [own = { view: whole.own }, ...others] = whole.pools;
+    const more = asksMembers
+      ? await Promise.all(cluster.list().map((session) => listsOfMembers(session, whole)))
+      : [];
+    const all = new WholeCluster(own, [
+      ...others,
+      ...more.flat().map((view) => ({ view: options.onePool ? asOnePool(view) : view })),
+    ]);
+    return ok({ whole: all, report: makeReport({ ...readings, cluster: all }) });
   } finally {
     await cluster.end();
   }

@@ -50,6 +50,8 @@ export interface RosterOptions extends Partial<PoolAccess> {
   readonly from?: string | readonly string[];
   /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
   readonly poolType?: PoolType;
+  /** The pasted page of a ring will do, although it lists instances and no members. */
+  readonly takesRingPage?: boolean;
 }
 
 export interface SideOptions {
@@ -109,7 +111,10 @@ export async function readRoster(
 
   const evidence = read.value;
   const name = textOf(listed(sources.map(sourceName)));
-  const found = rosterOfEvidence(evidence, name, options.poolType);
+  const found =
+    options.takesRingPage === true && evidence.lists.some(({ ring }) => ring === "instances")
+      ? ({ roster: { name, kind: "ring", poolType: "lan", members: [], unread: [] }, lists: [] } as const)
+      : rosterOfEvidence(evidence, name, options.poolType);
   if (found === undefined) {
     const poolType = options.poolType === undefined ? "" : ` of the ${options.poolType.toUpperCase()} pool`;
     return fail(

@@ -2,6 +2,7 @@
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { hostOf } from "../../view/ring.ts";
+import { deadInstances } from "../evidence/deadInstances.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { installationOf, isOutOfRing, podName, type RingPage } from "../evidence/pods.ts";
@@ -23,19 +24,8 @@ export const ringInstances: Detector = {
 };
 
 /** Finds unhealthy instances without pod data: in stores read by gossip, and on pasted ring pages. */
-function withoutPods({ lists, stores }: Evidence): Detection[] {
-  const found = [
-    ...stores.flatMap(({ from, strays = [] }) =>
-      strays
-        .filter(({ isUnhealthy }) => isUnhealthy)
-        .map(({ key, id, ip }) => ({ id, ip, from: `${from}, ${key}` })),
-    ),
-    ...lists.flatMap(({ from, ring, members }) =>
-      members
-        .filter(({ state }) => ring === "instances" && state === "failed")
-        .map(({ name, ip }) => ({ id: name, ip, from })),
-    ),
-  ].sort((a, b) => (`${a.from}: ${a.id}` < `${b.from}: ${b.id}` ? -1 : 1));
+function withoutPods(evidence: Evidence): Detection[] {
+  const found = deadInstances(evidence);
   if (found.length === 0) return [];
 
   return [
@@ -46,6 +36,7 @@ function withoutPods({ lists, stores }: Evidence): Detection[] {
       certainty: "certain",
       sentence: msg`A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
       evidence: found.slice(0, EVIDENCE_MAX).map(({ id, ip, from }) => msg`${from}: ${id} ${ip}`),
+      instances: found,
     },
   ];
 }

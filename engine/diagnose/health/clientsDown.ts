@@ -2,6 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { isWave, NEWS_MS } from "../../view/background.ts";
+import { distinctDatacenters } from "../../view/subject.ts";
 import { clusterName, isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import type { Found } from "../model/detector.ts";
@@ -24,6 +25,8 @@ export function clientsDown(tally: Tally): Found[] {
       running: running + lost.length,
     };
 
+    // Gossip may have lost the tags of all that have failed.
+    const datacenters = distinctDatacenters(members.filter(isPresent).map(clusterName));
     const groups = [...[undated].filter(isLarge), ...wavesAmong(lost, running)];
     return groups.map((group, at): Found => {
       const names = sortedNames(group.failed);
@@ -33,6 +36,7 @@ export function clientsDown(tally: Tally): Found[] {
         certainty: "likely",
         about: at === 0 ? "" : (group.failed[0]?.name ?? ""),
         members: names,
+        ...(datacenters.length === 1 && { subject: { kind: "members", names, datacenters } }),
         sentence: group === undated ? msg`${count} It is unknown how long ago.` : count,
         evidence: [msg`The pool lists ${tally.names(names)} as failed.`],
         toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,

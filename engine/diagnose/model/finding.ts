@@ -17,6 +17,7 @@ import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { Brief } from "../../view/report/parts.ts";
 import { datacentersIn, type Subject } from "../../view/subject.ts";
 import type { RaftPeer } from "../../view/view.ts";
+import type { DeadInstance } from "../evidence/deadInstances.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
@@ -78,6 +79,8 @@ export interface Situation extends Facts {
   readonly deadPeer?: RaftPeer | undefined;
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
+  /** The unhealthy instances of rings whose pods are unknown. */
+  readonly instances?: readonly DeadInstance[];
 }
 
 /** A finding before its step is chosen. */

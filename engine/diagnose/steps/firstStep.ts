@@ -23,6 +23,20 @@ import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts
 const ROWS: Readonly<Record<FindingKind, KindRow<FirstStep>>> = KINDS;
 
 const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
+/** The steps that ask for a port between members to be opened. Those for a split don't count: it may be intended. */
+const OPENING: readonly FirstStep[] = [
+  "openUdp",
+  "openTcp",
+  "openRpc",
+  "openWanPort",
+  "checkUdpAtBothEnds",
+  "checkLink",
+  "checkWanLink",
+  "checkRoute",
+  "checkRpcPath",
+  "reachFollower",
+  "correctAddress",
+];
 const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
 
 /** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
@@ -47,15 +61,17 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
         ...candidate,
         step,
         firstStep: inFull(parts),
-        brief: briefOf(candidate, parts),
+        brief: briefOf(candidate, step, parts),
       };
     });
 }
 
-function briefOf({ members }: Candidate, parts: Parts): Brief {
+function briefOf({ members }: Candidate, step: FirstStep, parts: Parts): Brief {
   return {
     names: members.map(({ name, pod }) => pod ?? name).sort(compareNames),
+    failed: members.flatMap(({ name, state }) => (state === "failed" ? name : [])).sort(compareNames),
     step: inReport(parts),
+    mayBeBlocked: OPENING.includes(step),
   };
 }
 

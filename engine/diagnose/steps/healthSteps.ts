@@ -250,7 +250,7 @@ export const HEALTH_STEPS = {
     ),
     detail(msg`It answers this machine, so begin with what differs on that path.`),
   ],
-  checkThisMachine: msg`Check the firewall, VPN and routes between this machine and the pool.`,
+  checkThisMachine: msg`Check the firewall, VPN and routes between this machine and the pool. If the firewall admits only members, check from a member.`,
 } as const satisfies Readonly<Record<string, StepWords>>;
 
 /** With only gossip open again, a link between two other datacenters would look healthy from here. */

@@ -7,6 +7,7 @@ import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/commandWords.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
+import type { DeadInstance } from "../evidence/deadInstances.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { membersPath, type RingPage } from "../evidence/pods.ts";
@@ -252,12 +253,13 @@ export const FIRST = {
     say(msg`Don't change anything yet. Open the page ${membersPath(program)} of one member of each side.`),
     detail(msg`Check that it lists all members of its own cluster and no others.`),
   ],
-  forgetInstances: ({ program }) => [
+  forgetInstances: ({ program, instances = [] }) => [
     caution(msg`If such an instance is yours, start it again.`),
     say(
-      msg`Only if it is another cluster's or gone for good, forget it on its ring's page, such as ${ingestersPage(program)}:`,
-      term("curl -d forget=NAME http://MEMBER/PAGE"),
+      msg`Only if it is another cluster's or gone for good, forget it on its ring's page. Your port may differ:`,
+      ...[...new Set(instances.map(forgetLine))].slice(0, FORGET_LINES_MAX),
     ),
+    detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`),
   ],
   startPods: ({ members: [member] = [], page }) =>
     member === undefined
@@ -357,7 +359,17 @@ function forwardCommand(page: RingPage | undefined): string {
 function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
   const { isTls = false, pathPrefix = "" } = page?.pod.agent?.api ?? {};
   const url = `${isTls ? "-k https" : "http"}://127.0.0.1:${FORWARDED_PORT}${pathPrefix}${page?.path ?? "/PAGE"}`;
-  return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)} ${url}`;
+  return `${curlToForget(instance)} ${url}`;
+}
+
+const FORGET_LINES_MAX = 10;
+
+export function forgetLine({ id, url }: DeadInstance): string {
+  return `${curlToForget(id)} ${quoteIfNeeded(url)}`;
+}
+
+function curlToForget(instance: string): string {
+  return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)}`;
 }
 
 function ifTwoPools(situation: Situation): Parts {

@@ -4,6 +4,7 @@
  * (`windows.ts`). It works in batches, checks again before each name, and checks the result. Tokens come from
  * the environment, never from here.
  */
+import { chunks } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
 import type { RuleFile } from "../firewall/format.ts";
@@ -96,112 +97,166 @@ function nothingToDo({ refused }: LeaveSet): string[] {
   return [`echo ${shellWord(`lanekeeper: nothing to force-leave: ${why}`)} >&2`, "exit 1"];
 }
 
+/** What a reviewer wants to see comes first: the steps, with the names. The functions that they call follow. */
 function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string[] {
-  return [
-    ...(plan.isCleanUp ? [] : [`settle=\${LANEKEEPER_SETTLE:-${plan.settleSeconds}}`]),
-    `pause=\${LANEKEEPER_PAUSE:-${plan.pauseSeconds}}`,
-    `say() { printf 'lanekeeper: %s\\n' "$*" >&2; }`,
-    `refuse() { say "$*"; exit 1; }`,
-    ...styleFunctions(style, plan.poolType === "wan", plan.partition),
-    ...READING,
-    ...(plan.isCleanUp ? [] : forAll("all_out", set.targets, "failed | left | ''")),
-    ...forAll("none_failed", set.targets, "left | ''"),
-    ...forAll("all_shown", set.targets, "?*"),
-    // Checked before any force-leave, because a member that ACLs hide may still be alive here.
-    `culprit=${shellWord(set.targets[0]?.name ?? "")}; look`,
-    `all_shown || whole || refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it. No member was force-left. This needs $needs"`,
-    ...(plan.isCleanUp ? [canBroadcast(set)] : waiting(set, plan.poolType)),
-    ...LEAVING,
-    ...inBatches(set.targets, plan.batchSize).flatMap((batch, index) => [
-      ...(index === 0 ? [] : ['sleep "$pause"']),
-      ...batch.map(({ name, prune }) => `leave ${shellWord(name)}${prune ? " prune" : ""}`),
-    ]),
-    ...CHECKING,
+  const paragraphs = [
+    [
+      `pause=\${LANEKEEPER_PAUSE:-${plan.pauseSeconds}}`,
+      ...(plan.isCleanUp ? [] : [`settle=\${LANEKEEPER_SETTLE:-${plan.settleSeconds}}`]),
+    ].join("\n"),
+    mainFunction(plan, set),
+    "# --- The steps.",
+    CHECK_NOTHING_IS_HIDDEN,
+    ...(plan.isCleanUp ? [] : [waitUntilFailed(set, plan.poolType)]),
+    checkAgent(set, plan.isCleanUp ? "its pool" : "its own side"),
+    LEAVE,
+    CHECK_RESULT,
+    "# --- Reading the member list.",
+    allAre(set.targets),
+    READING,
+    "# --- Talking to you, and to the agent.",
+    MESSAGES,
+    styleFunctions(style, plan.poolType === "wan", plan.partition).join("\n"),
+    "main",
   ];
+  return paragraphs.flatMap((paragraph) => ["", paragraph]);
 }
 
-/**
- * `list` prints one "STATE NAME" per line. `look` keeps its output, so that many names need only one query.
- */
-const READING = [
-  'look() { listing=$(list); [ -n "$listing" ] || refuse "this agent does not answer, or shows no members; this needs $needs"; }',
-  "state_of() {",
-  '  printf \'%s\\n\' "$listing" | LANEKEEPER_NAME=$1 awk \'{ state = $1; sub(/^[^ ]+ /, ""); if ($0 == ENVIRON["LANEKEEPER_NAME"]) print state }\'',
-  "}",
-  `count() { printf '%s\\n' "$listing" | grep -c "^$1 "; }`,
-];
+function mainFunction({ isCleanUp, batchSize }: Omit<LeavePlan, "sets">, { targets }: LeaveSet): string {
+  const checks = ["check_nothing_is_hidden", ...(isCleanUp ? [] : ["wait_until_failed"]), "check_agent"];
+  const batches = inBatches(targets, batchSize).map((batch) =>
+    batch.map(({ name, prune }) => `leave ${shellWord(name)}${prune ? " prune" : ""}`).join("\n  "),
+  );
+  return `main() {
+  ${checks.join("\n  ")}
 
-/**
- * A shell function that fails if any target is in none of `states`, or is listed twice. It checks the name
- * that failed last time first.
- */
-function forAll(name: string, targets: readonly LeaveTarget[], states: string): string[] {
-  return [
-    `${name}() {`,
-    '  for each in "$culprit" \\',
-    ...targets.map(
-      (target, index) => `    ${shellWord(target.name)}${index === targets.length - 1 ? "" : " \\"}`,
-    ),
-    "  do",
-    `    case "$(state_of "$each")" in ${states}) ;; *) culprit=$each; return 1 ;; esac`,
-    "  done",
-    "}",
-  ];
+  ${batches.join('\n  sleep "$pause"\n  ')}
+
+  check_result
+}`;
 }
 
-/**
- * Waits until all targets have failed, and gives up if one stays alive too long. Then refuses an agent that
- * lists only itself, or any member as leaving: its force-leave exits with 0 but is not broadcast.
- */
-function waiting({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string[] {
+// The comments in the script have no quotes or brackets, because interactive zsh would read them as commands.
+
+const CHECK_NOTHING_IS_HIDDEN = `# A member that ACLs hide may still be alive.
+check_nothing_is_hidden() {
+  look
+  all_are is_shown || whole ||
+    refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it." \\
+      "No member was force-left. This needs $needs"
+}`;
+
+function waitUntilFailed({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string {
   const { toMs } = failureWindow(ownCount, otherCount, poolType);
   const limitMs = failureLimitMs(ownCount, otherCount, poolType);
   const quietMs = quietLimitMs(ownCount + otherCount, poolType);
-  const hole = "still answers here; gossip between the sides is not blocked everywhere";
 
-  return [
-    "calm=0; waited=0; still=0; gone=''; culprit=''",
-    "while :; do",
-    '  look; before=$gone; gone="$(count failed) failed, $(count left) left"',
-    '  if all_out; then [ "$calm" -lt "$settle" ] || break; calm=$((calm + 1)); still=0',
-    "  else",
-    '    calm=0; still=$((still + 1)); [ "$gone" = "$before" ] || still=0',
-    `    [ $((waited % 60)) -ne 0 ] || say "$gone, $culprit is not yet: after gossip is blocked, that takes up to ${waitText(toMs)} here"`,
-    `    [ "$still" -lt ${Math.ceil(quietMs / 1_000)} ] || refuse "gave up, because no further member failed for ${waitText(quietMs)}: $culprit ${hole}"`,
-    `    [ "$waited" -lt $((${Math.ceil(limitMs / 1_000)} + settle)) ] || refuse "gave up after ${waitText(limitMs)}: $culprit ${hole}"`,
-    "  fi",
-    "  waited=$((waited + 1)); sleep 1",
-    "done",
-    `[ "$(count alive)" -ge ${Math.min(2, ownCount)} ] || refuse 'this agent shows no other member of its own side as alive; choose another agent'`,
-    `[ "$(count leaving)" -eq 0 ] || refuse 'a member is leaving here, so nothing would be broadcast; on its node, join another member of its own side again, or choose another agent'`,
-  ];
+  return `# Waits until all names have failed and settled. Gives up if one stays alive too long.
+wait_until_failed() {
+  hole='still answers here; gossip between the sides is not blocked everywhere'
+  calm=0 waited=0 still=0 gone=''
+
+  while :; do
+    look
+    before=$gone
+    gone="$(count failed) failed, $(count left) left"
+
+    if all_are is_out; then
+      [ "$calm" -lt "$settle" ] || break
+      calm=$((calm + 1)) still=0
+    else
+      calm=0 still=$((still + 1))
+      [ "$gone" = "$before" ] || still=0
+      [ $((waited % 60)) -ne 0 ] ||
+        say "$gone, $culprit is not yet: after gossip is blocked, that takes up to ${waitText(toMs)} here"
+      [ "$still" -lt ${Math.ceil(quietMs / 1_000)} ] ||
+        refuse "gave up, because no further member failed for ${waitText(quietMs)}: $culprit $hole"
+      [ "$waited" -lt $((${Math.ceil(limitMs / 1_000)} + settle)) ] ||
+        refuse "gave up after ${waitText(limitMs)}: $culprit $hole"
+    fi
+
+    waited=$((waited + 1))
+    sleep 1
+  done
+}`;
 }
 
-function canBroadcast({ ownCount }: LeaveSet): string {
-  return `[ "$(count alive)" -ge ${Math.min(2, ownCount)} ] && [ "$(count leaving)" -eq 0 ] || refuse 'this agent is alone, or a member is leaving; choose another agent, or try again'`;
+function checkAgent({ ownCount }: LeaveSet, home: string): string {
+  return `# On an agent that is alone, or sees a member leaving, a force-leave passes but reaches no other agent.
+check_agent() {
+  [ "$(count alive)" -ge ${Math.min(2, ownCount)} ] ||
+    refuse 'this agent shows no other member of ${home} as alive; choose another agent'
+  [ "$(count leaving)" -eq 0 ] ||
+    refuse 'a member is leaving here, so nothing would be broadcast;' \\
+      'on its node, join another member of ${home} again, or choose another agent'
+}`;
 }
 
-const LEAVING = [
-  "failures=0",
-  "leave() {",
-  "  look",
-  '  case "$(state_of "$1")" in',
-  "    failed) ;;",
-  `    left) [ "\${2:-}" = prune ] || { say "left already: $1"; return 0; } ;;`,
-  `    '') say "not in this agent's list: $1"; return 0 ;;`,
-  '    *) say "REFUSED, it answers again: $1"; failures=$((failures + 1)); return 0 ;;',
-  "  esac",
-  '  if force_leave "$@"; then say "force-left: $1"; else say "did not work: $1; this needs $needs"; failures=$((failures + 1)); fi',
-  "}",
-];
+const LEAVE = `# Force-leaves one name, if it is still failed. Nothing else in this script changes the pool.
+leave() {
+  look
+  case "$(state_of "$1")" in
+    failed) ;;
+    left) [ "\${2:-}" = prune ] || { say "left already: $1"; return; } ;;
+    '') say "not in this agent's list: $1"; return ;;
+    *) complain "REFUSED, it answers again: $1"; return ;;
+  esac
 
-const CHECKING = [
-  '[ "$failures" -eq 0 ] || refuse "not all members left; fix the problems above, and run this again"',
-  "tries=0; look",
-  'while ! none_failed && [ "$tries" -lt 60 ]; do tries=$((tries + 1)); sleep 1; look; done',
-  'none_failed || refuse "not left here after 60 s: $culprit; run this again on this agent"',
-  "say 'all of them are left on this agent; now read all the others'",
-];
+  if force_leave "$@"; then
+    say "force-left: $1"
+  else
+    complain "did not work: $1; this needs $needs"
+  fi
+}`;
+
+const CHECK_RESULT = `check_result() {
+  [ "$failures" -eq 0 ] || refuse "not all members left; fix the problems above, and run this again"
+
+  tries=0
+  until look && all_are has_left; do
+    [ "$tries" -lt 60 ] || refuse "not left here after 60 s: $culprit; run this again on this agent"
+    tries=$((tries + 1))
+    sleep 1
+  done
+  say 'all of them are left on this agent; now read all the others'
+}`;
+
+function allAre(targets: readonly LeaveTarget[]): string {
+  const names = targets.map(({ name }) => shellWord(name));
+  return `# Tests the state of every name. One that fails becomes the culprit, and is tested first the next time.
+culprit=${names[0] ?? "''"}
+all_are() {
+  for each in "$culprit" \\
+    ${chunks(names, 4)
+      .map((row) => row.join(" "))
+      .join(" \\\n    ")}
+  do
+    "$1" "$(state_of "$each")" || { culprit=$each; return 1; }
+  done
+}`;
+}
+
+const READING = String.raw`is_shown() { [ -n "$1" ]; }
+has_left() { [ -z "$1" ] || [ "$1" = left ]; }
+is_out() { has_left "$1" || [ "$1" = failed ]; }
+
+# Asks the agent once for many names. Each line of the listing has a state and a name.
+look() {
+  listing=$(list)
+  [ -n "$listing" ] || refuse "this agent does not answer, or shows no members; this needs $needs"
+}
+
+state_of() {
+  printf '%s\n' "$listing" |
+    LANEKEEPER_NAME=$1 awk '{ state = $1; sub(/^[^ ]+ /, ""); if ($0 == ENVIRON["LANEKEEPER_NAME"]) print state }'
+}
+
+count() { printf '%s\n' "$listing" | grep -c "^$1 "; }`;
+
+const MESSAGES = String.raw`failures=0
+say() { printf 'lanekeeper: %s\n' "$*" >&2; }
+complain() { say "$*"; failures=$((failures + 1)); }
+refuse() { say "$*"; exit 1; }`;
 
 /** A name that is pruned gets a batch of its own. */
 function inBatches(targets: readonly LeaveTarget[], size: number): LeaveTarget[][] {

@@ -14,6 +14,7 @@ import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { knowsWanFlag, LEAVE_DEFAULTS } from "./forceLeave.ts";
 import { requestForceLeave, type LeaveSource } from "./leaveRequest.ts";
 import { forceLeaveLine } from "./leaveStyles.ts";
+import { agentsThatList } from "./listingAgents.ts";
 
 export interface OneLeave {
   readonly line: string;
@@ -76,14 +77,20 @@ function leaveMember(
   if (refused !== undefined)
     return refuse(t`${name} can't be force-left: ${refused.reason}. ${refused.advice}`);
 
-  // Other clusters may have a member of this name, so the advice names an agent of this one.
-  const alive = roster.members.filter(({ state, ip }) => state === "alive" && ip !== "");
-  const agent = alive.find(isServer) ?? alive[0];
-  const where =
-    agent === undefined ? t`a live agent of this pool` : t`${lineText(agent.name, 128)} (${agent.ip})`;
+  const where = whereToRun(source, id);
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
   const advice = t`${cost} If ${name} is gone for good, run this on ${where}:`.trimStart();
   return ok({ line: forceLeaveLine(plan, member.name), advice });
+}
+
+/** Other clusters may have a member of this name, so the advice names an agent of this one. */
+function whereToRun({ roster, view }: LeaveSource, id: MemberId): string {
+  const [lister] = view === undefined ? [] : agentsThatList({ view, id });
+  if (lister !== undefined) return lister;
+
+  const alive = roster.members.filter(({ state, ip }) => state === "alive" && ip !== "");
+  const agent = alive.find(isServer) ?? alive[0];
+  return agent === undefined ? t`a live agent of this pool` : t`${lineText(agent.name, 128)} (${agent.ip})`;
 }
 
 function inOwnDatacenter(roster: Roster, member: RosterMember): string {

@@ -6,7 +6,7 @@ import { opposingReporters } from "../../view/poolFacts.ts";
 import { forceLeaveObstacle } from "../../view/remediation.ts";
 import { hasProblem } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/view.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
+import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
 import type { ReportedList, Roster } from "../firewall/roster.ts";
 import {
   LEAVE_DEFAULTS,
@@ -40,7 +40,7 @@ export function requestForceLeave(
 ): LeaveAnswer {
   const split = splitMembers(roster.members, sides);
   const leaving = sides.rest === "b" ? split.a : split.b;
-  const isUnmerged = view !== undefined && !mayHaveSides(view);
+  const isUnmerged = view !== undefined && !mayHaveSides({ view });
   const plan = planForceLeave(
     roster,
     split,
@@ -66,8 +66,9 @@ export function requestForceLeave(
 }
 
 /** A guard also minds what the report leaves out, because it is out of date or has a wider cause. */
-function mayHaveSides(view: PoolView): boolean {
-  const { problems, notes } = makeReport({ cluster: new WholeCluster({ view }) });
+export function mayHaveSides(pool: ObservedPool): boolean {
+  const { view } = pool;
+  const { problems, notes } = makeReport({ cluster: new WholeCluster(pool) });
   return (
     hasProblem({ problems: [...problems, ...notes] }, "merge", "pastMerge", "question") ||
     opposingReporters(view, view.atMs) !== undefined

@@ -55,9 +55,7 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
         "# The token is read from CONSUL_HTTP_TOKEN or CONSUL_HTTP_TOKEN_FILE by consul itself.",
         CONSUL_NEEDS,
         `list() { consul members${pool} | awk 'NR > 1 { print $3, $1 }'; }`,
-        partition === ""
-          ? `whole() { [ -z "\${CONSUL_PARTITION:-}" ] && [ "$(consul info | awk '/^[a-z_]+:/ { part = $1 } part == "serf_${isWan ? "wan" : "lan"}:" && $1 == "members" { print $3 }')" = "$(count '[a-z]*')" ]; }`
-          : "whole() { false; }",
+        partition === "" ? wholeByCount(isWan) : "whole() { false; }",
         `force_leave() { consul force-leave${pool} \${2:+-prune} -- "$1"; }`,
       ];
     case "http":
@@ -77,6 +75,13 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
     default:
       return unreachable(style);
   }
+}
+
+function wholeByCount(isWan: boolean): string {
+  return `whole() {
+  size=$(consul info | awk '/^[a-z_]+:/ { part = $1 } part == "serf_${isWan ? "wan" : "lan"}:" && $1 == "members" { print $3 }')
+  [ -z "\${CONSUL_PARTITION:-}" ] && [ "$size" = "$(count '[a-z]*')" ]
+}`;
 }
 
 /**

@@ -87,6 +87,8 @@ export interface Hints {
   readonly onePool?: string;
   /** The command that removes all failed members. */
   readonly leaveAll?: string | undefined;
+  /** The command that writes the rules that open the cluster's ports. Without it, none are offered. */
+  readonly openPorts?: string | undefined;
   /** What to do if something couldn't be read. */
   readonly toSettle?: Step;
   /** What to do about trouble that may pass by itself. */

@@ -86,6 +86,8 @@ export interface StepPart {
   readonly source?: string;
   /** The failed clients may be force-left, but `commands` doesn't have them all. A page offers a button. */
   readonly offersForceLeave?: boolean;
+  /** Its command writes the rules that open ports, also to these failed members. A page has a button instead. */
+  readonly opensPortsFor?: readonly string[];
 }
 
 export function isUrgent({ caution }: StepPart): boolean {
@@ -95,5 +97,9 @@ export function isUrgent({ caution }: StepPart): boolean {
 /** A finding as a report has it. */
 export interface Brief {
   readonly names: readonly string[];
+  /** Those that are listed as failed. */
+  readonly failed?: readonly string[];
   readonly step: Step;
+  /** Its step asks for a port to be opened. */
+  readonly mayBeBlocked?: boolean;
 }

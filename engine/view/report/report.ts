@@ -142,6 +142,10 @@ export function suspectedMerge({
   );
 }
 
+export function suspectedSplit({ problems }: Pick<Report, "problems">): Problem | undefined {
+  return problems.find(({ kind, finding }) => (finding?.kind ?? kind) === "split");
+}
+
 export function problemsIn({ problems }: Report, datacenter: string): Problem[] {
   return problems.filter(({ subject }) => datacentersIn(subject).includes(datacenter));
 }

@@ -52,9 +52,20 @@ describe("what was clicked becomes two sides", () => {
     });
   });
 
-  it("selected rows: those of another pool are left out", () => {
+  it("a member's menu on the dashboard takes the selection only if that member is in it", () => {
+    const selected = [0, 2].map((member) => ({ poolId: "pool", member }));
+    expect(parseClick({ poolId: "pool", member: 2, selected })).toMatchObject({ members: [0, 2] });
+    expect(parseClick({ poolId: "pool", member: 1, selected })).toMatchObject({ members: [1] });
+  });
+
+  it("selected rows: those of another pool are kept apart", () => {
     const rows = [0, 1, 2].map((member) => ({ poolId: member === 1 ? "other" : poolId, member }));
-    expect(parseClick(rows[0], rows)).toEqual({ kind: "members", poolId, members: [0, 2] });
+    expect(parseClick(rows[0], rows)).toEqual({
+      kind: "members",
+      poolId,
+      members: [0, 2],
+      elsewhere: [rows[1]],
+    });
   });
 
   it("a pool by itself names no sides", () => {

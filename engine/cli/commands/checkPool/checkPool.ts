@@ -17,6 +17,7 @@ import {
 import type { Report } from "../../../view/report/report.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { checkCluster, type CheckedCluster, type CheckPoolOptions } from "../../input/checkCluster.ts";
+import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { usualApis, type UsualApi } from "../../input/poolArguments.ts";
 import { exitWith, streams, terminalOf, warn } from "../../terminal.ts";
 
@@ -76,12 +77,16 @@ async function printCheck(
 
 async function hintsOf(
   { run, readings }: CheckedCluster,
-  [address]: readonly string[],
+  [address, ...others]: readonly string[],
   options: CheckPoolOptions,
 ): Promise<Hints> {
-  const words = new PoolWords(address, options);
+  const words = new PoolWords(address, options, others);
   const apiView = readings.examined === undefined ? readings.cluster?.own : undefined;
-  const hints = { ...words.hints(apiView), onePool: `lanekeeper check-pool ${words.observing()} --one-pool` };
+  const hints = {
+    ...words.hints(apiView),
+    ...((await hasOpenRunbook()) && { openPorts: undefined }),
+    onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
+  };
   if (apiView === undefined)
     return { ...hints, ...pingHints(run), separate: run.sides && words.separating(run.sides) };
   if (apiView.findings.length === 0 && apiView.census?.question === undefined) return hints;

@@ -11,6 +11,9 @@ import { CAREFUL } from "../../../remediate/firewall/buildPolicy.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../../remediate/firewall/formats/index.ts";
 import { previewRules, requestedSides } from "../../../remediate/firewall/rulesView.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
+import { liveAllowSheet } from "../../../remediate/firewall/allow/allowSheet.ts";
+import { cleanUpSheet } from "../../../remediate/runbook/cleanUp.ts";
+import type { ReadCluster } from "../../input/readCluster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, Params, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
@@ -25,10 +28,16 @@ export interface PageHandlersOptions {
   readonly poolOf: (id?: string) => ShownPool;
   /** Those of the addresses that the user gave. The first that can answer a question does. */
   readonly readers: () => readonly PoolSource[];
+  readonly cluster: () => ReadCluster;
   readonly sendSnapshot: () => void;
 }
 
-export function pageHandlers({ poolOf, readers, sendSnapshot }: PageHandlersOptions): Handlers {
+export function pageHandlers({
+  poolOf,
+  readers,
+  cluster: read,
+  sendSnapshot,
+}: PageHandlersOptions): Handlers {
   const readerOf = (question: keyof PoolSource) => readers().find((reader) => question in reader);
   const runbook = (): Promise<never> => referToRunbook(poolOf());
 
@@ -46,14 +55,7 @@ export function pageHandlers({ poolOf, readers, sendSnapshot }: PageHandlersOpti
         },
       ),
     ...rulesHandlers(poolOf),
-    forceLeaveCommands: ({ pool, members }) => {
-      const filter = namesFilter(poolOf(pool).view, members);
-      return filter === undefined
-        ? refuse(
-            "No command can name exactly these members. Choose fewer, or run force-leave with --a and --b.",
-          )
-        : referToTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from(poolOf(pool))}`);
-    },
+    ...commandHandlers(poolOf, read),
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
     sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
@@ -101,6 +103,27 @@ function referToRecovery({ view, words }: ShownPool, datacenter: string): Promis
   const { kind, poolType } = view.info;
   const isThere = !isWanPool(kind, poolType) && ["", datacenter].includes(ownDatacenter(view));
   return referToTerminal(`peers-json ${isThere ? (words.hints().source ?? "") : urlPlaceholder(datacenter)}`);
+}
+
+function commandHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => ReadCluster) {
+  return {
+    forceLeaveCommands: ({ pool, members }) => {
+      const filter = namesFilter(poolOf(pool).view, members);
+      return filter === undefined
+        ? refuse(
+            "No command can name exactly these members. Choose fewer, or run force-leave with --a and --b.",
+          )
+        : referToTerminal(`force-leave --filter ${quoteIfNeeded(filter)} ${from(poolOf(pool))}`);
+    },
+    cleanUpCommands: ({ members }) => {
+      const { whole, report } = read();
+      return Promise.resolve(cleanUpSheet(whole, report, members));
+    },
+    allowRules: (asked) => {
+      const { whole, report } = read();
+      return Promise.resolve(liveAllowSheet(whole, report, asked));
+    },
+  } satisfies Partial<Handlers>;
 }
 
 function rulesHandlers(poolOf: PageHandlersOptions["poolOf"]) {

@@ -14,6 +14,7 @@ import { FederationFeed } from "../../../../webview/federationFeed.ts";
 import type { Push } from "../../../../webview/protocol.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
+import type { ReadCluster } from "../../input/readCluster.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { pageHandlers, type ShownPool } from "./pageHandlers.ts";
 import { servePages, type PageServer } from "./pageServer.ts";
@@ -46,6 +47,7 @@ export class PoolPages {
     const handlers = pageHandlers({
       poolOf: (id) => this.poolOf(id),
       readers: () => [main, ...cluster.named].flatMap(({ reader }) => reader ?? []),
+      cluster: () => this.readCluster(),
       sendSnapshot: () => this.sendSnapshot(),
     });
     const served = await servePages(port, (this.statuses()[0] ?? this.info).name, async (message) =>
@@ -75,6 +77,14 @@ export class PoolPages {
     const session = id === undefined ? this.main : this.sessionOf(id);
     assert(session?.view !== undefined, "this pool is no longer read");
     return { view: session.view, words: this.wordsFor(session) };
+  }
+
+  private readCluster(): ReadCluster {
+    const found = this.cluster.watch
+      .clusters()
+      .find(({ main, parts }) => [main, ...parts].includes(this.main));
+    assert(found?.whole !== undefined, "this cluster is no longer read");
+    return { whole: found.whole, report: makeReport(found.readings) };
   }
 
   private push(message: Push): void {

@@ -7,7 +7,7 @@
  * Invariant: a second run changes nothing.
  */
 import { formatCidr } from "../../../base/address.ts";
-import { msg, type Message } from "../../../base/message.ts";
+import { msg, term, type Message } from "../../../base/message.ts";
 import type { AllowFormat } from "../../../view/commandSheet.ts";
 import { familyOf } from "../cidrs.ts";
 import { fingerprint } from "../plainText.ts";
@@ -39,7 +39,7 @@ export const HOW_LONG_RULES_LAST: Readonly<Record<AllowFormat, Message>> = {
   nftables: msg`The rules last until a reload or reboot. To keep them, add them to the host's nftables.conf.`,
   iptables: msg`The rules last until a reload or reboot. To keep them, save them as you do the host's other rules.`,
   ufw: msg`ufw keeps the rules after a reboot. The undo also removes an equal rule that you had before.`,
-  firewalld: msg`The rules last until a reload or reboot. To keep them, run them again with \`--permanent\`.`,
+  firewalld: msg`The rules last until a reload or reboot. To keep them, run them again with ${term("`--permanent`")}.`,
 };
 
 export function acceptRules(

@@ -65,7 +65,12 @@ function tableRow({ to, datacenter, ports, protocols, from, fromWhom, why }: Ope
   return [
     hostsText(to, datacenter),
     `${ports.join(", ")} ${protocols.join("+").toUpperCase()}`,
-    `${fromWhom} (${textOf(series(from.map(formatCidr), 2))})`,
+    `${fromWhom} (${textOf(
+      series(
+        from.map((range) => formatCidr(range).replace(/(?<=\.\d+)\/32$|\/128$/, "")),
+        2,
+      ),
+    )})`,
     why,
   ];
 }

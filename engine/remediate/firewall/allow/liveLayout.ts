@@ -118,6 +118,9 @@ function aboutUnread({ pools, own }: WholeCluster, datacenters: readonly Datacen
 
   if (pools.every(({ view }) => view.info.poolType !== own.info.poolType || mayLackMembers(view)))
     warnings.push(t`Some members may be hidden, as by ACLs. Their addresses and ports are missing here.`);
+  const silent = pools.filter(({ isStale }) => isStale).map(({ view }) => view.info.name);
+  if (silent.length > 0)
+    warnings.push(t`There is no current list from ${listed(silent)}, so members may be missing here.`);
   if (!hasWanPool(rosterOfView(own).kind)) return warnings;
 
   if (

@@ -46,7 +46,7 @@ export function callersOf(
 ): Result<Caller[], string> {
   const names = datacenters.map(({ name }) => name);
   if (ranges.has("") && names.length > 1)
-    return fail(t`Say whose range it is, as in --allow-from DC=RANGE. The cluster has ${listed(names, 10)}.`);
+    return fail(t`Say whose range it is, as in ${CLI.allowFrom}. The cluster has ${listed(names, 10)}.`);
 
   // A pool without a name takes its ranges under any name.
   const isNameless = names.length === 1 && names[0] === "";
@@ -58,7 +58,7 @@ export function callersOf(
   const others = [...ranges].filter(([name]) => !isNameless && name !== "" && !names.includes(name));
   if (others.length > 0 && (!hasRaft(product) || known.some(({ hasGivenRanges }) => !hasGivenRanges)))
     return fail(
-      t`--allow-from names ${listed(others.map(([name]) => name))}, but the cluster has ${listed(names, 10)}.`,
+      t`You gave ranges for ${listed(others.map(([name]) => name))}, but the cluster has ${listed(names, 10)}.`,
     );
 
   return ok([

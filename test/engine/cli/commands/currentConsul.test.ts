@@ -72,7 +72,7 @@ describe("a secured Consul 1.21", () => {
         expect((await runInProcess("check-pool", url, ...flag)).status).toBe(code);
         if (level !== undefined) return;
         const { stdout } = await runInProcess("force-leave", "--filter", "state:failed", url);
-        expect(stdout).toMatch(/^leave '?cli/m);
+        expect(stdout).toMatch(/(?<=^ +)leave '?cli/m);
         expect(stdout).not.toMatch(/side|firewall/);
       });
     },

@@ -209,7 +209,7 @@ describe("lanekeeper force-leave", () => {
     ]);
     const script = readFileSync(path.join(output, "force-leave-a.sh"), "utf8");
     expect(script).toContain("consul force-leave");
-    expect(script.match(/^leave '.*'$/gm)).toEqual(["leave 'srv-9'", "leave 'odd'"]);
+    expect(script.match(/(?<=^ +)leave '.*'$/gm)).toEqual(["leave 'srv-9'", "leave 'odd'"]);
   });
 
   it("ends with 1 where nobody may be forced out", async () => {

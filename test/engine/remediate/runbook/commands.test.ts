@@ -131,7 +131,7 @@ describe("a force-leave", () => {
   it("names the members of the action and nobody else, and one agent to run it on", () => {
     const seen = { ...NOTHING, lists: [reading(1, "failed"), reading(2, "failed"), reading(5, "failed")] };
     const { files, where } = made(journalOf("pools"), action, seen);
-    expect(files[0]?.text.match(/^leave '.*$/gm)).toEqual(["leave 'edge-1'"]);
+    expect(files[0]?.text.match(/(?<=^ +)leave '.*$/gm)).toEqual(["leave 'edge-1'"]);
     expect(where).toContain("On ONE agent of dc1, web-1.");
     expect(where).toContain("there too: web-2");
   });
@@ -172,7 +172,7 @@ describe("a force-leave", () => {
       ...NOTHING,
       lists: [reading(1, "alive")],
     });
-    expect(files[0]?.text).not.toMatch(/^leave '/m);
+    expect(files[0]?.text).not.toMatch(/(?<=^ +)leave '/m);
     expect(lines).toEqual([]);
     expect(worded(notes).join(" ")).toContain("edge-1: it is still alive");
   });

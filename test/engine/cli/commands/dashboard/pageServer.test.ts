@@ -79,6 +79,7 @@ const wan = {
 const handlers = pageHandlers({
   poolOf: (id) => (id === "WAN" ? wan : { view, words }),
   readers: () => [],
+  cluster: () => expect.unreachable(),
   sendSnapshot: () => undefined,
 });
 

@@ -188,7 +188,7 @@ describe("unmix next", () => {
     expect(leaving).toContain("sh force-leave-a.sh");
     expect(leaving).toContain("sh force-leave-b.sh");
     const script = readFileSync(path.join(folder, "force-leave-a.sh"), "utf8");
-    expect(script.match(/^leave '.*$/gm)).toEqual(["leave 'srv-9'", "leave 'edge-1'"]);
+    expect(script.match(/(?<=^ +)leave '.*$/gm)).toEqual(["leave 'srv-9'", "leave 'edge-1'"]);
     pass(2_000);
     await next(lists("left"));
     pass(2_000);

@@ -349,7 +349,7 @@ describe.skipIf(process.platform !== "linux").each([
 
   it("resets no server that holds Raft's lock, although it has no socket here", () => {
     const moment = before("reset");
-    const line = `systemctl stop ${product}; flock $(find data -name raft.db | head -n 1) sh cure.sh reset b`;
+    const line = `systemctl stop ${product}; flock $(find data -path '*/raft/raft.db') sh cure.sh reset b`;
     expect(slip(moment, "b1", line)).toMatch(/^exit 1.*the agent still runs/);
   });
 

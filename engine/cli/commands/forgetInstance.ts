@@ -1,0 +1,46 @@
+/** What `lanekeeper force-leave` prints for a ring: the commands that forget its dead instances. */
+import { listed, t } from "../../base/message.ts";
+import { NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
+import { deadInstances } from "../../diagnose/evidence/deadInstances.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { forgetLine, RING_WAY } from "../../diagnose/steps/steps.ts";
+import { hostOf } from "../../view/ring.ts";
+import type { PoolView } from "../../view/view.ts";
+import { verbatim } from "../secretGuard.ts";
+import { exitWith, warn } from "../terminal.ts";
+
+interface RingSource {
+  readonly view: PoolView | undefined;
+  readonly evidence?: Evidence;
+}
+
+/** Without a name, it prints a command for each dead instance. */
+export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?: string): number {
+  const all = deadInstances(view === undefined ? evidence : evidenceOf(view));
+  if (all.length === 0) return exitWith(1, t`No unhealthy instance was seen in a ring. ${RING_WAY}`);
+
+  const wanted = all.filter(({ id }) => name === undefined || id === name || id === hostOf(name));
+  if (wanted.length === 0)
+    return exitWith(
+      1,
+      t`${name ?? ""} isn't listed as unhealthy. These are: ${listed([...new Set(all.map(({ id }) => id))], 10)}.`,
+    );
+
+  warn(
+    t`If an instance can come back, start it again: it may have data that was never flushed. If it is gone for good, run this, with your own HTTP port if that differs:`,
+  );
+  for (const line of new Set(wanted.map(forgetLine))) process.stdout.write(verbatim(`${line}\n`));
+  return 0;
+}
+
+function evidenceOf(view: PoolView): Pick<Evidence, "lists" | "stores"> {
+  return {
+    lists: [new ViewReader().list(view)],
+    stores: view.reporters.map(({ address, strays = [] }) => ({
+      from: address,
+      system: "",
+      keys: [],
+      strays,
+    })),
+  };
+}

@@ -1,0 +1,197 @@
+/** Cleaning up on an ordinary day: one force-leave for each failed client of a cluster, on an agent that lists it. */
+import { addTo, groupBy } from "../../base/collections.ts";
+import { listed, t } from "../../base/message.ts";
+import { hasForceLeave, hasRaft, hasWanPool } from "../../base/products.ts";
+import {
+  refusedSheet,
+  type ChosenMember,
+  type CommandGroup,
+  type CommandSheet,
+} from "../../view/commandSheet.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { isServer, shownDatacenter } from "../../view/datacenters.ts";
+import { isAboutHealth } from "../../view/findingKinds.ts";
+import { isActive } from "../../view/memberStates.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
+import { withListsSince } from "../../view/remediation.ts";
+import { rowsNamedBy } from "../../view/report/places.ts";
+import { suspectedMerge, suspectedSplit, type Problem, type Report } from "../../view/report/report.ts";
+import { roleOf } from "../../view/role.ts";
+import { isKnownClient } from "../../view/seen.ts";
+import { memberName, stateOf, type MemberId, type MemberState, type PoolView } from "../../view/view.ts";
+import { stateAt, type Place, type WholeCluster } from "../../view/wholeCluster.ts";
+import { lineText } from "../firewall/plainText.ts";
+import { rosterOfView } from "../firewall/roster.ts";
+import { partitionsOf } from "./forceLeave.ts";
+import { mayHaveSides } from "./leaveRequest.ts";
+import { forceLeaveLine } from "./leaveStyles.ts";
+import { agentsThatList } from "./listingAgents.ts";
+
+const NAMES_MAX = 20;
+
+/** Without `chosen`, it is about every member that some agent lists as failed. */
+export function cleanUpSheet(
+  whole: WholeCluster,
+  report: Report,
+  chosen?: readonly ChosenMember[],
+): CommandSheet {
+  const refusal = refusalOf(whole, report);
+  if (refusal !== undefined) return refusedSheet(refusal);
+
+  const rows = chosen === undefined ? failedRows(whole) : chosenRows(whole, chosen);
+  const troubles = troublesByRow(whole, report);
+  const byReason = groupBy(rows, (row) => whyLeftOut(row, whole, report, troubles.get(row)));
+  const removable = byReason.get(undefined) ?? [];
+
+  const warnings = [...byReason].flatMap(([reason, leftOut]) => {
+    const names = leftOut.map((row) => lineText(memberName(whole.view, row))).sort(compareNames);
+    return reason === undefined ? [] : t`Left out: ${listed(names, NAMES_MAX)}. ${reason}`;
+  });
+  const groups = [...groupBy(removable, (row) => shownDatacenter(whole.view, row))]
+    .sort(([a], [b]) => compareNames(a, b))
+    .flatMap(([datacenter, own]) => commandsIn(datacenter, own, whole));
+
+  const prune = t`They are then listed as left, which is harmless. Add \`-prune\` after \`force-leave\` only if a name must vanish at once, or is stuck at leaving.`;
+  return {
+    summary: summaryOf(removable.length, rows.length),
+    warnings,
+    groups,
+    notes: [
+      ...(groups.length > 0 ? [prune] : []),
+      ...(chosen === undefined ? aboutUnread(whole, report) : []),
+    ],
+  };
+}
+
+function summaryOf(removable: number, considered: number): string {
+  if (removable > 0)
+    return t`${removable}{1 failed member|# failed members} can be removed. ${removable}{If it is|For each that is} gone for good, run its command.`;
+  return considered > 0
+    ? t`None of these members gets a command.`
+    : t`No agent that was asked lists a failed member.`;
+}
+
+/** In a merge or a split, the failed members may be running on the other side. */
+function refusalOf({ pools }: WholeCluster, report: Report): string | undefined {
+  if (pools.every(({ isStale }) => isStale))
+    return t`No agent gives a current member list, so nothing is known to have failed.`;
+  if (!hasForceLeave(report.seen.kind))
+    return t`This pool has no force-leave. It forgets failed members by itself.`;
+
+  const division = suspectedMerge(report) ?? suspectedSplit(report);
+  const hasSides = pools.some((pool) => pool.view.info.poolType === "lan" && mayHaveSides(pool));
+  if (division === undefined && !hasSides) return undefined;
+
+  const why = division?.sentence ?? t`The pool may be merged or split.`;
+  return t`Don't force-leave any member yet. ${why} ${CLI.checkPool} shows what to do.`;
+}
+
+function failedRows(whole: WholeCluster): MemberId[] {
+  const isFailed = ({ view, id }: Place): boolean =>
+    stateAt({ view, id }) === "failed" ||
+    (stateAt({ view, id }) !== "left" &&
+      view.reporters.some(({ states }) => stateOf(states[id]) === "failed"));
+  return [...Array(whole.view.count).keys()].filter((row) => whole.placesOf(row).some(isFailed));
+}
+
+function chosenRows(whole: WholeCluster, chosen: readonly ChosenMember[]): MemberId[] {
+  const rows = chosen.flatMap(({ poolId, member: id }) => {
+    const view = whole.pools.find((pool) => pool.view.info.id === poolId)?.view;
+    return view === undefined || id >= view.count ? [] : (whole.rowOf({ view, id }) ?? []);
+  });
+  return [...new Set(rows)];
+}
+
+/** The findings that know more about a member than that it has failed, such as a wave of failures or a crash loop. */
+function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Map<MemberId, Problem> {
+  const troubles = [...explained, ...problems].filter(
+    ({ finding, subkind }) =>
+      finding !== undefined &&
+      subkind !== "leftovers" &&
+      (isAboutHealth(finding) || finding.kind === "nameConflict"),
+  );
+  return new Map(
+    troubles.flatMap((problem) => rowsNamedBy(problem, whole).map((row) => [row, problem] as const)),
+  );
+}
+
+function whyLeftOut(
+  row: MemberId,
+  whole: WholeCluster,
+  { seen }: Report,
+  trouble: Problem | undefined,
+): string | undefined {
+  const { view } = whole;
+  const places = whole.placesOf(row);
+  const states = places.filter((place) => isAnswering(place.view)).flatMap(currentStates);
+  if (states.some(isActive)) return t`A member that some agent still sees alive would come back at once.`;
+
+  const member = {
+    cluster: shownDatacenter(view, row),
+    isServer: places.some((place) => isServer(place.view, place.id)),
+    isClient: roleOf(view, row) === "client",
+  };
+  if (hasRaft(seen.kind) && member.isServer)
+    return t`Removing a server changes Raft, so use ${CLI.leaveOne} for one server at a time.`;
+  if (states.length > 0 && !states.includes("failed")) return t`A member that has left needs no force-leave.`;
+  if (listersOf(row, whole).length === 0) return t`No agent that lists them answers now.`;
+  if (hasRaft(seen.kind) && !isKnownClient(member, seen))
+    return t`Gossip has forgotten which are servers. Add the URL of an agent that lists them.`;
+
+  if (trouble !== undefined) return t`Settle this first: ${trouble.sentence}`;
+  if (/[\r\n]/.test(memberName(view, row))) return t`A name with a line break can't be copied safely.`;
+  return undefined;
+}
+
+/** What a pool and each of its agents say about a member, without the lists from before it went down. */
+function currentStates(place: Place): MemberState[] {
+  const lists = withListsSince(place.view, place.id).reporters.filter(({ problem }) => problem === undefined);
+  return [stateAt(place), ...lists.map(({ states }) => stateOf(states[place.id]))];
+}
+
+function listersOf(row: MemberId, whole: WholeCluster): string[] {
+  const places = whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view));
+  return [...new Set(places.flatMap(agentsThatList))];
+}
+
+/** Prefers the agents that list the most, so that the user logs in to few hosts. */
+function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeCluster): CommandGroup[] {
+  const byAgent = new Map<string, MemberId[]>();
+  for (const row of rows) for (const agent of listersOf(row, whole)) addTo(byAgent, agent, row);
+
+  const remaining = new Set(rows);
+  return [...byAgent]
+    .sort(([, some], [, others]) => others.length - some.length)
+    .flatMap(([agent, known]) => {
+      const places = known.filter((row) => remaining.delete(row)).map((row) => whole.placeOf(row));
+      if (places[0] === undefined) return [];
+
+      const roster = rosterOfView(places[0].view);
+      const [partition = ""] = partitionsOf(roster);
+      const names = places.map(({ view, id }) => memberName(view, id)).sort(compareNames);
+      return {
+        where: datacenter === "" ? t`On ${agent}` : t`In ${lineText(datacenter)}, on ${agent}`,
+        lines: names.map((name) => forceLeaveLine({ ...roster, partition }, name)),
+      };
+    });
+}
+
+function aboutUnread({ pools }: WholeCluster, { seen }: Report): string[] {
+  const lans = pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  const hasAskedClient = (view: PoolView): boolean =>
+    view.info.attach !== "api" &&
+    view.reporters.some(({ member }) => member !== undefined && !isServer(view, member));
+  const { withoutClients = [] } = seen;
+  const notes: string[] = [];
+
+  if (hasWanPool(seen.kind) && !lans.some(hasAskedClient))
+    notes.push(
+      t`Clients may remember more failed members, because a server forgets them when it restarts. To ask them, add a gossip address with ${CLI.memberRanges}.`,
+    );
+  if (withoutClients.length > 0)
+    notes.push(t`The clients of ${listed(withoutClients)} weren't read. Ask an agent there too.`);
+  if (lans.length > 0 && lans.every(mayLackMembers))
+    notes.push(t`ACLs may hide more members from this token.`);
+  return notes;
+}

@@ -1,0 +1,38 @@
+/** Where a force-leave works. Consul refuses a name that the agent doesn't list, and a restarted agent has forgotten the dead. */
+import { t } from "../../base/message.ts";
+import { isServer } from "../../view/datacenters.ts";
+import { isObserver } from "../../view/role.ts";
+import { idsWith, memberRow, stateCode, stateOf, type MemberId, type PoolView } from "../../view/view.ts";
+import { stateAt, type Place } from "../../view/wholeCluster.ts";
+import { isDown } from "../../view/memberStates.ts";
+import { lineText } from "../firewall/plainText.ts";
+
+/** The running agents that list this failed member, each as `fra-1 (10.1.0.4)`. Servers come first. */
+export function agentsThatList({ view, id }: Place): string[] {
+  const answering = view.reporters.filter(
+    ({ problem, answeredAtMs }) => problem === undefined && answeredAtMs > 0,
+  );
+  const lists = answering.filter(({ member }) => member === undefined || isAgent(view, member));
+
+  // A test cluster, or a Lanekeeper that has joined, has only its own list.
+  if (lists.length === 0) {
+    const agent = idsWith(view, view.columns.state, stateCode("alive")).find((each) => isAgent(view, each));
+    return agent === undefined ? [] : [agentText(view, agent)];
+  }
+
+  return lists
+    .filter(({ states }) => isDown(stateOf(states[id])))
+    .sort((a, b) => Number(isServer(view, b.member ?? -1)) - Number(isServer(view, a.member ?? -1)))
+    .map(({ member, address }) =>
+      member === undefined ? t`the agent at ${address}` : agentText(view, member),
+    );
+}
+
+function isAgent(view: PoolView, id: MemberId): boolean {
+  return stateAt({ view, id }) === "alive" && !isObserver(view, id);
+}
+
+function agentText(view: PoolView, id: MemberId): string {
+  const { name, ip } = memberRow(view, id);
+  return `${lineText(name, 128)} (${ip})`;
+}
