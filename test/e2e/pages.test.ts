@@ -176,7 +176,12 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
 
     await link.click();
     const details = page.getByRole("complementary", { name: "Details of fra ↔ sfo" });
-    await details.getByTitle("More actions for this link").waitFor();
+    await details.getByTitle("More actions for this link").click();
+    // Its left edge must not be cut off by the details.
+    await details
+      .getByRole("button", { name: "Firewall Rules to Block fra ↔ sfo" })
+      .click({ trial: true, position: { x: 2, y: 8 } });
+    await details.getByTitle("More actions for this link").click();
     expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Members", "Timeline"]);
     await look(page, "link");
   });
