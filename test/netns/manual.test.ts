@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { skip } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
 import { Terminals, terminalsObstacle } from "./terminals.ts";
 
 const DOCS = "extension/docs";
@@ -24,6 +24,8 @@ interface Scene {
 /** The slowest comes first. `prepare` says what each host has. */
 const SCENES: Readonly<Record<string, Scene>> = {
   [`${DOCS}/health.md`]: { host: "a2" },
+  [`${DOCS}/known-conditions.md`]: { host: "a5" },
+  [`${DOCS}/rolling-restart.md`]: { host: "a6" },
   "README.md": { host: "a1" },
   [`${DOCS}/separate-pools.md`]: { host: "a1" },
   [`${DOCS}/firewall.md`]: { host: "a1" },
@@ -70,7 +72,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("the prod
 
 async function prepare(terminals: Terminals): Promise<void> {
   await terminals.build(
-    ["a1", "a2", "a3", "a4", "b1"],
+    ["a1", "a2", "a3", "a4", "a5", "a6", "b1"],
     `"${process.execPath}" "${path.resolve("dist/lanekeeper.cjs")}"`,
   );
   terminals.copy("a4", "workspace/accident", ".");
@@ -83,11 +85,24 @@ async function prepare(terminals: Terminals): Promise<void> {
     terminals.startCluster("rt", "dc1=3+2,dc2=3+2"),
     terminals.startCluster("a1", "dc1=0+3,dc2=0+2 --product serf"),
     terminals.startCluster("a2", "dc1=3+1"),
+    terminals.startCluster("a5", "dc1=3+2"),
+    terminals.startCluster("a6", "dc1=3+1"),
   ]);
   await Promise.all([
     terminals.type("a1", "lanekeeper cluster join dc1-client-1 dc2-client-1"),
     terminals.type("a2", "lanekeeper cluster fault blockUdp dc1-client-1"),
+    killAndWait(terminals, "a5", "dc1-client-2"),
+    killAndWait(terminals, "a6", "dc1-server-3"),
   ]);
+}
+
+async function killAndWait(terminals: Terminals, host: string, member: string): Promise<void> {
+  await terminals.type(host, `lanekeeper cluster fault kill ${member}`);
+  await eventually(`${member} to fail`, async () =>
+    new RegExp(`^${member} +\\S+ +(failed|left)`, "m").test(
+      await terminals.type(host, "lanekeeper observe 127.77.1.1:8301 --once"),
+    ),
+  );
 }
 
 function timeless(text: string): string {
