@@ -2,10 +2,11 @@
 import { NEWS_MS } from "../view/background.ts";
 import { ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { countsServers, isAboutHealth, isMerge, kindRow } from "../view/findingKinds.ts";
-import { isIncomplete, isOver, mergedSides, seenForMs } from "../view/poolFacts.ts";
+import { isByGossip, isIncomplete, isOver, mergedSides, seenForMs } from "../view/poolFacts.ts";
 import { isCompared } from "../view/report/places.ts";
+import { isApiOf } from "../view/sameCluster.ts";
 import { distinctDatacenters, urlPlaceholder, type Subject } from "../view/subject.ts";
-import { memberName, shownName, type PoolView } from "../view/view.ts";
+import { memberName, shownName, type MemberId, type PoolView } from "../view/view.ts";
 import { stateAt, type PoolFinding, type WholeCluster } from "../view/wholeCluster.ts";
 import { isAbout, ofFinding, type Reason } from "./reason.ts";
 
@@ -77,9 +78,25 @@ function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   const { view, finding } = found;
   if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
   if (homePoolOf(found, cluster) !== undefined) return true;
+  if (finding.kind === "flapping" && hasGuestSeenIt(found, cluster)) return true;
   if (finding.members.length === 0) return cluster.isOutdated(view);
 
   return finding.members.every((id) =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive"),
   );
+}
+
+/**
+ * Whether a guest saw the same members come back as this API did. Only the guest learns why, such as a missing key, and
+ * so when that was repaired.
+ */
+function hasGuestSeenIt({ view, shown }: PoolFinding, cluster: WholeCluster): boolean {
+  const guest = cluster.pools.find(
+    (pool) => !pool.isStale && isByGossip(pool.view) && isApiOf(pool.view, view),
+  )?.view;
+  const sawReturn = (row: MemberId): boolean =>
+    cluster
+      .placesOf(row)
+      .some((place) => place.view === guest && Boolean(guest.columns.returnedAtMs[place.id]));
+  return view.info.attach === "api" && shown.members.length > 0 && shown.members.every(sawReturn);
 }

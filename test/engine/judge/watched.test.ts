@@ -330,3 +330,12 @@ it("gives three datacenters no OK until all links between them were pinged", () 
   };
   expect([0, 2, 3].map(statusWith)).toEqual(["unchecked", "unchecked", "ok"]);
 });
+
+it("leaves it to a guest to say whether a member flaps, if the guest saw it come back", () => {
+  const guest = poolOf("lan", { east: "east-s1 east-s2 east-c1" });
+  const api = withFinding(askedAt(EAST, "east-s1", "api"), "flapping", /c1/);
+  expect(findingsIn(reportOn(guest, api))).toHaveLength(1);
+
+  guest.columns.returnedAtMs[2] = guest.atMs - 50_000;
+  expect(findingsIn(reportOn(guest, api))).toEqual([]);
+});
