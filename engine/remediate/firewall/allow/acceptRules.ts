@@ -75,9 +75,10 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
     `tcp sport { ${calledPorts.join(", ")} } ct state established`,
   ];
   const inEachChain = (lines: readonly string[]): string[] => [
-    `nft list chains | awk '$1 == "table" { t = $2 " " $3 } $1 == "chain" { c = $2 } /filter hook input/ { print t, c }' |`,
+    `chains=$(nft list chains | awk '$1 == "table" { t = $2 " " $3 } $1 == "chain" { c = $2 } /filter hook input/ { print t, c }' |`,
     `  grep -Ev '^inet firewalld |^${ip} (filter|mangle|security) INPUT$' |`,
-    `  { grep -E '^(inet|${ip}) ' || echo 'This host has no input chain of its own. Use another format.' >&2; } |`,
+    `  grep -E '^(inet|${ip}) ') || { echo 'This host has no input chain of its own. Use another format.' >&2; false; }`,
+    'echo "$chains" | grep . |',
     "  while read -r chain; do",
     ...lines.map((line) => `    ${line}`),
     "  done",

@@ -60,6 +60,7 @@ export function liveLayout(
     ...aboutFailed(
       withoutRanges.flatMap(([, members]) => members),
       counted,
+      report.problems.flatMap(({ names }) => names),
     ),
   ];
   return ok({ product, datacenters, areFederated: () => true, warnings });
@@ -139,10 +140,18 @@ function aboutUnread({ pools, own }: WholeCluster, datacenters: readonly Datacen
   return warnings;
 }
 
-function aboutFailed(entries: readonly Entry[], counted: readonly Entry[]): string[] {
+/** `missed` are the members that the report has a problem with. */
+function aboutFailed(
+  entries: readonly Entry[],
+  counted: readonly Entry[],
+  missed: readonly string[],
+): string[] {
   const countedNames = new Set(counted.map(({ name }) => name));
   const addressed = new Set(entries.filter(({ ip }) => ip !== "").map(({ name }) => name));
-  const failed = [...new Set(entries.filter(({ state }) => state === "failed").map(({ name }) => name))];
+  // Autopilot lists a server that has crashed as left.
+  const hasFailed = ({ state, names }: Entry): boolean =>
+    state === "failed" || (state === "left" && names.some((name) => missed.includes(name)));
+  const failed = [...new Set(entries.filter(hasFailed).map(({ name }) => name))];
 
   const admitted = failed.filter((name) => countedNames.has(name));
   const leftOut = failed.filter((name) => !countedNames.has(name) && addressed.has(name));

@@ -3,7 +3,7 @@ import { makeReport } from "../../../../../engine/judge/makeReport.ts";
 import { liveAllowSheet } from "../../../../../engine/remediate/firewall/allow/allowSheet.ts";
 import { ALLOW_FORMATS, type AllowFormat } from "../../../../../engine/view/commandSheet.ts";
 import type { PoolView } from "../../../../../engine/view/view.ts";
-import { poolOf, withMerge } from "../../../../webview/overview/scenes.ts";
+import { poolOf, withFinding, withMerge } from "../../../../webview/overview/scenes.ts";
 import { wholeOf } from "../../../view/judged.ts";
 
 function sheetOf(view: PoolView, members: readonly string[] = [], format: AllowFormat = "ufw") {
@@ -23,6 +23,17 @@ it("admits the living members on their own port, and a failed one only by name",
 
   expect(sheetOf(EAST, ["east-c2"]).text).toContain("from 10.1.0.2/32");
   expect(sheetOf(EAST, ["east-c9"]).summary).toBe("No member is named east-c9.");
+});
+
+it("says that a crashed server isn't admitted, although Autopilot lists it as left", () => {
+  const view = withFinding(
+    poolOf("lan", { east: "east-s1 east-s2 east-s3:left east-c1:left" }),
+    "serversDown",
+    /s3/,
+  );
+  expect(sheetOf(view).warnings).toContainEqual(
+    expect.stringMatching(/^east-s3 has failed, and isn't admitted/),
+  );
 });
 
 it("refuses while a merge is suspected", () => {
