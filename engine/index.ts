@@ -74,7 +74,8 @@ export type { KeyringAnswer } from "./view/keyring.ts";
 
 export type * from "./view/cluster.ts";
 export { canPractice } from "./remediate/runbook/practiceCommands.ts";
-export { faultText, USUAL_TURNS } from "./view/cluster.ts";
+export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/cluster.ts";
+export { expectedOf, faultText } from "./view/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/sameCluster.ts";
 export { namedIn, testClusterOf } from "./observe/cluster/clusterFinder.ts";
 export { ClusterWatch, type ObservedCluster } from "./observe/cluster/clusterWatch.ts";
@@ -107,3 +108,4 @@ export type {
   WorkerCommand,
   WorkerReply,
 } from "./view/poolProtocol.ts";
+export { quoteIfNeeded } from "./base/shell.ts";

@@ -103,6 +103,9 @@ export const CLUSTER_COMMANDS = {
   fault: "lanekeeper.cluster.fault",
   clearFaults: "lanekeeper.cluster.clearFaults",
   attachAgent: "lanekeeper.cluster.attachAgent",
+  terminal: "lanekeeper.cluster.terminal",
+  agentLog: "lanekeeper.cluster.agentLog",
+  consulUi: "lanekeeper.cluster.consulUi",
 } as const;
 
 export const ALL_COMMANDS: readonly string[] = [
@@ -180,6 +183,7 @@ export const SETTINGS = {
   firewallIncludeServerRpc: "firewall.includeServerRpc",
   forceLeaveBatchSize: "forceLeave.batchSize",
   forceLeavePause: "forceLeave.pause",
+  consulPath: "testCluster.consulPath",
   testClusterRange: "testCluster.addressRange",
   recordingDirectory: "recording.directory",
   recordingRedact: "recording.redactByDefault",

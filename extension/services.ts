@@ -57,7 +57,7 @@ export function createServices(context: vscode.ExtensionContext) {
       open: own(new OpenRecordings(startThread)),
       startThread,
     },
-    clusters: own(new TestClusters(script("clusterWorker.mjs"), sessions)),
+    clusters: own(new TestClusters(script("clusterWorker.mjs"), sessions, workspaceState)),
     ruleSets: own(new RuleSets(workspaceState)),
     remediations: new Remediations(actions, own(new MergeCauses(sessions, runbooks, linting)), statuses),
   };

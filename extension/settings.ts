@@ -32,6 +32,7 @@ export function readSettings() {
     leaveBatchSize: wholeNumber(section.get(SETTINGS.forceLeaveBatchSize, 5), 1, 100),
     leavePauseSeconds: wholeNumber(section.get(SETTINGS.forceLeavePause, 10), 0, 3_600),
     isTraced: section.get<string>(SETTINGS.trace, "off") === "messages",
+    consulPath: section.get<string>(SETTINGS.consulPath) || undefined,
     testClusterRange: section.get(SETTINGS.testClusterRange, "127.77.0.0/16"),
     recording: {
       directory: section.get(SETTINGS.recordingDirectory, "").trim(),

@@ -25,6 +25,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.quietPools": t`pools without notifications`,
   "lanekeeper.meantPools": t`which datacenters are one pool`,
   "lanekeeper.stories": t`the last incidents`,
+  "lanekeeper.testClusters": t`test clusters`,
   "lanekeeper.runbooks": t`runbooks`,
   "lanekeeper.ruleSets": t`rule sets`,
   "lanekeeper.lastDialect": t`the firewall format that was chosen last`,

@@ -95,10 +95,7 @@ export type Push =
   | { readonly kind: "selection"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
 
-export type ShownCluster = Pick<
-  ClusterStatus,
-  "runs" | "state" | "speed" | "pools" | "faults" | "scenario"
-> & {
+export type ShownCluster = Pick<ClusterStatus, "runs" | "state" | "speed" | "faults" | "scenario"> & {
   /** Only for the demo. */
   readonly guide?: Guide | undefined;
 };
@@ -166,6 +163,10 @@ export type MemberCommand = (typeof MEMBER_COMMANDS)[number];
 const CLUSTER_ACTIONS = [
   "merge",
   "sicken",
+  "loseQuorum",
+  "terminal",
+  "agentLog",
+  "consulUi",
   "fault",
   "pause",
   "resume",
@@ -287,10 +288,12 @@ function sheetSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema
 function testClusterSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema<number>) {
   return {
     injectFault: v.strictObject({
-      kind: v.picklist(["kill", "pause", "partition"]),
+      kind: v.picklist(["kill", "pause", "leave", "partition"]),
       pool: v.exactOptional(shortText),
       member: index,
     }),
+    restartAgent: v.strictObject({ pool: shortText, member: index }),
+    openAgentLog: v.strictObject({ pool: shortText, member: index }),
     undoFault: v.strictObject({ id: index }),
     steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
     /** The button of the demo's step with this id. */

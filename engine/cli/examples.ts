@@ -71,9 +71,13 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "cluster start": [
     "lanekeeper cluster start --dc dc1=3+12,dc2=3+12",
     "lanekeeper cluster start --dc dc1=3+12 --simulate --seed 7",
+    "lanekeeper cluster start --real",
   ],
+  "cluster env": ['eval "$(lanekeeper cluster env)" && consul members'],
+  "cluster restart": ["lanekeeper cluster restart dc1-server-2"],
   "cluster fault": [
     "lanekeeper cluster fault kill dc1-client-3 --for 30s",
+    "lanekeeper cluster fault loseQuorum dc1",
     "lanekeeper cluster fault blockUdp dc1-client-3",
     "lanekeeper cluster fault partition dc1-client-3 --to dc1-client-5",
   ],

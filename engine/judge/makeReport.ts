@@ -12,7 +12,7 @@ import type { Check } from "../view/report/parts.ts";
 import type { Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
-import { isTest, type PoolView } from "../view/view.ts";
+import { isReadFromMemory, type PoolView } from "../view/view.ts";
 import { conditionsFor, setAside, stillOpen, withoutAccepted, type SetAside } from "./accepted.ts";
 import { acceptedLine, leftoversLine } from "./backgroundLines.ts";
 import { withoutDuplicates } from "./duplicates.ts";
@@ -32,6 +32,7 @@ import { withServers } from "./servers.ts";
 import { isCalm, rate } from "./severity.ts";
 import { shareFor } from "./shares.ts";
 import { gatherWatched } from "./watched.ts";
+import { forTestCluster, hintsFor } from "./testCluster.ts";
 
 export interface Readings extends LiveReadings {
   /** Pasted text, or pings of the cluster's own pool that have just ended. */
@@ -41,12 +42,19 @@ export interface Readings extends LiveReadings {
   readonly pings?: EarlierPings | undefined;
 }
 
-export function makeReport(readings: Readings, given: Hints = {}): Report {
+export function makeReport(readings: Readings, hints: Hints = {}): Report {
+  const testCluster = readings.cluster?.own.info.testCluster ?? readings.examined?.testCluster;
+  if (testCluster === undefined) return reportOn(readings, hints);
+  return forTestCluster(reportOn(readings, { ...hints, ...hintsFor(testCluster) }), testCluster);
+}
+
+function reportOn(readings: Readings, given: Hints): Report {
   const { cluster, examined, background = NO_BACKGROUND } = readings;
   const hints =
     cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: whyNoWan(cluster.own) } : given;
-  // A test cluster has no Raft.
-  const without = cluster !== undefined && isTest(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
+  // Built-in members have no Raft.
+  const without =
+    cluster !== undefined && isReadFromMemory(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
 
   const gathered = gather(readings);
   const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };

@@ -49,7 +49,7 @@ function stepOf({ step = [] }: Problem): Step {
   return step;
 }
 
-function withSource(part: StepPart, hints: Hints): StepPart {
+export function withSource(part: StepPart, hints: Hints): StepPart {
   const { needsSource, commands = [], source = hints.source ?? "" } = part;
   return needsSource && source !== ""
     ? { ...part, commands: commands.map((line) => msg`${line} ${source}`) }

@@ -2,10 +2,10 @@
  * A test cluster as plain data: its specification, the faults and commands that it can get, and its status.
  * Shared by command line, worker and extension; structured-clone safe.
  */
-import { unreachable } from "../base/assert.ts";
-import { listed, msg, type Message } from "../base/message.ts";
+import type { Message } from "../base/message.ts";
 import type { MemberProbe, ProbeAnswer, WorkerReply } from "./poolProtocol.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
+import type { RealAgents } from "./testClusterInfo.ts";
 
 export interface DatacenterSpec {
   readonly name: string;
@@ -15,13 +15,19 @@ export interface DatacenterSpec {
   readonly product?: "serf";
 }
 
+/** Consul refuses members of its other datacenters, so merges are practiced with this cluster. */
+export const SERF_CLUSTER = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
+
+/** The datacenters of real agents, unless the user asks for others. */
+export const REAL_DATACENTERS = ["dc1", "dc2"].map((name) => ({ name, servers: 3, clients: 1 }));
+
 export interface ClusterSpec {
   readonly name: string;
   /** Consul: one LAN pool per datacenter, and one WAN pool of all servers. Serf: one pool per datacenter. */
   readonly product: "consul" | "serf";
   readonly datacenters: readonly DatacenterSpec[];
-  /** Real UDP and TCP on loopback, or the same machines in virtual time. */
-  readonly runs: "sockets" | "simulated";
+  /** Built-in members on loopback, the same in virtual time, or processes of the user's own `consul`. */
+  readonly runs: "sockets" | "simulated" | "real";
   /** Seed of all random numbers in virtual time. */
   readonly seed: number;
   readonly isEncrypted: boolean;
@@ -37,13 +43,13 @@ export interface ClusterSpec {
 export type FaultTargets = readonly string[];
 
 /** The packets that a network fault affects: those from `from` to `to`, and back unless it is one-way. */
-interface Between {
+export interface Between {
   readonly from: FaultTargets;
   readonly to: FaultTargets;
   readonly isOneWay: boolean;
 }
 
-interface OnMembers {
+export interface OnMembers {
   readonly targets: FaultTargets;
 }
 
@@ -59,6 +65,8 @@ export type Fault =
   | ({ readonly kind: "clockSlow"; readonly rate: number } & OnMembers)
   /** Leaves gracefully; undone by rejoining. */
   | ({ readonly kind: "leave" } & OnMembers)
+  /** So many servers of each target datacenter are killed that the rest can't elect a leader. Real agents only. */
+  | ({ readonly kind: "loseQuorum" } & OnMembers)
   /** Restarted with a gossip key that nobody else has. */
   | ({ readonly kind: "wrongKey" } & OnMembers)
   /** An unknown member joins the LAN pool of each target. */
@@ -86,6 +94,14 @@ export type Fault =
 
 export type FaultKind = Fault["kind"];
 
+/** The faults that stop a member until it is brought back. Both kinds of cluster have them. */
+export const STOP_KINDS = ["kill", "pause", "leave"] as const;
+export type StopFault = Extract<Fault, { kind: (typeof STOP_KINDS)[number] }>;
+
+export function isStopFault(fault: Fault): fault is StopFault {
+  return STOP_KINDS.some((kind) => kind === fault.kind);
+}
+
 /** Default times that a member spends stopped and running. A flapping member stays down long enough to fail. */
 export const USUAL_TURNS = {
   slow: { stoppedMs: 3_000, runningMs: 500 },
@@ -102,6 +118,8 @@ export interface FaultRequest {
 export interface ActiveFault {
   readonly id: number;
   readonly text: string;
+  /** What the user should see now. */
+  readonly expected: string;
   /** ms since 1970, of the cluster's clock. */
   readonly sinceMs: number;
   readonly untilMs: number | undefined;
@@ -148,6 +166,8 @@ export interface ClusterStatus {
   readonly scenario: ScenarioStatus | undefined;
   /** Remarks for the user, such as that this machine has only one loopback address. */
   readonly notes: readonly string[];
+  /** Absent if the members are built in. */
+  readonly real?: RealAgents;
 }
 
 /** A command to a running cluster; each is answered by a `ClusterAnswer`. */
@@ -156,6 +176,8 @@ export type ClusterCommand =
   | { readonly kind: "fault"; readonly request: FaultRequest }
   | { readonly kind: "undo"; readonly id: number }
   | { readonly kind: "clearFaults" }
+  /** Starts members again, whether they run or were stopped. */
+  | { readonly kind: "restart"; readonly targets: FaultTargets }
   /** In virtual time only, like the five below. */
   | { readonly kind: "pause"; readonly isPaused: boolean }
   /** One protocol period. */
@@ -175,6 +197,8 @@ export type ClusterCommand =
   | { readonly kind: "table"; readonly agent: string }
   /** Joins one member over the LAN to a member of any pool, which can merge pools. It can't be undone. */
   | { readonly kind: "join"; readonly agent: string; readonly through: string }
+  /** Adds `SERF_CLUSTER` to a cluster that has no pool to merge with, and joins it through this member. */
+  | { readonly kind: "joinNewCluster"; readonly through: string }
   /** What `force-leave` does on that agent, in its LAN pool. */
   | {
       readonly kind: "forceLeave";
@@ -197,6 +221,7 @@ export type ClusterWorkerCommand =
       readonly spec: ClusterSpec;
       readonly scenario: string | undefined;
       readonly updatesPerSecondMax: number;
+      readonly consulPath?: string | undefined;
     }
   /** Asks for a whole snapshot of a pool. */
   | { readonly kind: "snapshot"; readonly pool: string }
@@ -225,78 +250,9 @@ export interface ScenarioChoice {
   readonly rules: readonly string[];
 }
 
-/** Describes a fault, the same on every surface: `dc1 is cut off from dc2`. */
-export function faultText(fault: Fault): Message {
-  return "targets" in fault ? memberFaultText(fault) : networkFaultText(fault);
-}
-
-function memberFaultText(fault: Extract<Fault, OnMembers>): Message {
-  const who = list(fault.targets);
-  const count = countOf(fault.targets);
-  switch (fault.kind) {
-    case "kill":
-      return msg`${who} ${count}{is|are} stopped`;
-    case "pause":
-      return msg`${who} ${count}{is|are} paused`;
-    case "leave":
-      return msg`${who} ${count}{leaves|leave} the pool`;
-    case "slow":
-      return msg`${who} ${count}{is|are} overloaded`;
-    case "clockSlow":
-      return msg`the clock of ${who} runs slow`;
-    case "wrongKey":
-      return msg`${who} ${count}{has|have} the wrong gossip key`;
-    case "rogueJoin":
-      return msg`a stray Serf agent joins ${who}`;
-    case "blockUdp":
-      return msg`UDP to ${who} is blocked`;
-    case "blockTcp":
-      return msg`TCP to ${who} is blocked`;
-    case "dropLarge":
-      return msg`packets over ${fault.bytesMax} bytes to and from ${who} are lost`;
-    case "flap":
-      return msg`${who} ${count}{keeps|keep} crashing and restarting`;
-    case "wrongAddress":
-      return msg`${who} ${count}{advertises|advertise} an unreachable address`;
-    case "duplicateName":
-      return msg`a second agent uses the name of ${who}`;
-    case "separate":
-      return msg`${who} ${count}{forms|form} a separate pool`;
-    default:
-      return unreachable(fault);
-  }
-}
-
-function networkFaultText(fault: Extract<Fault, Between>): Message {
-  const from = list(fault.from);
-  const to = list(fault.to);
-  const way = fault.isOneWay ? msg`from ${from} to ${to}` : msg`between ${from} and ${to}`;
-  switch (fault.kind) {
-    case "partition":
-      return fault.isOneWay
-        ? msg`all packets ${way} are lost`
-        : msg`${from} ${countOf(fault.from)}{is|are} cut off from ${to}`;
-    case "loss":
-      return msg`${percent(fault.probability)} of the packets ${way} are lost`;
-    case "delay":
-      return msg`packets ${way} are up to ${(fault.delayMs + fault.jitterMs) / 1_000} s late`;
-    case "duplicate":
-      return msg`${percent(fault.probability)} of the packets ${way} arrive twice`;
-    case "reorder":
-      return msg`${percent(fault.probability)} of the packets ${way} arrive out of order`;
-    default:
-      return unreachable(fault);
-  }
-}
-
-function list(targets: FaultTargets): Message {
-  return targets.includes("all") ? msg`all members` : listed(targets, 3);
-}
-
-function countOf(targets: FaultTargets): number {
-  return targets.includes("all") ? 2 : targets.length;
-}
-
-function percent(probability: number): string {
-  return `${Math.round(probability * 1_000) / 10} %`;
+/** The real agents that are neither stopped nor paused; undefined if there are none. */
+export function runningAgents({ real, agents }: ClusterStatus): RealAgents | undefined {
+  const names = agents.filter(({ state }) => state === "running").map(({ name }) => name);
+  if (real === undefined || names.length === 0) return undefined;
+  return { ...real, agents: real.agents.filter(({ name }) => names.includes(name)) };
 }

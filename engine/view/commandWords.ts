@@ -45,6 +45,9 @@ export const CLI = {
   ringOrNot: term("Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),
   ringRunbook: term("`lanekeeper unmix plan --ring`"),
   noRing: term(": run the same command with --no-ring"),
+  name: term(" with --name"),
+  undoFaults: term("`lanekeeper cluster undo --name {0}`"),
+  startReal: term("`lanekeeper cluster start --real`"),
 } as const;
 
 /** Fills in `{0}` and `{1}`. The editor's wording may use other values than the command line's. */
@@ -78,6 +81,8 @@ export function editorWords(): Bundle {
     [CLI.memberRanges.pattern]: t`the members' IP ranges included`,
     [CLI.leaveOne.pattern]: t`“Force-Leave Commands”`,
     [CLI.ringRunbook.pattern]: t`the runbook of “Separate Pools”`,
+    [CLI.undoFaults.pattern]: t`“Undo Fault”`,
+    [CLI.startReal.pattern]: t`“Start Test Cluster” with real Consul`,
     [CLI.runbook.pattern]: t`the runbook of “Separate Pools”`,
   };
 }

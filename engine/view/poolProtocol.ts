@@ -108,6 +108,7 @@ export interface AttachRequest {
   readonly kind: PoolKind;
   readonly poolType: PoolType;
   readonly environment: PoolInfo["environment"];
+  readonly testCluster?: PoolInfo["testCluster"];
   /** The one address that the user named; the host may be a host name. */
   readonly seed: { readonly host: string; readonly port: number };
   /** Its members are asked if `seed` is down. */

@@ -10,7 +10,7 @@ import { isGone } from "./memberStates.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
 import {
-  isTest,
+  isReadFromMemory,
   memberName,
   memberRow,
   stateOf,
@@ -332,7 +332,7 @@ export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
  */
 export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
   if (isRingView(view) || view.findings.some(forbidsCut)) return false;
-  return finding?.kind !== "pools" || finding.mayCut === true || isTest(view);
+  return finding?.kind !== "pools" || finding.mayCut === true || isReadFromMemory(view);
 }
 
 /**

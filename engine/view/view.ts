@@ -12,6 +12,7 @@ import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./servers.t
 import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
 import type { Brief } from "./report/parts.ts";
+import type { TestClusterInfo } from "./testClusterInfo.ts";
 
 /** Serf's states, as on screen; the position is the code in the `state` column. */
 export const MEMBER_STATES = ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] as const;
@@ -46,6 +47,8 @@ export interface PoolInfo {
   readonly attach: Attach;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
+  /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */
+  readonly testCluster?: TestClusterInfo | undefined;
 }
 
 /** A member that was asked, and its last answer. A pool has no global state, only its members' own views. */
@@ -344,6 +347,11 @@ export function memberDatacenter({ columns, strings }: PoolView, id: MemberId): 
 
 /** Whether the pool belongs to a test cluster. Those never cause notifications. */
 export function isTest({ info }: Pick<PoolView, "info">): boolean {
+  return info.testCluster !== undefined || isReadFromMemory({ info });
+}
+
+/** Whether the view comes straight from the tables of built-in members, without a network in between. */
+export function isReadFromMemory({ info }: Pick<PoolView, "info">): boolean {
   return info.attach === "cluster" || info.attach === "simulation";
 }
 

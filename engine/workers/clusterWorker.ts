@@ -6,6 +6,8 @@ import { scenarioSpec } from "../simulate/testCluster/scenarios/scenario.ts";
 import type { ClusterQuestions, ClusterWorkerCommand, ClusterWorkerReply } from "../view/cluster.ts";
 import { ClusterRun } from "../simulate/testCluster/clusterRun.ts";
 import { listen, openParentPort } from "./parentPort.ts";
+import { startControlled } from "../simulate/testCluster/controlledRun.ts";
+import { RealRun } from "../simulate/testCluster/real/realRun.ts";
 
 /** How often the status is checked for changes. */
 const STATUS_MS = 500;
@@ -15,13 +17,19 @@ const RENEW_MS = 5_000;
 const port = openParentPort();
 const reply = (message: ClusterWorkerReply): void => port.postMessage(message);
 
-let run: ClusterRun | undefined;
+type StartCommand = Extract<ClusterWorkerCommand, { kind: "start" }>;
+
+let run: ClusterRun | RealRun | undefined;
+/** Only the pools of built-in members are read here. The extension observes real agents over the network. */
+const builtIn = (): ClusterRun | undefined => (run instanceof ClusterRun ? run : undefined);
+let requestStop = (): void => undefined;
+const stopRequested = new Promise<void>((resolve) => (requestStop = resolve));
 let statusTimer: NodeJS.Timeout | undefined;
 
 const questions: ClusterQuestions = {
   execute: async (command) => run?.execute(command),
-  probe: async (pool, probe) => run?.probe(pool, probe),
-  wireMessages: (pool, request) => Promise.resolve(run?.cluster.pools.get(pool)?.wireMessages(request)),
+  probe: async (pool, probe) => builtIn()?.probe(pool, probe),
+  wireMessages: (pool, request) => Promise.resolve(builtIn()?.cluster.pools.get(pool)?.wireMessages(request)),
 };
 
 listen(port, {
@@ -37,35 +45,55 @@ function reportFailure(error: unknown): void {
 async function handleCommand(command: ClusterWorkerCommand): Promise<void> {
   switch (command.kind) {
     case "start":
-      return start(command);
+      statusTimer = setInterval(sendStatus, STATUS_MS);
+      await (command.spec.runs === "real" ? runReal(command) : runBuiltIn(command)).catch(reportFailure);
+      return end();
     case "snapshot": {
-      const view = run?.cluster.pools.get(command.pool)?.snapshot();
+      const view = builtIn()?.cluster.pools.get(command.pool)?.snapshot();
       if (view !== undefined) reply({ kind: "pool", pool: command.pool, reply: { kind: "snapshot", view } });
       return;
     }
     case "stop":
-      await run?.execute(command);
-      return end();
+      return requestStop();
     default:
       return unreachable(command);
   }
 }
 
-async function start(command: Extract<ClusterWorkerCommand, { kind: "start" }>): Promise<void> {
+/** The report's steps are commands for a terminal, so the command line must be able to control this cluster too. */
+async function runReal({ spec, consulPath }: StartCommand): Promise<void> {
+  const start = (signal: AbortSignal) => RealRun.start(spec, { consulPath, signal });
+  const started = await startControlled(spec.name, start, stopRequested);
+  if (!started.ok) return reportFailure(started.error);
+
+  run = started.value.run;
+  sendStatus();
+  await started.value.ended;
+  sendStatus();
+}
+
+async function runBuiltIn(command: StartCommand): Promise<void> {
   const scenario = SCENARIOS.find(({ id }) => id === command.scenario);
   const spec = scenario === undefined ? command.spec : scenarioSpec(scenario, command.spec.seed);
   const started = await ClusterRun.start({ ...spec, name: command.spec.name });
-  if (!started.ok) {
-    reply({ kind: "failed", reason: started.error });
-    port.close();
-    return;
-  }
+  if (!started.ok) return reportFailure(started.error);
+
+  // A command may add a pool.
+  const followed = new Set<ClusterPool>();
+  const sendNews = (): void => {
+    sendStatus();
+    for (const pool of started.value.cluster.pools.values()) {
+      if (!followed.has(pool)) follow(pool, 1_000 / command.updatesPerSecondMax);
+      followed.add(pool);
+    }
+  };
   run = started.value;
-  run.onChange(() => sendStatus());
-  sendStatus();
-  statusTimer = setInterval(sendStatus, STATUS_MS);
-  for (const pool of run.cluster.pools.values()) follow(pool, 1_000 / command.updatesPerSecondMax);
-  if (scenario !== undefined) await run.runScenario(scenario);
+  run.onChange(sendNews);
+  sendNews();
+
+  if (scenario !== undefined) run.runScenario(scenario).catch(reportFailure);
+  await stopRequested;
+  await run.execute({ kind: "stop" });
 }
 
 let lastStatus = "";

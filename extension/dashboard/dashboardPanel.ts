@@ -296,7 +296,6 @@ export class DashboardPanel {
       runs: status.runs,
       state: status.state,
       speed: status.speed,
-      pools: status.pools,
       faults: status.faults,
       scenario: status.scenario,
       guide,

@@ -14,13 +14,12 @@ import {
 import type { ObserveArgument } from "../pools/poolPick.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
-import { commandOfButton } from "../testClusters/buttons.ts";
+import { commandOfButton, isButton } from "../testClusters/buttons.ts";
 import type { TestCluster } from "../testClusters/testCluster.ts";
-import type { TestClusters } from "../testClusters/testClusters.ts";
 import { sheetHandlers } from "../unmix/commandSheets.ts";
+import { openLog } from "../testClusters/realAgents.ts";
 import { rulesHandlers } from "../unmix/firewall.ts";
 import { grantAccess } from "../unmix/grantAccess.ts";
-import type { Remediations } from "../unmix/remediations.ts";
 import { openRecovery } from "./recovery.ts";
 
 /** The part of a panel that the handlers need. */
@@ -62,11 +61,11 @@ const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
 };
 
 export function dashboardHandlers(panel: PanelPort, services: Services): Handlers {
-  const { remediations, clusters, sessions, log } = services;
+  const { sessions, log } = services;
   const { poolId } = panel;
   return {
     ...runbookHandlers(poolId, services),
-    ...clusterHandlers(poolId, clusters, remediations),
+    ...clusterHandlers(poolId, services),
     ...rulesHandlers(services, poolId),
     ...sheetHandlers(services, poolId),
     ...timeHandlers(panel),
@@ -172,22 +171,31 @@ function runbookHandlers(poolId: string, services: Services) {
 /** Requests that control a test cluster. They are refused for any other pool. */
 function clusterHandlers(
   poolId: string,
-  clusters: TestClusters,
-  remediations: Remediations,
-): Pick<Handlers, "injectFault" | "undoFault" | "steerCluster" | "followGuide" | "practice"> {
+  { clusters, sessions, remediations }: Services,
+): Pick<
+  Handlers,
+  "injectFault" | "restartAgent" | "openAgentLog" | "undoFault" | "steerCluster" | "followGuide" | "practice"
+> {
   const cluster = (): TestCluster => {
     const found = clusters.ofPool(poolId);
     if (found === undefined) throw new Error(t`This pool isn't in a running test cluster.`);
     return found;
   };
 
+  const agentName = (pool: string, member: number): string => {
+    const view = clusters.ofPool(pool) === cluster() ? sessions.get(pool)?.view : undefined;
+    if (view === undefined) throw new Error(t`This pool isn't in a running test cluster.`);
+    // In the WAN pool, a server's name ends with its datacenter.
+    return memberRow(view, member).name.replace(/\..*/, "");
+  };
+
   return {
+    restartAgent: async ({ pool, member }) => {
+      await cluster().order({ kind: "restart", targets: [agentName(pool, member)] });
+    },
+    openAgentLog: ({ pool, member }) => openLog(cluster(), agentName(pool, member)),
     injectFault: async ({ kind, pool = poolId, member }) => {
-      const view = cluster().sessionOf(pool)?.view;
-      if (view === undefined) return;
-      const { name, datacenter } = memberRow(view, member);
-      // In the WAN pool, a server's name ends with its datacenter.
-      const targets = [name.endsWith(`.${datacenter}`) ? name.slice(0, -datacenter.length - 1) : name];
+      const targets = [agentName(pool, member)];
       await cluster().inject(
         kind === "partition" ? { kind, from: targets, to: ["all"], isOneWay: false } : { kind, targets },
       );
@@ -198,9 +206,8 @@ function clusterHandlers(
     steerCluster: async ({ action }) => {
       const { name, status } = cluster();
       if (action === "end") await cluster().stop();
-      else if (action === "fault" || action === "speed" || action === "runUntil" || action === "demo")
-        await run(CLUSTER_COMMANDS[action], { cluster: name });
-      else await cluster().order(commandOfButton(action, status, cluster().sessionOf(poolId)?.view));
+      else if (!isButton(action)) await run(CLUSTER_COMMANDS[action], { cluster: name });
+      else await cluster().order(commandOfButton(action, status, sessions.get(poolId)?.view));
     },
     followGuide: ({ step }) => cluster().followGuide(step),
     practice: async ({ runbook, action: key }) => {

@@ -2,6 +2,7 @@
 import { t } from "../../webview/l10n.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
+import { ownDatacenter } from "../../engine/view/datacenters.ts";
 
 export async function openRecovery(
   { statuses, reports }: Services,
@@ -10,10 +11,16 @@ export async function openRecovery(
 ): Promise<void> {
   const { recoveryPage } = await loadTools();
   const pools = statuses.clusterOf(poolId)?.whole?.pools ?? [];
-  const pool = pools.find(({ view }) => view.info.id === poolId);
-  if (pool === undefined || pool.isStale)
+  const current = pools.filter(({ isStale }) => !isStale).map(({ view }) => view);
+
+  // A client's API or the WAN pool may have found the outage, but a guest of the LAN pool has each server's answer.
+  const guest = current.find(
+    (view) =>
+      view.info.attach !== "api" && view.info.poolType === "lan" && ownDatacenter(view) === datacenter,
+  );
+  const view = guest ?? current.find(({ info }) => info.id === poolId);
+  if (view === undefined)
     throw new Error(t`A recovery needs a current member list. Add the gossip address of a server that runs.`);
 
-  const current = pools.filter(({ isStale }) => !isStale).map(({ view }) => view);
-  await reports.open(t`Recovery`, recoveryPage(pool.view, datacenter, current));
+  await reports.open(t`Recovery`, recoveryPage(view, datacenter, current));
 }

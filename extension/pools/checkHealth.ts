@@ -147,7 +147,7 @@ function gossipAccess(pool: KnownPool, session: PoolSession | undefined): KnownP
   const ranges = new Set(
     members.map(({ ip }) => ip.replace(/\d+$/, "0/24")).filter((range) => range.startsWith("127.")),
   );
-  return { ...pool, host, port, confirmedCidrs: [...ranges] };
+  return { ...pool, host, port, confirmedCidrs: [...ranges], testCluster: info.testCluster };
 }
 
 async function askToCheck(pools: readonly KnownPool[]): Promise<boolean> {

@@ -7,6 +7,7 @@ import { askInNotification } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import type { KnownPool } from "./pool.ts";
+import { testClusterOf } from "../../engine/index.ts";
 
 /** Workspace state entries: the ids of the attached pools, and by id the IP ranges that the user confirmed. */
 const ATTACHED = "lanekeeper.attachedPools";
@@ -26,7 +27,7 @@ export function registerLastSession({ sessions, workspaceState, log }: Services)
   const store = (): void => {
     // Closing the window detaches all pools, and Restricted Mode attaches none.
     if (sessions.isClosing || !vscode.workspace.isTrusted) return;
-    const attached = sessions.named().filter(({ role, hasEnded }) => role !== "followed" && !hasEnded);
+    const attached = sessions.named().filter((each) => testClusterOf(each) === undefined && !each.hasEnded);
     const confirmed = attached.map(({ pool }) => [pool.id, pool.confirmedCidrs] as const);
     const kept = [...waiting].map(({ id }) => [id, ranges[id]] as const);
     const all: Ranges = Object.fromEntries([...kept, ...confirmed]);

@@ -7,6 +7,7 @@ import {
   type PoolInfo,
   type TlsIdentity,
 } from "../../engine/index.ts";
+import { accessTo } from "../../engine/view/testClusterInfo.ts";
 
 export interface KnownTls {
   readonly caFile?: string;
@@ -86,6 +87,7 @@ export function createAttachRequest(
     asksServers: pace.asksServers,
     ...(pace.membersMax === undefined ? {} : { membersMax: pace.membersMax }),
     ...(pace.bindIp === undefined ? {} : { bindIp: pace.bindIp }),
+    ...(pool.testCluster && accessTo(pool.testCluster)),
     ...(pace.isTraced === true ? { isTraced: true } : {}),
   };
 }
@@ -132,4 +134,11 @@ export async function readTlsFiles(api: KnownApi | undefined): Promise<TlsIdenti
     ...(clientKeyFile === undefined ? {} : { clientKey: await readFile(clientKeyFile, "utf8") }),
     ...(serverName === undefined ? {} : { serverName }),
   };
+}
+
+/** A test cluster of real agents has a gossip key of its own, and gets none of the user's secrets. */
+export async function readTestSecrets(keyFile: string): Promise<AttachSecrets> {
+  const { readFile } = await import("node:fs/promises");
+  const key = Buffer.from(await readFile(keyFile, "utf8"), "base64");
+  return { keys: [new Uint8Array(key)], token: undefined, tls: {} };
 }

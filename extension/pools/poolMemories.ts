@@ -15,7 +15,7 @@ export class PoolMemories {
   }
 
   update({ pool, view, role }: PoolSession): void {
-    if (view === undefined || role === "followed") return;
+    if (view === undefined || role === "followed" || pool.testCluster !== undefined) return;
     const memory =
       pool.api === undefined ? memoryOf(view, pool.host, pool.confirmedCidrs) : memoryOfApi(view);
     if (memory === undefined || JSON.stringify(memory) === JSON.stringify(this.get(pool.id))) return;

@@ -122,7 +122,7 @@ export class PoolStatuses implements vscode.Disposable {
     const sessions = this.sessions.list();
     for (const id of this.pings.keys()) if (this.sessions.get(id) === undefined) this.pings.delete(id);
     this.clusters = this.watch.clusters().map((cluster) => ({ ...cluster, report: this.reportOn(cluster) }));
-    for (const cluster of this.clusters) {
+    for (const cluster of this.clusters.filter(({ main }) => testClusterOf(main) === undefined)) {
       this.storeWays(cluster);
       this.storeName(cluster);
     }
@@ -168,7 +168,7 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   private storeName({ main, whole }: ObservedCluster): void {
-    if (main.role !== "followed" && whole?.pools.some(({ view }) => view.info.poolType === "wan"))
+    if (whole?.pools.some(({ view }) => view.info.poolType === "wan"))
       void this.sessions.stored.setFederation(namedId(main.pool.id), federationName(whole));
   }
 

@@ -7,6 +7,7 @@ import {
   isNamed,
   mayBeOnePool,
   namedId,
+  testClusterOf,
   toPublicFields,
   type AttachRequest,
   type MeantPool,
@@ -25,7 +26,14 @@ import { readSettings } from "../settings.ts";
 import { declaredPools } from "./declaredPools.ts";
 import { environmentAccess, hasToken } from "./environment.ts";
 import { Logins } from "./logins.ts";
-import { readTlsFiles, createAttachRequest, seedText, type AttachSecrets, type KnownPool } from "./pool.ts";
+import {
+  readTestSecrets,
+  readTlsFiles,
+  createAttachRequest,
+  seedText,
+  type AttachSecrets,
+  type KnownPool,
+} from "./pool.ts";
 import { PoolMemories } from "./poolMemories.ts";
 import {
   PendingJoin,
@@ -122,7 +130,7 @@ export class Sessions implements vscode.Disposable {
     return this.ownPools().filter(({ id }) => this.stored.areOne(namedId(poolId), id));
   }
 
-  /** The pools that can be checked, edited and reattached, attached ones first. Excludes test clusters. */
+  /** The pools that can be checked, edited and reattached, attached ones first. Excludes built-in members. */
   ownPools(): readonly KnownPool[] {
     const attached = this.named().filter(({ role }) => role !== "followed");
     return [...attached.map(({ pool }) => pool), ...this.detachedPools()];
@@ -231,7 +239,9 @@ export class Sessions implements vscode.Disposable {
   }
 
   private startGuest(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
-    const watch = this.waysOf(pool.id).some(({ api }) => api === undefined) ? "besideGossip" : "alone";
+    const hasGossip =
+      pool.testCluster !== undefined || this.waysOf(pool.id).some(({ api }) => api === undefined);
+    const watch = hasGossip ? "besideGossip" : "alone";
     return this.startSession(pool, { ...this.requestFor(pool, secrets), watch }, continued);
   }
 
@@ -293,7 +303,7 @@ export class Sessions implements vscode.Disposable {
     session.meant = isMeant && sides ? [...others, { finding, sides }] : others;
     session.worker.send({ kind: "snapshot" });
     // Don't store this for a test cluster: a later cluster may reuse the pool id.
-    if (session.role !== "followed")
+    if (testClusterOf(session) === undefined)
       await this.memento.update(MEANT, { ...this.meant(), [poolId]: session.meant });
   }
 
@@ -314,6 +324,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   async remember(pool: KnownPool): Promise<void> {
+    if (pool.testCluster !== undefined) return;
     const others = this.rememberedPools().filter((known) => known.id !== pool.id);
     await this.memento.update(
       KNOWN_POOLS,
@@ -417,6 +428,8 @@ export class Sessions implements vscode.Disposable {
   }
 
   private async secretsOf(pool: KnownPool): Promise<AttachSecrets> {
+    if (pool.testCluster?.real !== undefined) return readTestSecrets(pool.testCluster.real.keyFile);
+
     const problem = await this.logins.open(pool);
     if (problem !== undefined) throw new Error(textOf(problem.message));
 

@@ -3,9 +3,17 @@ import { USUAL_TURNS, type ClusterCommand, type ClusterStatus } from "../../engi
 import { memberDatacenter, type PoolView } from "../../engine/view/view.ts";
 import { t } from "../../webview/l10n.ts";
 
-/** `view` is the pool whose dashboard has the button. `sicken` and `merge` target a member of its datacenter. */
+const BUTTONS = ["merge", "sicken", "loseQuorum", "pause", "resume", "step", "nextStep"] as const;
+type Button = (typeof BUTTONS)[number];
+
+/** Whether the action goes straight to the cluster. The others are commands of the editor. */
+export function isButton(action: string): action is Button {
+  return BUTTONS.some((button) => button === action);
+}
+
+/** `view` is the pool whose dashboard has the button. Faults and merges hit its datacenter. */
 export function commandOfButton(
-  button: "merge" | "sicken" | "pause" | "resume" | "step" | "nextStep",
+  button: Button,
   status: Pick<ClusterStatus, "agents" | "faults"> | undefined,
   view: PoolView | undefined,
 ): ClusterCommand {
@@ -16,6 +24,9 @@ export function commandOfButton(
   // Clients come after servers, and a sick client does the least harm.
   const lastFirst = [...agents].reverse();
   const home = view && memberDatacenter(view, 0);
+  if (button === "loseQuorum")
+    return { kind: "fault", request: { fault: { kind: button, targets: [home ?? ""] } } };
+
   const own = lastFirst
     .filter(({ datacenter }) => datacenter === home)
     // Each click makes another member sick.
@@ -31,6 +42,6 @@ export function commandOfButton(
   const other = lastFirst
     .filter(({ product }) => product === "serf" || own.product === "serf")
     .find(({ datacenter, state, role }) => datacenter !== home && state === "running" && role !== "rogue");
-  if (other === undefined) throw new Error(t`No member that this pool would accept is running.`);
+  if (other === undefined) return { kind: "joinNewCluster", through: own.name };
   return { kind: "join", agent: other.name, through: own.name };
 }

@@ -10,11 +10,12 @@ import type { TreeRow } from "../trees/treeRow.ts";
 import { askCluster, askFault, askScenario } from "./clusterQuestions.ts";
 import type { TestCluster } from "./testCluster.ts";
 import type { TestClusters } from "./testClusters.ts";
+import { openConsulUi, openLog, openTerminal } from "./realAgents.ts";
 
 export function registerClusterCommands(services: Services, dashboards: Dashboards): void {
   const { clusters } = services;
   const show = async (cluster: TestCluster): Promise<void> => {
-    await cluster.watchAgain();
+    await clusters.observe(cluster);
     if (cluster.firstPoolId !== undefined) await dashboards.open(cluster.firstPoolId);
   };
 
@@ -53,6 +54,15 @@ export function registerClusterCommands(services: Services, dashboards: Dashboar
   onCommand(CLUSTER_COMMANDS.fault, onOne(injectFault, "running"));
   onCommand(CLUSTER_COMMANDS.clearFaults, onOne(clearFaults, "running"));
   onCommand(CLUSTER_COMMANDS.attachAgent, onOne(copyAttach, "sockets"));
+  onCommand(
+    CLUSTER_COMMANDS.terminal,
+    onOne((cluster) => openTerminal(cluster, services.program), "real"),
+  );
+  onCommand(
+    CLUSTER_COMMANDS.agentLog,
+    onOne((cluster) => openLog(cluster), "real"),
+  );
+  onCommand(CLUSTER_COMMANDS.consulUi, onOne(openConsulUi, "real"));
 }
 
 /** Its runbooks go with it, because they could never finish. */
@@ -64,11 +74,12 @@ export async function deleteCluster({ clusters, runbooks }: Services, name: stri
 }
 
 /** What a command requires of a cluster: that it runs, or runs in a certain mode. */
-type Need = "running" | "simulated" | "sockets";
+type Need = "running" | "simulated" | "sockets" | "real";
 
 function noClusterText(needs: Need | undefined): string {
   if (needs === "simulated") return t`This needs a test cluster that runs in simulated time.`;
-  if (needs === "sockets") return t`This needs a test cluster that runs on loopback.`;
+  if (needs === "sockets") return t`This needs a test cluster of built-in members on loopback.`;
+  if (needs === "real") return t`This needs a test cluster of real Consul.`;
   return t`No test cluster is running.`;
 }
 

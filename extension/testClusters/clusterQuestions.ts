@@ -1,8 +1,11 @@
 /** Asks which test cluster to start, and which fault to inject: what, to whom, for how long. */
 import type * as vscode from "vscode";
 import {
+  expectedOf,
   faultText,
   parseDatacenters,
+  REAL_DATACENTERS,
+  SERF_CLUSTER,
   type ClusterSpec,
   type Fault,
   type FaultRequest,
@@ -11,13 +14,12 @@ import { t, textOf } from "../../webview/l10n.ts";
 import { askText, chooseOne, pickOne } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
-import { faultMenu } from "./faultMenu.ts";
+import { faultMenu, realFaultMenu } from "./faultMenu.ts";
 import type { ClusterStart, TestCluster } from "./testCluster.ts";
 
 type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> & { readonly isEncrypted?: boolean };
 
-/** Consul refuses members of its other datacenters, so merges are practiced with this cluster. */
-export const SERF_CLUSTER = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
+const USUAL_NAMES = { sockets: "loopback", simulated: "simulated", real: "consul" } as const;
 
 const TWO = [
   { name: "dc1", servers: 3, clients: 12 },
@@ -38,13 +40,18 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
     Pick<ClusterStart, "accident"> & { readonly shape?: Shape })[] = [
     {
       label: t`Two Consul datacenters, and a Serf cluster`,
-      detail: t`33 members on this machine's loopback, with LAN and WAN pools. The Serf cluster can merge with a datacenter.`,
+      detail: t`33 built-in members on loopback, for merges and network faults. They have no Raft.`,
       shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "sockets" },
     },
     {
       label: t`The same, simulated`,
       detail: t`Stop time, step, or run up to 1000× faster. Nothing is sent.`,
       shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "simulated" },
+    },
+    {
+      label: t`Real Consul`,
+      detail: t`Runs your own consul as two datacenters of 3 servers and 1 client, with Raft, API, and UI.`,
+      shape: { product: "consul", datacenters: REAL_DATACENTERS, runs: "real" },
     },
     {
       label: t`Two merged pools, to practice`,
@@ -82,7 +89,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
   const defaults = { isEncrypted: false, label: "", seed: 1, addressRange: readSettings().testClusterRange };
   return {
     spec: {
-      name: freeName(shape.runs === "sockets" ? "loopback" : "simulated", taken),
+      name: await freeName(USUAL_NAMES[shape.runs], taken),
       ...defaults,
       ...shape,
     },
@@ -111,7 +118,7 @@ export async function askScenario(taken: readonly string[]): Promise<ClusterStar
     isEncrypted: false,
     label: "",
   } as const;
-  const name = freeName(chosen.id, taken);
+  const name = await freeName(chosen.id, taken);
   return { spec: { name, seed: 7, addressRange: "127.77.0.0/16", ...empty }, scenario: chosen.id };
 }
 
@@ -133,25 +140,28 @@ async function askShape(): Promise<Shape | undefined> {
     { label: t`Consul in simulated time`, product: "consul", runs: "simulated" },
     { label: t`Serf on loopback`, product: "serf", runs: "sockets" },
     { label: t`Serf in simulated time`, product: "serf", runs: "simulated" },
+    { label: t`Real Consul, up to 30 agents`, product: "consul", runs: "real" },
   ] as const;
   const kind = await pickOne(kinds, { title: t`Start Test Cluster` });
   if (kind === undefined) return undefined;
+  const shape = { product: kind.product, runs: kind.runs, datacenters: datacenters.value };
+  // Real agents always have a key.
+  if (kind.runs === "real") return shape;
 
   const keys = [
     { label: t`Not encrypted`, isEncrypted: false },
     { label: t`Encrypted with a new key`, isEncrypted: true },
   ];
   const key = await pickOne(keys, { title: t`Start Test Cluster` });
-  if (key === undefined) return undefined;
-
-  const { product, runs } = kind;
-  return { product, runs, datacenters: datacenters.value, isEncrypted: key.isEncrypted };
+  return key && { ...shape, isEncrypted: key.isEncrypted };
 }
 
-/** The first of `wan`, `wan-2` and so on that no test cluster has. */
-function freeName(base: string, taken: readonly string[]): string {
+/** The first of `wan`, `wan-2` and so on that no test cluster has, in this window or elsewhere on this machine. */
+async function freeName(base: string, taken: readonly string[]): Promise<string> {
+  const { isClusterRunning } = await loadTools();
   let name = base;
-  for (let number = 2; taken.includes(name); number += 1) name = `${base}-${number}`;
+  for (let number = 2; taken.includes(name) || (await isClusterRunning(name)); number += 1)
+    name = `${base}-${number}`;
   return name;
 }
 
@@ -178,8 +188,10 @@ async function askTarget({ status }: TestCluster): Promise<string | undefined> {
 }
 
 function askKind({ status }: TestCluster, who: string): Promise<Fault | undefined> {
-  return chooseOne(faultMenu(status?.agents ?? [], who), t`What should happen to ${who}?`, (fault) => ({
+  const menu = status?.runs === "real" ? realFaultMenu : faultMenu;
+  return chooseOne(menu(status?.agents ?? [], who), t`What should happen to ${who}?`, (fault) => ({
     label: textOf(faultText(fault)),
+    detail: textOf(expectedOf(fault)),
   }));
 }
 

@@ -1,12 +1,11 @@
 /** *Open Demo*: a window with the demo's configs, its test cluster, and the wrong config beside the dashboard. */
 import * as vscode from "vscode";
-import type { ClusterSpec } from "../../engine/index.ts";
+import { SERF_CLUSTER, type ClusterSpec } from "../../engine/index.ts";
 import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
 import type { Services } from "../services.ts";
 import { deleteCluster } from "./clusterCommands.ts";
-import { SERF_CLUSTER } from "./clusterQuestions.ts";
 import { DemoGuide, EAST } from "./demoGuide.ts";
 import { WRONG_ADDRESS } from "./demoSteps.ts";
 import { DEMO_NAME } from "./testCluster.ts";

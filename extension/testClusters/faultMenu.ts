@@ -1,18 +1,34 @@
 /** The faults that *Inject Fault…* offers. No VS Code here. */
-import { USUAL_TURNS, type Fault } from "../../engine/index.ts";
+import { STOP_KINDS, USUAL_TURNS, type AgentStatus, type Fault } from "../../engine/index.ts";
+
+type Agent = Pick<AgentStatus, "name" | "datacenter"> & Partial<Pick<AgentStatus, "product" | "role">>;
+
+/** Real agents share one address, so they can have no network faults. */
+export function realFaultMenu(agents: readonly Agent[], who: string): Fault[] {
+  const targets = [who];
+  const servers = agents.filter(({ datacenter, role }) => datacenter === who && role === "server");
+  const stops = STOP_KINDS.map((kind) => ({ kind, targets }));
+  return servers.length > 1 ? [{ kind: "loseQuorum", targets }, ...stops] : stops;
+}
 
 /** `who` is the name of a datacenter or of an agent. */
-export function faultMenu(
-  agents: readonly { readonly name: string; readonly datacenter: string }[],
-  who: string,
-): Fault[] {
+export function faultMenu(agents: readonly Agent[], who: string): Fault[] {
   const datacenters = [...new Set(agents.map(({ datacenter }) => datacenter))];
   const isDatacenter = datacenters.includes(who);
   const others = isDatacenter ? datacenters.filter((name) => name !== who) : ["all"];
   const home = isDatacenter ? who : agents.find(({ name }) => name === who)?.datacenter;
   const pool = agents.filter(({ datacenter }) => datacenter === home).map(({ name }) => name);
   const troubles = isDatacenter ? poolTroubles(pool) : memberTroubles(who, pool);
-  return [...faultsOf(who, others, isDatacenter), ...troubles];
+  const links = others.length > 1 ? wanCuts(agents, who) : [];
+  return [...links, ...faultsOf(who, others, isDatacenter), ...troubles];
+}
+
+/** One cut for each WAN link of a datacenter. */
+function wanCuts(agents: readonly Agent[], who: string): Fault[] {
+  const servers = agents.filter(({ product, role }) => product === "consul" && role === "server");
+  const federated = [...new Set(servers.map(({ datacenter }) => datacenter))];
+  const others = federated.includes(who) ? federated.filter((name) => name !== who) : [];
+  return others.map((other) => ({ kind: "partition", from: [who], to: [other], isOneWay: false }));
 }
 
 function faultsOf(who: string, others: readonly string[], isDatacenter: boolean): Fault[] {

@@ -1,6 +1,6 @@
 /**
- * One test cluster of this window: its worker thread, its status, and a session for each of its pools. No VS
- * Code here.
+ * One test cluster of this window: its worker thread, its status, and a session for each pool of built-in
+ * members. No VS Code here.
  */
 import {
   canPractice,
@@ -23,9 +23,11 @@ import type { Guide } from "../../webview/protocol.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import { PoolSession } from "../pools/poolSession.ts";
 import { Thread } from "../thread.ts";
+import { realPools } from "./realPools.ts";
+import { withTestSteps } from "../../engine/view/testClusterSteps.ts";
 
 /** How long a cluster may take to stop before its thread is terminated, ms. */
-const END_MS_MAX = 2_000;
+const END_MS_MAX = 3_000;
 /**
  * Thousands of simulated members create much short-lived garbage, and run faster with a larger young
  * generation.
@@ -73,24 +75,30 @@ export class TestCluster {
   }
 
   get firstPoolId(): string | undefined {
-    return [...this.sessions.values()][0]?.pool.id;
+    return (this.realPools[0] ?? [...this.sessions.values()][0]?.pool)?.id;
   }
 
-  /** Starts the thread; resolves when the first pool has a view, or when the cluster has failed. */
-  run(scriptPath: string, updatesPerSecondMax: number): Promise<void> {
+  /** The pools to observe over the network. Only a running cluster of real agents has them. */
+  get realPools(): KnownPool[] {
+    return this.isRunning && this.status?.real ? realPools(this.name, this.status.real) : [];
+  }
+
+  /** Starts the thread; resolves when there is a pool to show, or when the cluster has failed. */
+  run(scriptPath: string, updatesPerSecondMax: number, consulPath?: string): Promise<void> {
     const options = this.start.spec.runs === "simulated" ? { resourceLimits: ROOMY } : {};
     return new Promise((resolve) => {
       const handle = (reply: ClusterWorkerReply): void => {
         this.handle(reply);
-        if (reply.kind === "failed" || reply.kind === "pool") resolve();
+        if (reply.kind === "failed" || reply.kind === "pool" || this.realPools.length > 0) resolve();
       };
       const end = (reason: string | undefined): void => {
-        this.failure ??= reason;
+        // The thread also ends after `lanekeeper cluster stop`.
+        if (this.status?.state !== "stopped") this.failure ??= reason;
         this.ended();
         resolve();
       };
       this.worker = new Thread(scriptPath, handle, end, options);
-      this.worker.send({ kind: "start", ...this.start, updatesPerSecondMax });
+      this.worker.send({ kind: "start", ...this.start, updatesPerSecondMax, consulPath });
     });
   }
 
@@ -182,7 +190,7 @@ export class TestCluster {
       case "pool":
         if (reply.reply.kind === "snapshot" && !this.sessions.has(reply.pool))
           this.addSession(reply.pool, reply.reply.view.info.name);
-        this.sessions.get(reply.pool)?.handle(withNamePrefix(reply.reply, `${this.name}: `));
+        this.sessions.get(reply.pool)?.handle(inTestCluster(reply.reply, this.name));
         return this.isWatched();
       default:
         return unreachable(reply);
@@ -241,9 +249,17 @@ export class TestCluster {
   }
 }
 
-/** Puts the cluster's name before the pool's, because a real pool could have the same name. */
-function withNamePrefix(reply: WorkerReply, prefix: string): WorkerReply {
+/** Gives a pool the steps of a test cluster, and that cluster's name, because a real pool could have the same name. */
+function inTestCluster(reply: WorkerReply, name: string): WorkerReply {
+  const testCluster = { name };
+  if (reply.kind === "delta" && reply.delta.findings !== undefined)
+    return {
+      ...reply,
+      delta: { ...reply.delta, findings: withTestSteps(reply.delta.findings, testCluster) },
+    };
   if (reply.kind !== "snapshot") return reply;
+
   const { view } = reply;
-  return { ...reply, view: { ...view, info: { ...view.info, name: prefix + view.info.name } } };
+  const info = { ...view.info, name: `${name}: ${view.info.name}`, testCluster };
+  return { ...reply, view: { ...view, info, findings: withTestSteps(view.findings, testCluster) } };
 }

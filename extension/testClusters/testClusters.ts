@@ -1,11 +1,15 @@
-/** All test clusters of this window; stopped ones stay in the list until they are deleted. */
+/** All test clusters of this window; stopped ones stay in the list until they are deleted, also after a reload. */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { CONTEXTS } from "../contributions.ts";
 import { setContext } from "../log.ts";
-import type { Sessions } from "../pools/sessions.ts";
+import { requireNetwork, type Sessions } from "../pools/sessions.ts";
 import { readSettings } from "../settings.ts";
-import { TestCluster, type ClusterStart } from "./testCluster.ts";
+import { DEMO_NAME, TestCluster, type ClusterStart } from "./testCluster.ts";
+import { testClusterOf } from "../../engine/index.ts";
+
+/** Workspace state entry: the `ClusterStart` of each listed cluster. */
+const STORED = "lanekeeper.testClusters";
 
 export class TestClusters implements vscode.Disposable {
   private readonly clusters = new Map<string, TestCluster>();
@@ -15,7 +19,10 @@ export class TestClusters implements vscode.Disposable {
   constructor(
     private readonly workerPath: string,
     private readonly sessions: Sessions,
-  ) {}
+    private readonly memento: vscode.Memento,
+  ) {
+    for (const start of memento.get<readonly ClusterStart[]>(STORED, [])) this.add(start);
+  }
 
   list(): readonly TestCluster[] {
     return [...this.clusters.values()];
@@ -26,7 +33,8 @@ export class TestClusters implements vscode.Disposable {
   }
 
   ofPool(poolId: string): TestCluster | undefined {
-    return this.list().find((cluster) => cluster.sessionOf(poolId) !== undefined);
+    const session = this.sessions.get(poolId);
+    return session && this.get(testClusterOf(session) ?? "");
   }
 
   /** The one whose dashboard has the focus. */
@@ -39,14 +47,14 @@ export class TestClusters implements vscode.Disposable {
     const running = this.clusters.get(start.spec.name);
     if (running?.isRunning === true)
       throw new Error(t`The test cluster ${start.spec.name} is already running.`);
-    const cluster = new TestCluster(
-      start,
-      () => this.changed(),
-      (session) => this.sessions.adopt(session),
-    );
-    this.clusters.set(cluster.name, cluster);
+    if (start.spec.runs !== "simulated") requireNetwork();
+
+    const cluster = this.add(start);
+    const { updatesPerSecondMax, consulPath } = readSettings();
+    const started = cluster.run(this.workerPath, updatesPerSecondMax, consulPath);
     this.changed();
-    await cluster.run(this.workerPath, readSettings().updatesPerSecondMax);
+    await Promise.all([started, this.store()]);
+
     this.changed();
     if (cluster.failure !== undefined) throw new Error(t`The test cluster didn't start: ${cluster.failure}.`);
     if (start.accident !== undefined) await cluster.order(start.accident);
@@ -60,14 +68,22 @@ export class TestClusters implements vscode.Disposable {
   async observeAgain(poolId: string): Promise<string | undefined> {
     const known = this.list().find(({ name }) => poolId.startsWith(`${name}/`));
     const cluster = known?.isRunning === false ? await this.start(known.start) : known;
-    await cluster?.watchAgain();
-    return poolId.endsWith("/") ? cluster?.firstPoolId : cluster && poolId;
+    if (cluster !== undefined) await this.observe(cluster);
+    return this.sessions.get(poolId) === undefined ? cluster?.firstPoolId : cluster && poolId;
+  }
+
+  /** Attaches those of a running cluster's pools that aren't attached. */
+  async observe(cluster: TestCluster): Promise<void> {
+    if (cluster.start.spec.runs !== "real") return cluster.watchAgain();
+    const attached = await Promise.all(cluster.realPools.map((pool) => this.sessions.attach(pool)));
+    await Promise.all(attached.map((session) => session.settled()));
   }
 
   async delete(name: string): Promise<void> {
     await this.clusters.get(name)?.stop();
     this.clusters.delete(name);
     this.changed();
+    await this.store();
   }
 
   async stopAll(): Promise<void> {
@@ -79,7 +95,28 @@ export class TestClusters implements vscode.Disposable {
     this.emitter.dispose();
   }
 
+  private add(start: ClusterStart): TestCluster {
+    const cluster = new TestCluster(
+      start,
+      () => this.changed(),
+      (session) => this.sessions.adopt(session),
+    );
+    this.clusters.set(cluster.name, cluster);
+    return cluster;
+  }
+
+  /** The demo and the guided accidents have their own commands to start them. */
+  private async store(): Promise<void> {
+    const starts = this.list().map(({ start }) => start);
+    const own = starts.filter(({ spec, scenario }) => spec.name !== DEMO_NAME && scenario === undefined);
+    await this.memento.update(STORED, own);
+  }
+
   private changed(): void {
+    for (const { pool } of this.sessions.named())
+      if (pool.testCluster && this.get(pool.testCluster.name)?.isRunning !== true)
+        void this.sessions.detach(pool.id);
+
     const isRunning = this.list().some((cluster) => cluster.isRunning);
     setContext(CONTEXTS.hasCluster, isRunning);
     this.emitter.fire();

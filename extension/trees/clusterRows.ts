@@ -42,10 +42,15 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
     id: `${name}/${key}`,
     contextValue: icon,
   });
-  const faults = status.faults.map(({ id, text, untilMs, sinceMs }) => {
+  const faults = status.faults.map(({ id, text, expected, untilMs, sinceMs }) => {
     const seconds = Math.round(((untilMs ?? 0) - sinceMs) / 1_000);
     const lasting = untilMs === undefined ? "" : t`for ${seconds} s`;
-    return { ...childRow(`fault/${id}`, text, lasting, "fault"), fault: id, tooltip: text, ariaLabel: text };
+    return {
+      ...childRow(`fault/${id}`, text, lasting, "fault"),
+      fault: id,
+      tooltip: `${text}\n${expected}`,
+      ariaLabel: text,
+    };
   });
 
   const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
@@ -64,6 +69,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
 
 /** In simulated time, the chosen speed, and the real one if that is clearly lower. */
 function paceOf({ runs, state, speed, reachedSpeed }: ClusterStatus): string {
+  if (runs === "real") return t`with real Consul`;
   if (runs === "sockets") return t`on loopback`;
   if (state === "paused") return t`simulated, paused`;
   return reachedSpeed > 0.8 * speed ? t`simulated, ${speed}×` : t`simulated, ${reachedSpeed}× of ${speed}×`;

@@ -26,6 +26,7 @@ import { showInformation } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, type Click } from "./click.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
+import type { TestCluster } from "../testClusters/testCluster.ts";
 
 export function registerForceLeave(services: Services): void {
   onClick(REMEDY_COMMANDS.generateForceLeave, (click) => generateForceLeave(services, click));
@@ -123,6 +124,12 @@ async function openScripts(services: Services, click: Click): Promise<void> {
   });
   const ready = sets.filter(({ targets }) => targets.length > 0);
 
+  const cluster = testClusterAround(services, view);
+  if (cluster !== undefined && sides.rest !== undefined && ready.length > 0) {
+    const names = ready.flatMap(({ targets }) => targets.map(({ name }) => name));
+    return offerToApply(cluster, view, names, t`Force-leave ${names.join(", ")}?`);
+  }
+
   if (obstacle !== "") throw needsRunbook(obstacle, view);
   const [refused] = sets.flatMap((set) => set.refused);
   if (ready.length === 0 && refused !== undefined)
@@ -147,22 +154,29 @@ async function offerLine(services: Services, { view, id }: Place): Promise<void>
     );
 
   const { advice, line } = leave.value;
-  const cluster = view.info.poolType === "lan" ? services.clusters.ofPool(view.info.id) : undefined;
-  const apply = t`Apply to Test Cluster`;
-  const copy = t`Copy Command`;
-  const offers = cluster === undefined ? [copy] : [apply, copy];
-  const chosen = await showInformation(`${advice} ${line}`, ...offers);
+  const cluster = testClusterAround(services, view);
+  if (cluster !== undefined)
+    return offerToApply(cluster, view, [memberRow(view, id).name], `${advice} ${line}`);
 
-  const nameOf = (member: number): string => memberRow(view, member).name;
-  if (chosen === apply)
-    await cluster?.forceLeave(
-      placesOf(view, "alive").map((each) => nameOf(each.id)),
-      [nameOf(id)],
-    );
-
-  if (chosen !== copy) return;
+  if ((await showInformation(`${advice} ${line}`, t`Copy Command`)) === undefined) return;
   await vscode.env.clipboard.writeText(line);
   showStatusMessage(t`Copied the force-leave command`);
+}
+
+function testClusterAround({ clusters }: Services, { info }: PoolView): TestCluster | undefined {
+  return info.poolType === "lan" ? clusters.ofPool(info.id) : undefined;
+}
+
+/** A test cluster gets a button. A copied command would go to whichever agent the user's shell names. */
+async function offerToApply(
+  cluster: TestCluster,
+  view: PoolView,
+  names: readonly string[],
+  question: string,
+): Promise<void> {
+  if ((await showInformation(question, t`Apply to Test Cluster`)) === undefined) return;
+  const alive = placesOf(view, "alive").map(({ id }) => memberRow(view, id).name);
+  await cluster.forceLeave(alive, names);
 }
 
 function isAlive({ view, id }: Place): boolean {

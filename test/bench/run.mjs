@@ -18,6 +18,7 @@ const PROGRAMS = [
   "activation",
   "simulator",
   "cluster",
+  "realCluster",
   "lag",
   "suspicions",
   "dashboard",

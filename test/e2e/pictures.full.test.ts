@@ -99,7 +99,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
 
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.getByText("nyc", { exact: true }).first().click();
-    await workbench.choice("nyc is cut off from").click();
+    await workbench.row(/nyc is cut off from \w+ and/).click();
     await workbench.choice("until you clear it").click();
     const dashboard = await workbench.webview(".drawing");
     await dashboard.locator(".link-label:not(.kind-well)").first().waitFor();

@@ -39,9 +39,12 @@ export class Terminals {
     return lab.log(name);
   }
 
-  /** Its members share one thread, and suspect each other if a busy machine holds that up for a second. */
-  startCluster(host: string, shape: string): Promise<string> {
-    return this.type(host, `nice -n -15 lanekeeper cluster start --dc ${shape}`, "Ctrl-C");
+  /** A test cluster that stands in for a real one. */
+  async startCluster(host: string, shape: string): Promise<void> {
+    // Its members share one thread, and suspect each other if a busy machine holds that up for a second.
+    await this.type(host, `nice -n -15 lanekeeper cluster start --dc ${shape}`, "Ctrl-C");
+    // With this file, reports would know it as a test cluster, and advise undoing its faults.
+    await this.type(host, "rm lanekeeper-*/test.json");
   }
 
   copy(host: string, fixture: string, name: string): void {

@@ -1,9 +1,10 @@
 /** The headlines of five datacenters, under each fault that *Inject Fault…* offers. */
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
-import { faultText, type Fault } from "../../engine/view/cluster.ts";
+import type { Fault } from "../../engine/view/cluster.ts";
 import { faultMenu } from "../../extension/testClusters/faultMenu.ts";
 import { headlinesAfter } from "./headlines.ts";
+import { faultText } from "../../engine/view/faultTexts.ts";
 
 const DATACENTERS = ["fra", "ams", "nyc", "sfo", "syd"].map((name) => ({ name, servers: 3, clients: 2 }));
 const WATCHED_S = 200;

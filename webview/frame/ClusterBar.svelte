@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** Steers a test cluster: merges its pools, makes a member sick, moves its time, and shows a scenario's step. */
+  /** Steers a test cluster: causes trouble in it, opens its tools, moves its time, and shows a scenario's step. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
   import { hasProblem } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
@@ -14,9 +14,15 @@
   const { scenario, faults } = $derived(cluster);
   const isPaused = $derived(cluster.state === "paused");
   const isSimulated = $derived(cluster.runs === "simulated");
+  const isReal = $derived(cluster.runs === "real");
+  const introduction = $derived(
+    isReal
+      ? t`This is a test cluster of real Consul.`
+      : t`This is a test cluster. Its built-in members have no Raft.`,
+  );
   const fault = $derived(faults.at(-1));
   const mergeObstacle = $derived.by(() => {
-    if (cluster.pools.length < 2) return t`There is no other pool to merge with.`;
+    if (isReal) return "";
     if (dashboard.pool.view?.info.poolType === "wan") return t`Open a LAN pool to merge it.`;
     if (status !== undefined && hasProblem(status, "merge")) return t`The pools are merged.`;
     return isPaused ? t`Resume time to merge the pools.` : "";
@@ -40,14 +46,28 @@
       {faults.length === 1
         ? t`Active fault: ${fault.text}.`
         : t`Last of ${faults.length} active faults: ${fault.text}.`}
+      {#if scenario === undefined}<span class="quiet">{fault.expected}</span>{/if}
     {/if}
     {#if scenario === undefined}
       <span id="merge-obstacle" class="quiet">
-        {mergeObstacle || (fault === undefined ? t`This is a test cluster.` : "")}
+        {mergeObstacle || (fault === undefined ? introduction : "")}
       </span>
     {/if}
   </span>
-  {#if scenario === undefined}
+  {#if isReal}
+    <Button
+      label={t`Open Terminal`}
+      look="tool"
+      title={t`Run consul and the printed commands there`}
+      onclick={steer("terminal")}
+    />
+    <Button
+      label={t`Lose the Quorum`}
+      look="tool"
+      title={t`Kill a majority of this datacenter's servers`}
+      onclick={steer("loseQuorum")}
+    />
+  {:else if scenario === undefined}
     <Button
       label={t`Merge the Pools`}
       look="tool"
@@ -86,6 +106,8 @@
     label={t`More actions for the test cluster`}
     actions={[
       { label: t`Inject Fault…`, run: steer("fault") },
+      isReal && { label: t`Open Agent Log…`, run: steer("agentLog") },
+      isReal && { label: t`Open Consul UI`, run: steer("consulUi") },
       isSimulated && { label: t`Set Speed (${cluster.speed}×)…`, run: steer("speed") },
       isSimulated && { label: t`Run Until…`, run: steer("runUntil") },
       scenario === undefined && { label: t`Stop Test Cluster`, run: steer("end") },

@@ -1,6 +1,6 @@
 /** Charts of what Lanekeeper itself sends and receives. */
 import { timingsOf } from "../../engine/view/timings.ts";
-import { isTest, type PoolView } from "../../engine/view/view.ts";
+import { isReadFromMemory, type PoolView } from "../../engine/view/view.ts";
 import {
   MESSAGE_KINDS,
   stepBetween,
@@ -154,7 +154,7 @@ function sourceOf({ info: { attach } }: PoolView): string {
 
 /** In a test cluster, only the first member's pings are measured. */
 function rttSourceOf(view: PoolView): string {
-  return isTest(view) ? t`the first member of the test cluster` : sourceOf(view);
+  return isReadFromMemory(view) ? t`the first member of the test cluster` : sourceOf(view);
 }
 
 function notCounted({ info: { attach } }: PoolView): string {

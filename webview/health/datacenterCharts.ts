@@ -4,7 +4,7 @@ import { ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
 import type { RoundTripSample } from "../../engine/view/vitals.ts";
 import {
-  isTest,
+  isReadFromMemory,
   memberName,
   type MemberId,
   type MemberState,
@@ -184,7 +184,7 @@ function roundTripChart(datacenter: Datacenter, fromMs: number, toMs: number): H
   return {
     id: "roundTrips",
     title: t`Round trips`,
-    unit: isTest(view) ? t`ms, from the first member` : t`ms, from this machine`,
+    unit: isReadFromMemory(view) ? t`ms, from the first member` : t`ms, from this machine`,
     meaning: t`If only the slowest rises, one member or its connection is slow. If the median rises, the whole way there is.`,
     source: t`the latest answered ping of each alive member`,
     times: samples.map(({ atMs }) => atMs),

@@ -14,16 +14,12 @@
   import { eventWords, sourceText } from "../../engine/view/eventWords.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
+  import TestMemberButtons from "./TestMemberButtons.svelte";
 
   let { view, id, children }: { view: PoolView; id: MemberId; children?: Snippet } = $props();
 
   /** The most events that are listed. */
   const EVENTS_MAX = 50;
-  const FAULTS = [
-    { kind: "kill", label: t`Kill`, title: t`Stop it without leaving the pool` },
-    { kind: "pause", label: t`Freeze`, title: t`Pause its process, as SIGSTOP does` },
-    { kind: "partition", label: t`Disconnect`, title: t`Drop all packets to and from it` },
-  ] as const;
   const member = $derived(memberRow(view, id));
   const accusations = $derived(view.accusations.filter(({ accused }) => accused === id));
   const beliefs = $derived(beliefsOf(view, id));
@@ -83,16 +79,7 @@
     {/if}
   </p>
   {#if dashboard.cluster !== undefined}
-    <p class="offers-row" role="group" aria-label={t`Inject a fault`}>
-      {#each FAULTS as { kind, label, title } (kind)}
-        <Button
-          {label}
-          look="tool"
-          {title}
-          onclick={() => dashboard.send("injectFault", { kind, pool: view.info.id, member: id })}
-        />
-      {/each}
-    </p>
+    <TestMemberButtons pool={view.info.id} member={id} isReal={dashboard.cluster.runs === "real"} />
   {/if}
   {@render children?.()}
   <dl>

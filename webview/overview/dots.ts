@@ -8,7 +8,7 @@ import { hasCrashed } from "../../engine/view/poolFacts.ts";
 import type { Problem } from "../../engine/view/report/report.ts";
 import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
 import {
-  isTest,
+  isReadFromMemory,
   memberDatacenter,
   shownName,
   stateCode,
@@ -148,7 +148,7 @@ function firstOf(ids: readonly MemberId[], most: number, isWanted: (id: MemberId
 function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const isSuspect = stateOf(view.columns.state[id]) === "suspect";
   const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
-  if (heard.length > 0 || !isTest(view)) return heard.map(({ accuser }) => accuser);
+  if (heard.length > 0 || !isReadFromMemory(view)) return heard.map(({ accuser }) => accuser);
   // A list may lag behind a refutation. Draw such a stale suspicion only if the original was seen too.
   return isSuspect || view.columns.stateSinceMs[id] !== 0 ? suspectingIds(view, id) : [];
 }

@@ -62,7 +62,9 @@ function ofOther(view: PoolView, finding: FindingRow, { isObserved }: Situation)
 }
 
 export function canPing({ info }: PoolView): boolean {
-  return ["shadow", "member", "cluster"].includes(info.attach);
+  // The key of built-in members stays in their thread.
+  if (info.attach === "cluster") return info.encrypted !== true;
+  return info.attach === "shadow" || info.attach === "member";
 }
 
 /** Once a merge has a runbook, its current step replaces the finding's advice. */

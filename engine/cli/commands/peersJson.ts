@@ -3,13 +3,15 @@ import type { Command } from "commander";
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
-import type { ClusterAccess } from "../../io/network/clusterAccess.ts";
+import { parseClusterAccess, type ClusterAccess } from "../../io/network/clusterAccess.ts";
 import { recoverySteps, serversToRecover, withLeadersOf } from "../../remediate/runbook/lostQuorum.ts";
 import type { PoolView } from "../../view/view.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
 import { apiOptions, cidrOption, keyFileOption, viaOption } from "../options.ts";
 import { exitWith, problemText, streams, terminalOf, warn } from "../terminal.ts";
+import { statusOfCluster } from "../../io/clusterControl.ts";
+import { runningAgents } from "../../view/cluster.ts";
 
 export function addCommand(program: Command): void {
   apiOptions(program.command("peers-json"))
@@ -48,7 +50,7 @@ async function printRecovery(options: RosterOptions): Promise<number> {
 
 /** In an outage of a secured cluster, only gossip may have the members, and only an API the peers. */
 async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], string>> {
-  const cluster = await WatchedCluster.open(access);
+  const cluster = await WatchedCluster.open(await withTestServers(access));
   const parts = cluster.named.flatMap((named) => cluster.partsOf(named));
   const apis = [...parts, ...cluster.raftReaders()].flatMap(({ view }) => view ?? []);
   await cluster.end();
@@ -63,4 +65,22 @@ async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], s
     if (view !== undefined) views.push(withLeadersOf(apis, view));
   }
   return ok(views);
+}
+
+/** Every running server must be read. In a test cluster they are known, so any agent stands for those of its datacenter. */
+async function withTestServers(access: ClusterAccess): Promise<ClusterAccess> {
+  const { testCluster, seed } = access.ways[0] ?? {};
+  const named = testCluster?.real?.agents.find(
+    ({ ports }) => ports.http === seed?.port || ports.lan === seed?.port,
+  );
+  if (testCluster === undefined || named === undefined) return access;
+
+  const status = await statusOfCluster(testCluster.name);
+  const running = (status.ok && runningAgents(status.value)?.agents) || [];
+  const urls = running
+    .filter(({ role, datacenter }) => role === "server" && datacenter === named.datacenter)
+    .map(({ url }) => url);
+
+  const ofServers = await parseClusterAccess(urls, { poolType: "lan", cidr: [] });
+  return ofServers.ok ? ofServers.value : access;
 }

@@ -158,7 +158,8 @@ export class PoolWords {
 
   private howToPing(view: PoolView): string {
     const { place, access } = this;
-    const needsKey = place === undefined && access.keyFile === undefined && view.info.encrypted !== false;
+    const hasKey = (access.keyFile ?? view.info.testCluster?.real?.keyFile) !== undefined;
+    const needsKey = place === undefined && !hasKey && view.info.encrypted !== false;
     // A tunnel carries no UDP.
     const words = joined(
       new PoolWords(place, { ...access, via: undefined }).checking(view),

@@ -65,6 +65,12 @@ export function writeFiles(
   }
 }
 
+/** Writes or replaces a file in a temporary folder that Lanekeeper made, for this user alone. Throws if it can't. */
+export function writePrivateFile(file: string, content: string, mode = 0o600): void {
+  const written = writeFiles([{ path: file, content, mode, whyKeep: () => undefined }]);
+  if (!written.ok) throw new Error(written.error.message);
+}
+
 interface PendingWrite {
   readonly commit: () => void;
   readonly undo: () => void;

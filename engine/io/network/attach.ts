@@ -291,8 +291,9 @@ async function createGuestPool(
 }
 
 function poolInfo(request: AttachRequest, encrypted: boolean | undefined): PoolInfo {
-  const { poolId: id, poolName: name, kind, poolType, environment, api } = request;
-  return { id, name, kind, poolType, environment, attach: api === undefined ? "shadow" : "api", encrypted };
+  const { poolId: id, poolName: name, kind, poolType, environment, testCluster, api } = request;
+  const attach = api === undefined ? "shadow" : "api";
+  return { id, name, kind, poolType, environment, attach, encrypted, ...(testCluster && { testCluster }) };
 }
 
 function secretOf(bytes: Uint8Array | undefined): Secret | undefined {
@@ -448,6 +449,6 @@ async function resolveSeed({ seed }: AttachRequest): Promise<Result<Address, Poo
   return ok({ ip: parsed.ok ? parsed.value : ip, port: seed.port });
 }
 
-function infoOf({ poolId, poolName, kind, poolType, environment }: AttachRequest): PoolInfo {
-  return { id: poolId, name: poolName, kind, poolType, environment, attach: "member", encrypted: undefined };
+function infoOf(request: AttachRequest): PoolInfo {
+  return { ...poolInfo(request, undefined), attach: "member" };
 }

@@ -15,10 +15,20 @@ import { addressesToDial } from "./addresses.ts";
 import { guestSecurity, notBound } from "./attach.ts";
 import { Driver } from "./driver.ts";
 import { openTunnel } from "./openTunnel.ts";
+import { withTestSteps } from "../../view/testClusterSteps.ts";
 
 export interface CheckRequest extends Pick<
   AttachRequest,
-  "kind" | "poolType" | "keys" | "label" | "confirmedCidrs" | "bindIp" | "via" | "sshSocket" | "asksServers"
+  | "kind"
+  | "poolType"
+  | "keys"
+  | "label"
+  | "confirmedCidrs"
+  | "bindIp"
+  | "via"
+  | "sshSocket"
+  | "asksServers"
+  | "testCluster"
 > {
   /** One or more members of one pool. A host name stands for its first address. */
   readonly seeds: readonly AttachRequest["seed"][];
@@ -91,7 +101,9 @@ export async function checkPool(
     };
     // If the tunnel is down, the report would blame the members.
     const judge = (report: PingRun): void =>
-      finish(tunnel.value?.failure === undefined ? ok(report) : fail(tunnel.value.failure));
+      finish(
+        tunnel.value?.failure === undefined ? ok(inTestCluster(report, request)) : fail(tunnel.value.failure),
+      );
 
     const driver = new Driver(check, judge, tunnel.value);
     driver.start(seeds[0] ?? { ip: "", port: 0 }, request.bindIp).then(
@@ -99,4 +111,9 @@ export async function checkPool(
       (error: unknown) => finish(fail(notBound(error))),
     );
   });
+}
+
+function inTestCluster(run: PingRun, { testCluster }: CheckRequest): PingRun {
+  const findings = withTestSteps(run.examined.findings, testCluster);
+  return testCluster === undefined ? run : { ...run, examined: { ...run.examined, findings, testCluster } };
 }

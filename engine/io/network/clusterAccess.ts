@@ -17,6 +17,8 @@ import {
   type ApiTarget,
   type Environment,
 } from "./apiAccess.ts";
+import { testClusterAt } from "../clusterControl.ts";
+import { accessTo } from "../../view/testClusterInfo.ts";
 
 /** The value of `--via` that clears the tunnel saved in a runbook. */
 export const NO_VIA = "none";
@@ -52,7 +54,7 @@ export interface ClusterAccess {
 }
 
 /** An API with its CA and token, or a gossip address with its keys and label. */
-type Way = ApiTarget | GossipAddress;
+type Way = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster">;
 
 interface GossipAddress extends Pick<
   AttachRequest,
@@ -94,7 +96,7 @@ export async function parseClusterAccess(
 
   // Behind a tunnel, a variable's address would mean another machine, which must not get the token.
   const mayUseSpare =
-    ways.every(({ api }) => api === undefined) && !via.value && options.askServers !== false;
+    ways.every(({ api, testCluster }) => !api && !testCluster) && !via.value && options.askServers !== false;
   return ok({
     ways,
     spareApis: mayUseSpare ? spareApisOf(shared, variables) : [],
@@ -134,7 +136,31 @@ export async function attachRequest(
     : fail("give an address, or --http, --rpc or --kube: one pool at a time");
 }
 
+/** A test cluster is asked with its own gossip key, and without the credentials in the user's variables. */
 async function parseWay(
+  place: Place,
+  options: PoolAccess,
+  variables: Environment,
+): Promise<Result<Way, string>> {
+  const { CONSUL_HTTP_ADDR } = variables;
+  const isLocal = (options.via ?? NO_VIA) === NO_VIA;
+  const testCluster = isLocal ? await testClusterAt(addressIn(place, CONSUL_HTTP_ADDR)) : undefined;
+  if (testCluster === undefined) return parseAddress(place, options, variables);
+
+  const keyFile = options.keyFile ?? testCluster.real?.keyFile;
+  const way = await parseAddress(place, { ...options, ...(keyFile && { keyFile }) }, { CONSUL_HTTP_ADDR });
+  return way.ok ? ok({ ...way.value, testCluster }) : way;
+}
+
+/** `127.0.0.1:8500` for `http://localhost:8500/`. A bare `--http` stands for `usualUrl`. */
+function addressIn(place: Place, usualUrl = ""): string {
+  const given = typeof place === "string" ? place : (place.http ?? "");
+  const address = (given === true ? usualUrl : given).replace(/^http:\/\/|\/.*$/gi, "");
+  const [host = "", port = gossipPortOf("consul", "lan")] = address.split(":");
+  return `${host === "localhost" ? "127.0.0.1" : host}:${port}`;
+}
+
+async function parseAddress(
   place: Place,
   options: PoolAccess,
   variables: Environment,
@@ -200,6 +226,7 @@ function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachReque
     updatesPerSecondMax: 4,
     intervalMs: READ_INTERVAL_MS_DEFAULT,
     ...(via && { via }),
+    ...(way.testCluster && accessTo(way.testCluster)),
     ...way,
   };
 }

@@ -3,7 +3,7 @@ import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked } from "../../view/federation.ts";
 import { isObserver } from "../../view/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
-import { isTest, type FindingRow } from "../../view/view.ts";
+import { isReadFromMemory, type FindingRow } from "../../view/view.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import { isNamed, isReachedAlike, namedId, type PoolAddress, type Session } from "./session.ts";
@@ -41,7 +41,7 @@ export class ClusterFinder {
 
     // The pools of a test cluster are known.
     const real = mains.flatMap(({ pool, view }) =>
-      view === undefined || isTest(view) ? [] : { name: pool.name, view },
+      view === undefined || isReadFromMemory(view) ? [] : { name: pool.name, view },
     );
     const found = this.comparison.update(real, nowMs);
 
@@ -55,7 +55,7 @@ export class ClusterFinder {
   private belongsTo(session: Session, pools: readonly Session[], all: readonly Session[]): boolean {
     const [main] = pools;
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
-    if (session.role === "followed") return true;
+    if (testClusterOf(session) !== undefined) return true;
     if (pools.some((other) => this.isStoredWith(session, other))) return true;
     if (pools.some(({ pool }) => namedId(pool.id) === namedId(session.pool.id))) return true;
     if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
@@ -101,9 +101,9 @@ export function namedIn<Own extends Session>({ main, parts }: SessionGroup<Own>)
   return parts.find(({ pool }) => pool.id === namedId(main.pool.id)) ?? main;
 }
 
-/** The name of the pool's test cluster, which is the first part of the pool's id. */
+/** The name of the pool's test cluster. With built-in members, it is the first part of the pool's id. */
 export function testClusterOf({ role, pool }: Session): string | undefined {
-  return role === "followed" ? pool.id.split("/")[0] : undefined;
+  return role === "followed" ? pool.id.split("/")[0] : pool.testCluster?.name;
 }
 
 function datacenterOf({ view }: Session): string | undefined {

@@ -24,6 +24,8 @@ export interface PoolAddress {
   readonly via?: Via;
   /** The declared environment. A production pool is never joined. */
   readonly environment?: PoolInfo["environment"];
+  /** Set if the editor reaches one of its test clusters over the network. Such a pool is never stored. */
+  readonly testCluster?: PoolInfo["testCluster"];
 }
 
 /**

@@ -134,7 +134,7 @@ export class LineEncoder {
     const lists = editable({
       ...rest,
       ...NOT_RECORDED,
-      info: toPublicFields(rest.info),
+      info: recordedInfo(rest.info),
       edges: rest.edges.map(toPublicFields),
       findings: rest.findings.map(encodeFinding),
       raft: rest.raft?.map(toPublicFields),
@@ -164,7 +164,7 @@ export class LineEncoder {
       ...editable({
         ...rest,
         ...NOT_RECORDED,
-        info: rest.info && toPublicFields(rest.info),
+        info: rest.info && recordedInfo(rest.info),
         edges: rest.edges?.map(toPublicFields),
         findings: rest.findings?.map(encodeFinding),
         raft: rest.raft?.map(toPublicFields),
@@ -243,4 +243,9 @@ function savedColumn(rows: Numbers, { holds }: ColumnKind, atMs: number): string
 
 function digits(states: Numbers): string {
   return states.join("");
+}
+
+/** Leaves out the test cluster, whose folders and ports mean nothing later. */
+function recordedInfo({ testCluster: _testCluster, ...info }: PoolView["info"]) {
+  return toPublicFields(info);
 }

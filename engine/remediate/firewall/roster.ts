@@ -25,6 +25,7 @@ export interface Roster {
   readonly bystanders?: readonly string[];
   /** What to know about the source of this roster, one sentence each. */
   readonly notes?: readonly string[];
+  readonly testCluster?: PoolView["info"]["testCluster"];
 }
 
 /** The states that one agent's list shows for the members of a roster. */
@@ -47,7 +48,8 @@ export function rosterOfView(view: PoolView): Roster {
     .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = configurationsOf(view);
-  return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
+  const { name, testCluster } = view.info;
+  return { name, kind, poolType, members, unread: [], isPartial, raft, ...(testCluster && { testCluster }) };
 }
 
 /** Completes members without an address from `others`. After isolation, gossip soon keeps only their names. */

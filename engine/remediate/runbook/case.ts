@@ -118,6 +118,11 @@ const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", 
  * chosen.
  */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
+  if (roster.testCluster?.real !== undefined)
+    return fail(
+      t`A runbook needs a host for each agent. To practice a merge, start a test cluster of built-in members.`,
+    );
+
   const split = splitMembers(roster.members, rule);
   const isLanWanMerged = lanWanMerge(roster) !== undefined;
   const refused = kindRefusal(roster, rule, options.kind);

@@ -8,13 +8,15 @@ import { clusterName, isServer, type RosterMember } from "../../diagnose/evidenc
 import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
-import type { MemberId, PoolView } from "../../view/view.ts";
+import { isReadFromMemory, type MemberId, type PoolView } from "../../view/view.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { knowsWanFlag, LEAVE_DEFAULTS } from "./forceLeave.ts";
 import { requestForceLeave, type LeaveSource } from "./leaveRequest.ts";
 import { forceLeaveLine } from "./leaveStyles.ts";
 import { agentsThatList } from "./listingAgents.ts";
+import { clusterCommand } from "../../view/testClusterInfo.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 
 export interface OneLeave {
   readonly line: string;
@@ -79,6 +81,19 @@ function leaveMember(
 
   const where = whereToRun(source, id);
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
+
+  // The editor applies the usual command to its own built-in members, which no terminal can reach.
+  const isInEditor = source.view !== undefined && isReadFromMemory(source.view);
+  const agent = roster.members.find(({ state }) => state === "alive");
+  if (roster.testCluster !== undefined && agent !== undefined && !isWan && !isInEditor) {
+    const line = clusterCommand(
+      roster.testCluster,
+      "force-leave",
+      ...[agent.name, member.name].map(quoteIfNeeded),
+    );
+    return ok({ line, advice: t`${cost} If ${name} is gone for good, force-leave it:`.trimStart() });
+  }
+
   const advice = t`${cost} If ${name} is gone for good, run this on ${where}:`.trimStart();
   return ok({ line: forceLeaveLine(plan, member.name), advice });
 }

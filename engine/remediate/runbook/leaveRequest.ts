@@ -16,6 +16,8 @@ import {
   type LeaveSet,
 } from "./forceLeave.ts";
 import { agentLists, reportedLists } from "./observation.ts";
+import { clusterCommand } from "../../view/testClusterInfo.ts";
+import { t } from "../../base/message.ts";
 
 export interface LeaveSource {
   readonly roster: Roster;
@@ -57,6 +59,15 @@ export function requestForceLeave(
   const isOne = sides.rest !== undefined && leaving.length === 1;
   // A script for several names checks each one again where it runs, and leaves out those that still answer.
   const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);
+  if (isScript && roster.testCluster?.real !== undefined) {
+    const line = clusterCommand(roster.testCluster, "force-leave", "AGENT", "NAME...");
+    return {
+      plan,
+      sets,
+      obstacle: t`A script would ask your shell's agent. In this test cluster, run \`${line}\`.`,
+    };
+  }
+
   const ids = leaving.map(({ id }) => id);
   return {
     plan,

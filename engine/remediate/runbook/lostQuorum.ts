@@ -12,6 +12,8 @@ import type { PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { mergesShownBy, type CaseFinding } from "./case.ts";
 import { planRecovery, recoveryDocument } from "./peersJson.ts";
+import { NO_RAFT } from "../../view/testClusterSteps.ts";
+import { practiceRecovery } from "./practiceRecovery.ts";
 
 interface Source {
   readonly roster: Roster;
@@ -25,6 +27,7 @@ interface LostQuorum {
   readonly leaders: readonly string[];
   /** Set if its Raft may have the servers of two clusters. */
   readonly merge: CaseFinding | undefined;
+  readonly testCluster: Roster["testCluster"];
 }
 
 /** Without the name of a datacenter or region, it takes the one that has no leader. */
@@ -58,15 +61,21 @@ export function serversToRecover(
   return ok({
     kind,
     servers,
+    testCluster: roster.testCluster,
     leaders: [...evidence.leaders, ...forwarded.flatMap(({ leader }) => leader || [])],
     merge: mergesShownBy({ view, evidence }).find((merge) => merge.kind === "raft"),
   });
 }
 
 /** The steps of the recovery, or why there is none. After a merge, the servers that are left may hold the other side's data. */
-export function recoverySteps({ kind, servers, leaders, merge }: LostQuorum): Result<Document, Message> {
-  const recovery = planRecovery(kind, servers, leaders);
+export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
+  const { kind, servers, leaders, merge, testCluster } = lost;
+  if (testCluster !== undefined && testCluster.real === undefined) return fail(NO_RAFT);
+
+  const recovery = planRecovery(kind, servers, leaders, testCluster !== undefined);
   if (!recovery.ok) return recovery;
+  if (testCluster?.real !== undefined)
+    return ok(practiceRecovery(testCluster, testCluster.real, recovery.value));
 
   const steps = recoveryDocument(kind, recovery.value);
   if (merge === undefined) return ok(steps);
@@ -99,5 +108,12 @@ export function recoveryPage(own: PoolView, place: string, others: readonly Pool
 
   const recovery = recoverySteps(found.value);
   if (!recovery.ok) return refuse(recovery.error);
-  return toMarkdown([pageTitle(msg`Recover ${name} with peers.json`), ...recovery.value]);
+  const where = own.info.testCluster
+    ? [
+        paragraph(
+          msg`Click “Open Terminal” above the test cluster's dashboard, and run these commands there.`,
+        ),
+      ]
+    : [];
+  return toMarkdown([pageTitle(msg`Recover ${name} with peers.json`), ...where, ...recovery.value]);
 }

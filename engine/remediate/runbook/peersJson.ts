@@ -30,7 +30,7 @@ import {
   stopLine,
 } from "./agentText.ts";
 
-interface Recovery {
+export interface Recovery {
   /** Every server that runs with data. Raft elects the longest log among them, so one that is left out can cost writes. */
   readonly survivors: readonly Member[];
   /** Servers that run, but have never been peers. */
@@ -65,6 +65,7 @@ export function planRecovery(
   kind: RaftKind,
   servers: Servers,
   leaders: readonly string[] = [],
+  isPractice = false,
 ): Result<Recovery, Message> {
   const { raft, cluster, states } = servers;
   const running = states.members.filter(
@@ -79,6 +80,10 @@ export function planRecovery(
   if (!states.isComplete)
     return fail(msg`This member list may lack servers. Give the whole list, or a gossip address.`);
   const unread = raft === undefined ? running : unreadServers(running, raft);
+  if (isPractice && unread.length > 0)
+    return fail(
+      msg`${hostNames(unread)} ${unread.length}{doesn't answer, but isn't|don't answer, but aren't} listed as failed yet. Try again in a few seconds.`,
+    );
   if (raft === undefined || unread.length > 0)
     return fail(
       msg`Every server that runs must be read, and an answer is missing among ${hostNames(unread)}. Give a server's URL and a gossip address, with ${CLI.cidr}. Or give the member list with \`${listPeers(kind)}\` of each; where that fails, paste your requests for /v1/status/peers?stale and /v1/status/leader?stale, each above its answer. If one is down, wait until it is listed as failed.`,
@@ -153,7 +158,7 @@ function wrongSurvivors(
     : msg`Raft doesn't know ${hostNames(strangers)}. Stop ${strangers.length}{that server|those servers}, and run this again.`;
 }
 
-function idIn({ peers }: RaftCluster, server: Member): string {
+export function idIn({ peers }: RaftCluster, server: Member): string {
   return peers.find((peer) => isSameServer(peer, server) && isNodeId(peer.id))?.id ?? server.agent.nodeId;
 }
 

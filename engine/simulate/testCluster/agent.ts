@@ -34,6 +34,10 @@ export class ClusterAgent implements NetworkEnd {
     return this.plan.name;
   }
 
+  get datacenter(): string {
+    return this.plan.datacenter;
+  }
+
   /** Latencies depend on the datacenter. */
   get zone(): string {
     return this.plan.datacenter;

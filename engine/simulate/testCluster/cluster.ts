@@ -11,13 +11,14 @@ import type { SerfEvent } from "../../protocol/serf/events.ts";
 import { introduce } from "../../protocol/serf/node.ts";
 import type { JoinGossip } from "../../protocol/swim/membership.ts";
 import { Identities } from "../../protocol/swim/identities.ts";
-import type { ActiveFault, ClusterSpec, FaultRequest } from "../../view/cluster.ts";
+import { SERF_CLUSTER, type ActiveFault, type ClusterSpec, type FaultRequest } from "../../view/cluster.ts";
 import type { PoolType } from "../../view/view.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { FaultNote } from "../../view/event.ts";
 import { ClusterAgent, nodeOptions } from "./agent.ts";
 import { ClusterPool } from "./clusterPool.ts";
-import { Faults, type FaultTarget } from "./faults.ts";
+import { BuiltInFaults, type FaultTarget } from "./builtInFaults.ts";
+import { Faults } from "./faults.ts";
 import { Gathering } from "./gathering.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 import { planExtraAgent, type AgentPlan, type Addressing, type Topology } from "./topology.ts";
@@ -45,7 +46,7 @@ export class Cluster implements FaultTarget {
   /** Shared by all nodes to save memory: their tables mostly hold the same names, addresses and tags. */
   private readonly identities = new Identities();
   private readonly joinGossip: JoinGossip = { isMuted: true };
-  readonly faults: Faults;
+  readonly faults: Faults<ClusterAgent>;
   private readonly gatherings = new Set<Gathering>();
   private readonly listeners = new Set<ClusterListener>();
   private extraCount = 0;
@@ -59,7 +60,7 @@ export class Cluster implements FaultTarget {
     for (const { name, product } of spec.datacenters)
       this.addPool(lanKey(name), `${name} LAN`, "lan", product);
     if (topology.agents.some(({ wan }) => wan !== undefined)) this.addPool(WAN, "WAN", "wan");
-    this.faults = new Faults(this);
+    this.faults = new Faults(new BuiltInFaults(this), make.runtime);
   }
 
   get runtime(): Runtime {
@@ -171,6 +172,29 @@ export class Cluster implements FaultTarget {
     return ok(agent);
   }
 
+  /** Starts `SERF_CLUSTER` as a pool of its own, under a free name. */
+  addSerfCluster(): Result<ClusterAgent[], string> {
+    const { product, clients } = SERF_CLUSTER;
+    let datacenter: string = SERF_CLUSTER.name;
+    for (let number = 2; this.pools.has(lanKey(datacenter)); number += 1)
+      datacenter = `${SERF_CLUSTER.name}${number}`;
+
+    const plans: AgentPlan[] = [];
+    for (let number = 1; number <= clients; number += 1) {
+      const plan = this.planExtraAgent();
+      if (!plan.ok) return plan;
+      plans.push({ ...plan.value, name: `${datacenter}-${number}`, datacenter, product, role: "client" });
+    }
+
+    // Stays English: it is the name of the pool.
+    const pool = this.addPool(lanKey(datacenter), `${datacenter} LAN`, "lan", product);
+    const agents = plans.map((plan) => this.add(plan, datacenter));
+    for (const agent of agents) this.startAgent(agent, this.keyring());
+    introduce(pool.running.map(({ node }) => node));
+    pool.settled();
+    return ok(agents);
+  }
+
   /** Plans an agent at an address that no other has. */
   planExtraAgent(): Result<AgentPlan, string> {
     const { spec, topology, addressing } = this.make;
@@ -214,7 +238,7 @@ export class Cluster implements FaultTarget {
     return poolType === "wan" ? WAN : agent.lanPool;
   }
 
-  private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): void {
+  private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): ClusterPool {
     const { spec, runtime } = this.make;
     const { isEncrypted: encrypted, runs, hidesAccusers = false } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
@@ -228,6 +252,7 @@ export class Cluster implements FaultTarget {
       hidesAccusers,
     );
     this.pools.set(key, pool);
+    return pool;
   }
 
   private startAgent(agent: ClusterAgent, keyring: Keyring | undefined): void {

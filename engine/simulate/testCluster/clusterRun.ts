@@ -1,4 +1,4 @@
-/** A running test cluster, which executes commands from the command line or the editor. */
+/** A running test cluster of built-in members, which executes commands from the command line or the editor. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { unreachable } from "../../base/assert.ts";
@@ -6,7 +6,7 @@ import { base64FromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { msg, t, textOf } from "../../base/message.ts";
-import { writeFiles } from "../../io/files/writeFiles.ts";
+import { writePrivateFile } from "../../io/files/writeFiles.ts";
 import type { Cluster } from "./cluster.ts";
 import { startLocalCluster } from "./localCluster.ts";
 import { Pacer } from "./pacer.ts";
@@ -27,6 +27,7 @@ import type {
   ScenarioStatus,
 } from "../../view/cluster.ts";
 import path from "node:path";
+import { formatAddress } from "../../base/address.ts";
 
 /** memberlist's protocol period on a LAN, ms; one step plays one period. */
 const PERIOD_MS = 1_000;
@@ -66,6 +67,14 @@ export class ClusterRun {
     const { state, scenario } = this;
     const speeds = { speed: pacer?.speed ?? 1, reachedSpeed: pacer?.reachedSpeed ?? 1 };
     return statusOf(cluster, { state, ...speeds, scenario, notes });
+  }
+
+  get addresses(): string[] {
+    const { spec, agents } = this.cluster;
+    if (spec.runs === "simulated") return [];
+    return agents
+      .flatMap(({ plan: { lan, wan } }) => (wan === undefined ? [lan] : [lan, wan]))
+      .map(formatAddress);
   }
 
   /** Calls the listener when the status changes in a way that no member reports. */
@@ -158,18 +167,19 @@ export class ClusterRun {
     switch (command.kind) {
       case "status":
         return ok("");
-      case "fault": {
-        const active = cluster.inject(command.request);
-        return active.ok ? ok(`${active.value.id}: ${active.value.text}`) : active;
-      }
+      case "fault":
       case "undo":
-        return cluster.faults.undo(command.id) ? ok("undone") : fail(t`fault ${command.id} doesn't exist`);
       case "clearFaults":
-        return ok(t`faults ended: ${cluster.faults.undoAll()}`);
+      case "restart":
+        return cluster.faults.execute(command);
       case "table":
         return this.table(command.agent);
       case "join":
         return this.join(command.agent, command.through);
+      case "joinNewCluster": {
+        const added = cluster.addSerfCluster();
+        return added.ok ? this.join(added.value[0]?.name ?? "", command.through) : added;
+      }
       case "forceLeave": {
         const { agent, members, prune } = command;
         const own = cluster.agent(agent)?.nodes.get("lan");
@@ -302,8 +312,7 @@ export class ClusterRun {
   private keyFile(name: string, text: string): string {
     this.keyFolder ??= mkdtempSync(path.join(tmpdir(), "lanekeeper-cluster-"));
     const file = path.join(this.keyFolder, name);
-    const written = writeFiles([{ path: file, content: text, mode: 0o600 }]);
-    if (!written.ok) throw new Error(written.error.message);
+    writePrivateFile(file, text);
     return file;
   }
 }

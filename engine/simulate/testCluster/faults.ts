@@ -1,76 +1,88 @@
-/** Active faults: each lasts for its time or until it is undone, and leaves nothing behind. */
-import { unreachable } from "../../base/assert.ts";
-import { fail, ok, type Result } from "../../base/result.ts";
+/** The active faults of a test cluster of either kind. Each lasts for its time, or until it is undone. */
 import { msg, t, textOf } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import {
-  faultText,
+  isStopFault,
   type ActiveFault,
+  type AgentStatus,
+  type ClusterCommand,
   type Fault,
   type FaultRequest,
   type FaultTargets,
+  type StopFault,
 } from "../../view/cluster.ts";
-import type { Disturbance } from "../world/network.ts";
 import type { FaultNote } from "../../view/event.ts";
-import type { ClusterAgent } from "./agent.ts";
+import { expectedOf, faultText } from "../../view/faultTexts.ts";
 import type { Runtime } from "./runtime.ts";
-import type { AgentPlan } from "./topology.ts";
 
-/** The operations of the cluster that faults use. */
-export interface FaultTarget {
-  readonly runtime: Runtime;
-  readonly agents: readonly ClusterAgent[];
-  kill(agent: ClusterAgent): void;
-  pause(agent: ClusterAgent, isPaused: boolean): void;
-  /** `rate`: seconds that pass on the agent's clock in each second of the runtime. */
-  setClockRate(agent: ClusterAgent, rate: number): void;
-  leave(agent: ClusterAgent): void;
-  restart(agent: ClusterAgent, key?: "cluster's" | "another"): void;
-  restartApart(groups: readonly (readonly ClusterAgent[])[]): void;
-  joinThrough(agent: ClusterAgent, other: ClusterAgent): void;
-  addRogue(datacenter: string, nodeName?: string): Result<ClusterAgent, string>;
-  planExtraAgent(): Result<AgentPlan, string>;
-  noteFault(note: FaultNote): void;
+export type Undo = () => void;
+type Agent = Pick<AgentStatus, "name" | "datacenter" | "state">;
+
+/** How one kind of cluster carries faults out. */
+export interface FaultEffects<Own extends Agent> {
+  readonly agents: readonly Own[];
+  stop(agents: readonly Own[], how: StopFault["kind"]): void;
+  bringBack(agents: readonly Own[], after: StopFault["kind"]): void;
+  restart(agents: readonly Own[]): void;
+  /** Begins any other fault, or says why this cluster can't have it. */
+  begin(fault: Exclude<Fault, StopFault>): Result<Undo, string>;
+  note?(note: FaultNote): void;
 }
 
-type Undo = () => void;
-type MemberFault = Exclude<Extract<Fault, { targets: FaultTargets }>, { kind: "rogueJoin" }>;
+/** A fault keeps some agents stopped, or has its own way to end. */
+type Effect<Own> =
+  | { readonly how: StopFault["kind"]; readonly stopped: readonly Own[] }
+  | { readonly undo: Undo };
 
-interface RunningFault {
+interface HeldFault<Own> {
   readonly row: ActiveFault;
-  readonly undo: Undo;
+  readonly effect: Effect<Own>;
   readonly cancelTimer: () => void;
 }
 
-export class Faults {
-  private readonly held = new Map<number, RunningFault>();
+type FaultCommand = Extract<ClusterCommand, { kind: "fault" | "undo" | "clearFaults" | "restart" }>;
+
+export class Faults<Own extends Agent> {
+  private readonly held = new Map<number, HeldFault<Own>>();
   private nextId = 1;
 
-  constructor(private readonly target: FaultTarget) {}
+  constructor(
+    private readonly effects: FaultEffects<Own>,
+    private readonly clock: Pick<Runtime, "wallMs" | "after">,
+  ) {}
 
   get active(): readonly ActiveFault[] {
     return [...this.held.values()].map(({ row }) => row);
   }
 
-  inject({ fault, forMs }: FaultRequest): Result<ActiveFault, string> {
-    if (forMs !== undefined && !(forMs > 0)) return fail(t`a fault lasts longer than 0 s`);
-    const undo = this.begin(fault);
-    if (!undo.ok) return undo;
+  execute(command: FaultCommand): Result<string, string> {
+    switch (command.kind) {
+      case "fault":
+        return answerTo(this.inject(command.request));
+      case "undo":
+        return this.undo(command.id) ? ok("undone") : fail(t`fault ${command.id} doesn't exist`);
+      case "clearFaults":
+        return ok(t`faults ended: ${this.undoAll()}`);
+      case "restart":
+        return this.restart(command.targets);
+    }
+  }
 
-    const { runtime } = this.target;
+  inject({ fault, forMs }: FaultRequest, expected = expectedOf(fault)): Result<ActiveFault, string> {
+    if (forMs !== undefined && !(forMs > 0)) return fail(t`a fault lasts longer than 0 s`);
+    const effect = this.begin(fault);
+    if (!effect.ok) return effect;
+
     const id = this.nextId;
     this.nextId += 1;
-    const sinceMs = runtime.wallMs;
-    const row = {
-      id,
-      text: textOf(faultText(fault)),
-      sinceMs,
-      untilMs: forMs === undefined ? undefined : sinceMs + forMs,
-    };
+    const sinceMs = this.clock.wallMs;
+    const untilMs = forMs === undefined ? undefined : sinceMs + forMs;
+    const row = { id, text: textOf(faultText(fault)), expected: textOf(expected), sinceMs, untilMs };
 
     const cancelTimer =
-      forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
-    this.held.set(id, { row, undo: undo.value, cancelTimer });
-    this.target.noteFault({ detail: faultText(fault), fault: id });
+      forMs === undefined ? () => undefined : this.clock.after(forMs, () => void this.undo(id));
+    this.held.set(id, { row, effect: effect.value, cancelTimer });
+    this.effects.note?.({ detail: faultText(fault), fault: id });
     return ok(row);
   }
 
@@ -80,8 +92,11 @@ export class Faults {
     if (held === undefined) return false;
     this.held.delete(id);
     held.cancelTimer();
-    held.undo();
-    this.target.noteFault({ detail: msg`undone: ${held.row.text}`, fault: id, sequel: "undone" });
+
+    const { effect, row } = held;
+    if ("undo" in effect) effect.undo();
+    else this.effects.bringBack(effect.stopped, effect.how);
+    this.effects.note?.({ detail: msg`undone: ${row.text}`, fault: id, sequel: "undone" });
     return true;
   }
 
@@ -97,225 +112,75 @@ export class Faults {
     this.held.clear();
   }
 
-  private begin(fault: Fault): Result<Undo, string> {
-    switch (fault.kind) {
-      case "kill":
-      case "pause":
-      case "leave":
-      case "wrongKey":
-      case "clockSlow":
-      case "slow":
-      case "flap":
-      case "blockUdp":
-      case "blockTcp":
-      case "dropLarge":
-      case "wrongAddress":
-      case "duplicateName":
-      case "separate": {
-        const agents = this.agentsOf(fault.targets);
-        if (!agents.ok) return agents;
-        // A paused member cannot announce that it leaves.
-        const able = agents.value.filter(({ state, isThere }) =>
-          fault.kind === "leave" ? state === "running" : isThere,
-        );
-        return able.length === 0
-          ? fail(t`${namesOf(agents.value).join(", ")} isn't running; first undo the fault that stopped it`)
-          : this.beginOn(fault, able);
-      }
-      case "rogueJoin":
-        return this.beginRogue(fault.targets);
-      case "partition":
-      case "loss":
-      case "delay":
-      case "duplicate":
-      case "reorder":
-        return this.beginBetween(fault);
-      default:
-        return unreachable(fault);
+  private begin(fault: Fault): Result<Effect<Own>, string> {
+    if (!isStopFault(fault)) {
+      const undo = this.effects.begin(fault);
+      return undo.ok ? ok({ undo: undo.value }) : undo;
     }
+
+    const agents = agentsToHit(this.effects.agents, fault);
+    if (!agents.ok) return agents;
+    this.effects.stop(agents.value, fault.kind);
+    return ok({ how: fault.kind, stopped: agents.value });
   }
 
-  private beginOn(fault: MemberFault, agents: readonly ClusterAgent[]): Result<Undo, string> {
-    const { target } = this;
-    const { network } = target.runtime;
+  private restart(targets: FaultTargets): Result<string, string> {
+    const agents = agentsNamed(this.effects.agents, targets);
+    if (!agents.ok) return agents;
 
-    switch (fault.kind) {
-      case "kill":
-        agents.forEach((agent) => target.kill(agent));
-        return ok(() => this.restartAll(agents));
-      case "leave":
-        agents.forEach((agent) => target.leave(agent));
-        return ok(() => this.restartAll(agents));
-      case "wrongKey":
-        this.restartAll(agents, "another");
-        return ok(() => this.restartAll(agents));
-      case "pause":
-        agents.forEach((agent) => target.pause(agent, true));
-        return ok(() => agents.forEach((agent) => target.pause(agent, false)));
-      case "clockSlow":
-        if (!(fault.rate > 0) || !(fault.rate < 1)) return fail(t`a slow clock's rate is between 0 and 1`);
-        agents.forEach((agent) => target.setClockRate(agent, fault.rate));
-        return ok(() => agents.forEach((agent) => target.setClockRate(agent, 1)));
-      case "slow":
-        return this.alternate(fault, (isStopped) =>
-          agents.forEach((agent) => target.pause(agent, isStopped)),
-        );
-      case "flap":
-        return this.alternate(fault, (isStopped) =>
-          agents.forEach((agent) => (isStopped ? target.kill(agent) : target.restart(agent))),
-        );
-      case "blockUdp":
-        return ok(network.filter(namesOf(agents), { drops: "incomingUdp" }));
-      case "blockTcp":
-        return ok(network.filter(namesOf(agents), { drops: "incomingTcp" }));
-      case "dropLarge":
-        if (!(fault.bytesMax > 0)) return fail(t`the largest packet that passes has more than 0 bytes`);
-        return ok(network.filter(namesOf(agents), { drops: "largePackets", bytesMax: fault.bytesMax }));
-      case "wrongAddress":
-        return this.beginWrongAddress(agents);
-      case "duplicateName":
-        return this.beginDuplicateName(agents);
-      case "separate":
-        return this.beginSeparate(agents);
-      default:
-        return unreachable(fault);
-    }
+    for (const held of [...this.held.values()]) this.release(held, agents.value);
+    this.effects.restart(agents.value);
+    return ok(t`started: ${namesOf(agents.value).join(", ")}`);
   }
 
-  /** All stop first, or some would join through others that are about to stop. */
-  private restartAll(agents: readonly ClusterAgent[], key?: "another"): void {
-    for (const agent of agents) this.target.kill(agent);
-    for (const agent of agents) this.target.restart(agent, key);
-  }
+  /** Takes agents out of a fault that stopped them. The fault ends with its last agent. */
+  private release({ row, effect, cancelTimer }: HeldFault<Own>, agents: readonly Own[]): void {
+    if ("undo" in effect) return;
+    const stopped = effect.stopped.filter((agent) => !agents.includes(agent));
+    if (stopped.length === effect.stopped.length) return;
 
-  /** Stops and resumes members in turn, until it is undone. */
-  private alternate(
-    { stoppedMs, runningMs }: { readonly stoppedMs: number; readonly runningMs: number },
-    setStopped: (isStopped: boolean) => void,
-  ): Result<Undo, string> {
-    if (!(stoppedMs > 0) || !(runningMs > 0))
-      return fail(t`a member is stopped and running for more than 0 ms`);
-    let cancelTimer: () => void = () => undefined;
-    let isStopped = false;
-    const turn = (): void => {
-      isStopped = !isStopped;
-      setStopped(isStopped);
-      cancelTimer = this.target.runtime.after(isStopped ? stoppedMs : runningMs, turn);
-    };
-    turn();
-    return ok(() => {
-      cancelTimer();
-      if (isStopped) setStopped(false);
-    });
-  }
-
-  private beginWrongAddress(agents: readonly ClusterAgent[]): Result<Undo, string> {
-    const moves: (readonly [ClusterAgent, AgentPlan])[] = [];
-    for (const agent of agents) {
-      const spare = this.target.planExtraAgent();
-      if (!spare.ok) return spare;
-      moves.push([agent, spare.value]);
-    }
-    for (const [agent, { lan }] of moves) agent.bind = lan;
-    this.restartAll(agents);
-    return ok(() => {
-      for (const agent of agents) agent.bind = undefined;
-      this.restartAll(agents);
-    });
-  }
-
-  private beginDuplicateName(agents: readonly ClusterAgent[]): Result<Undo, string> {
-    const twins: ClusterAgent[] = [];
-    // A graceful leave would announce that the original has left.
-    const undo = (): void => twins.forEach((twin) => this.target.kill(twin));
-    for (const { name, plan } of agents) {
-      const twin = this.target.addRogue(plan.datacenter, name);
-      if (!twin.ok) {
-        undo();
-        return twin;
-      }
-      twins.push(twin.value);
-    }
-    return ok(undo);
-  }
-
-  private beginSeparate(agents: readonly ClusterAgent[]): Result<Undo, string> {
-    const [first] = agents;
-    const pool = this.target.agents.filter(({ lanPool, isThere }) => isThere && lanPool === first?.lanPool);
-    const rest = pool.filter((agent) => !agents.includes(agent));
-    const [other] = rest;
-    if (other === undefined || agents.some((agent) => !pool.includes(agent)))
-      return fail(t`name some members of one datacenter, but not all`);
-    this.target.restartApart([agents, rest]);
-    return ok(() => agents.forEach((agent) => this.target.joinThrough(agent, other)));
-  }
-
-  private beginRogue(datacenters: FaultTargets): Result<Undo, string> {
-    const rogues: ClusterAgent[] = [];
-    for (const datacenter of datacenters) {
-      const rogue = this.target.addRogue(datacenter);
-      if (!rogue.ok) return rogue;
-      rogues.push(rogue.value);
-    }
-    return ok(() => rogues.forEach((rogue) => rogue.isThere && this.target.leave(rogue)));
-  }
-
-  private beginBetween(
-    fault: Extract<Fault, { kind: "partition" | "loss" | "delay" | "duplicate" | "reorder" }>,
-  ): Result<Undo, string> {
-    const from = this.agentsOf(fault.from);
-    const to = this.agentsOf(fault.to);
-    if (!from.ok) return from;
-    if (!to.ok) return to;
-    if ("probability" in fault && !(fault.probability >= 0 && fault.probability <= 1))
-      return fail(t`a probability is between 0 and 1`);
-
-    const near = namesOf(from.value);
-    // The targets of a partition still reach each other.
-    const far = namesOf(to.value).filter((name) => fault.kind !== "partition" || !near.includes(name));
-    const ways: (readonly [string[], string[]])[] = [[near, far]];
-    if (!fault.isOneWay) ways.push([far, near]);
-
-    const { network } = this.target.runtime;
-    const undos = ways.map(([one, other]) =>
-      fault.kind === "partition"
-        ? network.partition(one, other)
-        : network.disturb(one, other, disturbanceOf(fault)),
-    );
-    return ok(() => undos.forEach((undo) => undo()));
-  }
-
-  private agentsOf(targets: FaultTargets): Result<ClusterAgent[], string> {
-    const { agents } = this.target;
-    const found = new Set<ClusterAgent>();
-    for (const target of targets) {
-      const meant = agents.filter(
-        ({ name, plan }) => target === "all" || name === target || plan.datacenter === target,
-      );
-      if (meant.length === 0) return fail(t`no member or datacenter is named ${target}`);
-      meant.forEach((agent) => found.add(agent));
-    }
-    return found.size === 0 ? fail(t`name a member, a datacenter, or all`) : ok([...found]);
+    const rest = { kind: effect.how, targets: namesOf(stopped) };
+    const words = stopped.length > 0 && { text: textOf(faultText(rest)), expected: textOf(expectedOf(rest)) };
+    this.held.set(row.id, { row: { ...row, ...words }, effect: { ...effect, stopped }, cancelTimer });
+    if (stopped.length === 0) this.undo(row.id);
   }
 }
 
-function disturbanceOf(
-  fault: Extract<Fault, { kind: "loss" | "delay" | "duplicate" | "reorder" }>,
-): Disturbance {
-  switch (fault.kind) {
-    case "loss":
-      return { loss: fault.probability };
-    case "delay":
-      return { delayMs: fault.delayMs, jitterMs: fault.jitterMs };
-    case "duplicate":
-      return { duplicate: fault.probability };
-    case "reorder":
-      return { reorder: fault.probability, reorderMs: fault.byMs };
-    default:
-      return unreachable(fault);
-  }
+/** The answer to the command that injected a fault: `3: dc1-client-1 is paused`. */
+export function answerTo(injected: Result<ActiveFault, string>): Result<string, string> {
+  return injected.ok ? ok(`${injected.value.id}: ${injected.value.text}`) : injected;
 }
 
-function namesOf(agents: readonly ClusterAgent[]): string[] {
+export function agentsNamed<Own extends Agent>(
+  agents: readonly Own[],
+  targets: FaultTargets,
+): Result<Own[], string> {
+  const found = new Set<Own>();
+  for (const target of targets) {
+    const meant = agents.filter(({ name, datacenter }) => ["all", name, datacenter].includes(target));
+    if (meant.length === 0) return fail(t`no member or datacenter is named ${target}`);
+    meant.forEach((agent) => found.add(agent));
+  }
+  return found.size === 0 ? fail(t`name a member, a datacenter, or all`) : ok([...found]);
+}
+
+/** The fault's targets, without those that are stopped already. */
+export function agentsToHit<Own extends Agent>(
+  agents: readonly Own[],
+  { kind, targets }: Extract<Fault, { targets: FaultTargets }>,
+): Result<Own[], string> {
+  const named = agentsNamed(agents, targets);
+  if (!named.ok) return named;
+
+  // A paused member cannot announce that it leaves.
+  const able = named.value.filter(
+    ({ state }) => state === "running" || (state === "paused" && kind !== "leave"),
+  );
+  return able.length > 0
+    ? ok(able)
+    : fail(t`${namesOf(named.value).join(", ")} isn't running; first undo the fault that stopped it`);
+}
+
+export function namesOf(agents: readonly Pick<Agent, "name">[]): string[] {
   return agents.map(({ name }) => name);
 }

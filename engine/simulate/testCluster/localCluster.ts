@@ -1,14 +1,14 @@
 /** Starts a test cluster on loopback, over real UDP and TCP. */
 import { randomBytes } from "node:crypto";
-import { createServer, type Server } from "node:net";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
-import { listen } from "../../io/network/listen.ts";
+import { occupy } from "../../io/network/listen.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";
 import { Cluster } from "./cluster.ts";
 import { SocketRuntime } from "./socketRuntime.ts";
-import { type Addressing, planTopology, SHARED_IP, type Topology } from "./topology.ts";
+import { type Addressing, planTopology, type Topology } from "./topology.ts";
+import { SHARED_IP } from "../../view/testClusterInfo.ts";
 
 export interface LocalCluster {
   readonly cluster: Cluster;
@@ -104,11 +104,4 @@ async function hasAddress({ agents: [first] }: Topology): Promise<boolean> {
   const probe = await occupy(first?.lan.ip ?? SHARED_IP, 0);
   if (probe.ok) probe.value.close();
   return probe.ok || probe.error !== "EADDRNOTAVAIL";
-}
-
-/** Holds a TCP port by listening on it. Fails with the system's error code. */
-async function occupy(host: string, port: number): Promise<Result<Server, string>> {
-  const server = createServer((socket) => socket.destroy()).unref();
-  const bound = await listen(server, { host, port });
-  return bound.ok ? ok(server) : fail(bound.error.code ?? "");
 }

@@ -18,11 +18,13 @@ import { CONSUL, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { splitList } from "../../base/shell.ts";
 import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
 import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
+import { SHARED_IP } from "../../view/testClusterInfo.ts";
 
 /** The most agents in one cluster. On sockets, each node needs a UDP and a TCP socket. */
 export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {
   sockets: 1_000,
   simulated: 10_000,
+  real: 30,
 };
 
 /** One agent before it is started. */
@@ -51,7 +53,6 @@ export interface Topology {
 export type Addressing = "addresses" | { readonly firstPort: number };
 
 const LOOPBACK: Cidr = { base: "127.0.0.0", prefixBits: 8 };
-export const SHARED_IP = "127.0.0.1";
 
 /** Places all agents of a cluster, or says what is wrong with the specification. */
 export function planTopology(
@@ -128,19 +129,31 @@ export function sizeOf({ datacenters }: ClusterSpec): number {
   return datacenters.reduce((sum, { servers, clients }) => sum + servers + clients, 0);
 }
 
-function specProblem(spec: ClusterSpec): string | undefined {
+export function specProblem(spec: ClusterSpec): string | undefined {
   const { datacenters, runs, label } = spec;
   if (bytesFromText(label).length > LABEL_BYTES_MAX) return t`a label has at most ${LABEL_BYTES_MAX} bytes`;
   const agents = sizeOf(spec);
   if (agents < 1) return t`a cluster has at least one member`;
-  const most = AGENTS_MAX[runs];
-  if (agents > most)
-    return runs === "sockets"
-      ? t`${agents} members are too many: at most ${most} in a test cluster on loopback; in simulated time there can be more`
-      : t`${agents} members are too many: at most ${most} in a test cluster in simulated time`;
+  if (agents > AGENTS_MAX[runs]) return tooMany(agents, runs);
+
+  const serverless = datacenters.find(({ servers }) => servers === 0);
+  if (runs === "real" && serverless !== undefined) return t`real Consul needs a server in ${serverless.name}`;
+
   const names = datacenters.map(({ name }) => name);
   const doubled = names.find((name, index) => names.indexOf(name) !== index);
   return doubled === undefined ? undefined : t`datacenter ${doubled} is given twice`;
+}
+
+function tooMany(agents: number, runs: ClusterSpec["runs"]): string {
+  const most = AGENTS_MAX[runs];
+  switch (runs) {
+    case "sockets":
+      return t`${agents} members are too many: at most ${most} in a test cluster on loopback; in simulated time there can be more`;
+    case "simulated":
+      return t`${agents} members are too many: at most ${most} in a test cluster in simulated time`;
+    case "real":
+      return t`${agents} real agents are too many: at most ${most}; a cluster of built-in members can have more`;
+  }
 }
 
 function loopbackRange(text: string): Result<Cidr, string> {
@@ -150,7 +163,7 @@ function loopbackRange(text: string): Result<Cidr, string> {
   return fail(t`${text} is not inside 127.0.0.0/8: test clusters live on loopback only`);
 }
 
-function* agentsOf({ name: dc, servers, clients, product }: DatacenterSpec): Generator<{
+export function* agentsOf({ name: dc, servers, clients, product }: DatacenterSpec): Generator<{
   readonly name: string;
   readonly role: "server" | "client";
 }> {

@@ -6,6 +6,7 @@ import type { Subject } from "../subject.ts";
 import type { FindingRow, PoolProblem } from "../view.ts";
 import type { WholeCluster } from "../wholeCluster.ts";
 import type { Effect, ProblemKind, Step, Subkind } from "./parts.ts";
+import type { TestClusterInfo } from "../testClusterInfo.ts";
 
 /** A finding with its members by name. */
 export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
@@ -40,6 +41,7 @@ export interface Examined {
   readonly seen: Seen;
   readonly gaps: readonly Gap[];
   readonly pasted?: Pasted;
+  readonly testCluster?: TestClusterInfo;
 }
 
 export interface Pasted {

@@ -12,7 +12,7 @@ const agents = ["dc1-server", "dc1-client", "dc2-server", "dc2-client"].map((nam
   state: "running",
   address: "",
 }));
-const fault = { id: 1, text: "", sinceMs: 0, untilMs: undefined };
+const fault = { id: 1, text: "", expected: "", sinceMs: 0, untilMs: undefined };
 
 it("merges by one join of another datacenter's client", () => {
   expect(commandOfButton("merge", { agents, faults: [] }, view)).toEqual({
@@ -27,7 +27,7 @@ it("merges Consul only with a Serf cluster, because it refuses its other datacen
   const cache = agents.slice(0, 1).map((agent) => ({ ...agent, name: "cache-1", datacenter: "cache" }));
   const merge = (all: AgentStatus[]) => commandOfButton("merge", { agents: all, faults: [] }, view);
   expect(merge([...cache, ...consul])).toEqual({ kind: "join", agent: "cache-1", through: "dc1-client" });
-  expect(() => merge(consul)).toThrow("would accept");
+  expect(merge(consul)).toEqual({ kind: "joinNewCluster", through: "dc1-client" });
 });
 
 it("makes another member of the shown pool sick with each click, until none is left", () => {

@@ -30,7 +30,7 @@ const STATUS: ClusterStatus = {
     },
   ],
   pools: [{ key: "lan/dc1", name: "dc1 LAN" }],
-  faults: [{ id: 3, text: "kill dc1-client-1", sinceMs: 1_000, untilMs: 31_000 }],
+  faults: [{ id: 3, text: "kill dc1-client-1", expected: "", sinceMs: 1_000, untilMs: 31_000 }],
   scenario: undefined,
   notes: ["a note"],
 };

@@ -10,6 +10,7 @@ export const FAULT_KINDS = [
   "slow",
   "clockSlow",
   "leave",
+  "loseQuorum",
   "partition",
   "loss",
   "delay",
@@ -58,6 +59,7 @@ export function parseFault(
     case "kill":
     case "pause":
     case "leave":
+    case "loseQuorum":
     case "wrongKey":
     case "rogueJoin":
     case "blockUdp":

@@ -8,8 +8,9 @@ import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts
 import { exitWith, warn, untilStopped } from "../../terminal.ts";
 import { generatedFile } from "../../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
-import type { ClusterCommand, FaultKind } from "../../../view/cluster.ts";
-import { sendToCluster } from "./control.ts";
+import { REAL_DATACENTERS, type ClusterCommand, type FaultKind } from "../../../view/cluster.ts";
+import { sendToCluster, statusOfCluster } from "../../../io/clusterControl.ts";
+import { CLUSTER_VARIABLE, printEnv } from "./env.ts";
 import { parseSeed, parseClusterSpec, startCluster, type StartOptions } from "./start.ts";
 import { FAULT_KINDS, type FaultFlags, parseFault } from "./faultFlags.ts";
 import { verbatim } from "../../secretGuard.ts";
@@ -17,8 +18,9 @@ import { verbatim } from "../../secretGuard.ts";
 export function addCommand(program: Command): void {
   const cluster = program
     .command("cluster")
-    .description("run a test cluster on loopback or in simulated time");
+    .description("run a test cluster of built-in members or of real Consul agents");
   addStart(cluster);
+  addEnv(cluster);
   addFault(cluster);
   addControls(cluster);
   addScenario(cluster);
@@ -40,6 +42,13 @@ function addShapeOptions(command: Command): Command {
 function addStart(cluster: Command): void {
   addNameOption(addShapeOptions(cluster.command("start")))
     .description("start a test cluster; runs until Ctrl-C or `cluster stop`")
+    .addOption(
+      new Option("--real", "run the `consul` in your PATH, by default as dc1=3+1,dc2=3+1")
+        .implies({
+          dc: REAL_DATACENTERS.map(({ name, servers, clients }) => `${name}=${servers}+${clients}`).join(),
+        })
+        .conflicts(["simulate", "seed", "speed", "range", "label"]),
+    )
     .option("--range <range>", "loopback range for the members' addresses", "127.77.0.0/16")
     .option("--simulate", "run in simulated time, without any network traffic", false)
     .option("--seed <number>", "random seed for simulated time", "1")
@@ -51,6 +60,18 @@ function addStart(cluster: Command): void {
     )
     .action(async (options: StartOptions) => {
       process.exitCode = await untilStopped((stopped) => startCluster(options, stopped));
+    });
+}
+
+function addEnv(cluster: Command): void {
+  addNameOption(cluster.command("env"))
+    .argument(
+      "[target]",
+      "name of the member or datacenter to ask (default: a client of the first datacenter)",
+    )
+    .description("print shell commands that point `consul` at a cluster of real agents")
+    .action(async (target: string | undefined, { name }: { name: string }) => {
+      process.exitCode = await printEnv(name, target);
     });
 }
 
@@ -90,6 +111,13 @@ function addFault(cluster: Command): void {
         ? await sendAndPrint(name, command)
         : exitWith(2, `"${id}" isn't the number of a fault; \`lanekeeper cluster status\` lists them`);
     });
+
+  addNameOption(cluster.command("restart"))
+    .argument("<target...>", "names of members or datacenters, or `all`")
+    .description("start members again with their data, whether they run or were stopped")
+    .action(async (targets: string[], { name }: { name: string }) => {
+      process.exitCode = await sendAndPrint(name, { kind: "restart", targets });
+    });
 }
 
 function addControls(cluster: Command): void {
@@ -109,10 +137,9 @@ function addControls(cluster: Command): void {
   addNameOption(cluster.command("status"))
     .description("print the members, pools and faults of the running cluster as JSON")
     .action(async ({ name }: { name: string }) => {
-      const answer = await sendToCluster(name, { kind: "status" });
-      if (!answer.ok || !answer.value.isDone)
-        process.exitCode = exitWith(1, answer.ok ? answer.value.text : answer.error);
-      else process.stdout.write(`${jsonText({ version: 1, ...answer.value.status }, 2)}\n`);
+      const status = await statusOfCluster(name);
+      if (status.ok) process.stdout.write(`${jsonText({ version: 1, ...status.value }, 2)}\n`);
+      else process.exitCode = exitWith(1, status.error);
     });
 
   addNameOption(cluster.command("table"))
@@ -217,7 +244,8 @@ function runExport(options: ExportOptions): number {
 }
 
 function addNameOption(command: Command): Command {
-  return command.option("--name <name>", "name of the cluster; needed if several are running", "test");
+  const name = new Option("--name <name>", "name of the cluster; needed if several are running");
+  return command.addOption(name.default("test").env(CLUSTER_VARIABLE));
 }
 
 async function sendAndPrint(name: string, command: ClusterCommand): Promise<number> {
@@ -225,5 +253,8 @@ async function sendAndPrint(name: string, command: ClusterCommand): Promise<numb
   if (!answer.ok) return exitWith(1, answer.error);
   if (!answer.value.isDone) return exitWith(1, answer.value.text);
   process.stdout.write(`${answer.value.text}\n`);
+
+  const expected = command.kind === "fault" && answer.value.status.faults.at(-1)?.expected;
+  if (expected) warn(expected);
   return 0;
 }

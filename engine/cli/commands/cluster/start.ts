@@ -12,13 +12,15 @@ import type { ClusterSpec } from "../../../view/cluster.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { exitWith, warn } from "../../terminal.ts";
 import { ClusterRun } from "../../../simulate/testCluster/clusterRun.ts";
-import { listenForControl } from "./control.ts";
+import { startControlled } from "../../../simulate/testCluster/controlledRun.ts";
+import { startRealCluster } from "./startReal.ts";
 
 export interface StartOptions {
   readonly dc: string;
   readonly name: string;
   readonly product: ClusterSpec["product"];
   readonly simulate: boolean;
+  readonly real?: boolean;
   readonly seed: string;
   readonly speed: string;
   readonly encrypt: boolean;
@@ -35,12 +37,16 @@ export function parseClusterSpec(options: StartOptions): Result<ClusterSpec, str
   if (!/^[\w-]{1,32}$/.test(name)) return fail(`--name "${name}": use at most 32 letters, digits, - and _`);
   const seed = parseSeed(options.seed);
   if (!seed.ok) return seed;
+  if (options.real === true && product !== "consul")
+    return fail("--real runs only Consul; leave out --product");
+
+  const builtIn = simulate ? "simulated" : "sockets";
   return ok({
     name,
     product,
     label,
     datacenters: datacenters.value,
-    runs: simulate ? "simulated" : "sockets",
+    runs: options.real === true ? "real" : builtIn,
     seed: seed.value,
     isEncrypted: encrypt,
     addressRange: range,
@@ -59,31 +65,16 @@ export function parseSeed(text: string): Result<number, string> {
 export async function startCluster(options: StartOptions, stopped: Promise<void>): Promise<number> {
   const spec = parseClusterSpec(options);
   if (!spec.ok) return exitWith(2, spec.error);
+  if (spec.value.runs === "real") return startRealCluster(spec.value, options.output, stopped);
+
   const speed = Number(options.speed);
   if (!(speed >= SPEED.min && speed <= SPEED.max))
     return exitWith(2, `--speed ${options.speed} is not between ${SPEED.min} and ${SPEED.max}`);
 
-  let begin: (run: ClusterRun) => void = () => undefined;
-  const begun = new Promise<ClusterRun>((resolve) => (begin = resolve));
-  let stop: () => void = () => undefined;
-  const stopRequested = new Promise<void>((resolve) => (stop = resolve));
-
-  // This comes first. Otherwise a second cluster with this name would only complain that its addresses are taken.
-  const control = await listenForControl(options.name, async (command) => {
-    const answer = await (await begun).execute(command);
-    if (command.kind === "stop") setImmediate(stop);
-    return answer;
-  });
-  if (!control.ok) return exitWith(1, control.error);
-
   const begunAt = performance.now();
-  const started = await ClusterRun.start(spec.value);
-  if (!started.ok) {
-    control.value.close();
-    return exitWith(1, started.error);
-  }
-  const run = started.value;
-  begin(run);
+  const started = await startControlled(options.name, () => ClusterRun.start(spec.value), stopped);
+  if (!started.ok) return exitWith(1, started.error);
+  const { run, ended } = started.value;
   const tookMs = performance.now() - begunAt;
   if (options.simulate) await run.execute({ kind: "speed", speed });
 
@@ -91,9 +82,7 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
   const [first] = run.cluster.pools.values();
   for (const pool of run.cluster.pools.values()) printEvents(pool, pool === first, options.output);
 
-  await Promise.race([stopped, stopRequested]);
-  control.value.close();
-  run.stop();
+  await ended;
   return 0;
 }
 
@@ -119,6 +108,8 @@ function printIntroduction(run: ClusterRun, tookMs: number): void {
   if (one !== undefined && other !== undefined && run.cluster.spec.product === "serf")
     warn(`merge two pools: lanekeeper cluster join ${one} ${other} --name ${name}`);
 
+  if (run.cluster.spec.product === "consul")
+    warn("These members only gossip. For Raft, a leader, and an API, start with --real.");
   for (const note of notes) warn(note);
   warn("Press Ctrl-C to stop.");
 }

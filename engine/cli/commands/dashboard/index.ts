@@ -2,7 +2,7 @@
 import { formatAddress } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { Condition } from "../../../view/background.ts";
-import { sendToCluster } from "../cluster/control.ts";
+import { statusOfCluster } from "../../../io/clusterControl.ts";
 import { PoolPages } from "./poolPages.ts";
 import { parseClusterAccess, type PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { apiOf } from "../../../io/network/apiAccess.ts";
@@ -14,6 +14,8 @@ import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
 import { acceptOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
+import { entryAddresses } from "../../../view/testClusterInfo.ts";
+import { runningAgents } from "../../../view/cluster.ts";
 
 export interface DashboardOptions extends PoolAccess {
   readonly port: string;
@@ -48,7 +50,7 @@ export async function runDashboard(
 
   const { cluster } = options;
   const found =
-    cluster === undefined ? ok(given) : await firstMemberAddress(cluster === true ? "test" : cluster);
+    cluster === undefined ? ok(given) : await addressesOfCluster(cluster === true ? "test" : cluster);
   if (!found.ok) return exitWith(1, found.error);
   const addresses = found.value;
 
@@ -101,11 +103,15 @@ async function serve(pages: PoolPages, port: number, stopped: Promise<void>): Pr
   }
 }
 
-async function firstMemberAddress(name: string): Promise<Result<string[], string>> {
-  const answer = await sendToCluster(name, { kind: "status" });
-  if (!answer.ok) return answer;
-  const status = answer.value.isDone ? answer.value.status : undefined;
-  const address = status?.runs === "sockets" ? status.agents[0]?.address : undefined;
+async function addressesOfCluster(name: string): Promise<Result<string[], string>> {
+  const status = await statusOfCluster(name);
+  if (!status.ok) return status;
+
+  const real = runningAgents(status.value);
+  if (real !== undefined) return ok(entryAddresses(real));
+
+  const { runs, agents } = status.value;
+  const address = runs === "sockets" ? agents.find(({ state }) => state === "running")?.address : undefined;
   return address === undefined
     ? fail(`${name} has no member on loopback that could be asked`)
     : ok([address]);

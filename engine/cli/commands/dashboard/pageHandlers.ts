@@ -17,6 +17,7 @@ import type { ReadCluster } from "../../input/readCluster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, Params, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
+import { entryAgent } from "../../../view/testClusterInfo.ts";
 
 export interface ShownPool {
   readonly view: PoolView;
@@ -100,7 +101,9 @@ function referToRunbook(pool: ShownPool): Promise<never> {
 }
 
 function referToRecovery({ view, words }: ShownPool, datacenter: string): Promise<never> {
-  const { kind, poolType } = view.info;
+  const { kind, poolType, testCluster } = view.info;
+  if (testCluster?.real) return referToTerminal(`peers-json ${entryAgent(testCluster.real, datacenter).url}`);
+
   const isThere = !isWanPool(kind, poolType) && ["", datacenter].includes(ownDatacenter(view));
   return referToTerminal(`peers-json ${isThere ? (words.hints().source ?? "") : urlPlaceholder(datacenter)}`);
 }
@@ -168,6 +171,8 @@ const STATIC_HANDLERS = {
   copy: () => refuse("The browser copies by itself."),
   memberCommand: () => refuse("Only VS Code can ask a single member."),
   injectFault: cluster,
+  restartAgent: cluster,
+  openAgentLog: cluster,
   undoFault: cluster,
   steerCluster: cluster,
   followGuide: cluster,

@@ -25,6 +25,7 @@ import { podReporters, separatePools } from "./disagreements.ts";
 import { edgesOf, withMemberIds } from "./edges.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Returns } from "./returningNames.ts";
+import { withTestSteps } from "../../../view/testClusterSteps.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
 function pauseMs(count: number): number {
@@ -195,7 +196,8 @@ export class LiveFindings {
     for (const { id, release = "", pod = "" } of podMembers)
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
 
-    this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
+    const { testCluster } = this.viewBuilder.get("info");
+    this.show("findings", withTestSteps(this.shown.update(nowMs, findings, this.heardAtMs), testCluster));
     this.show("servers", servers);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 

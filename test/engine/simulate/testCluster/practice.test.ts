@@ -7,6 +7,9 @@ import { suspectingIds } from "../../../../engine/view/beliefs.ts";
 import { USUAL_TURNS, type ClusterSpec } from "../../../../engine/view/cluster.ts";
 import { findMember, stateOf } from "../../../../engine/view/view.ts";
 import { specOf } from "./clusters.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 
 function start(more: Partial<ClusterSpec> = {}) {
   const cache = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
@@ -95,3 +98,39 @@ it.each([1, 2, 3, 4, 5])(
     expect(findingsAfter(5)).toEqual([]);
   },
 );
+
+it("gets a Serf cluster to merge with, if it has only Consul's datacenters", () => {
+  const { cluster, findingsAfter } = start({ datacenters: [{ name: "dc1", servers: 3, clients: 3 }] });
+  findingsAfter(10);
+  cluster.addSerfCluster();
+  const [joiner, client] = [cluster.agent("cache-1"), cluster.agent("dc1-client-3")];
+  if (joiner === undefined || client === undefined) throw new Error("no such members");
+  cluster.joinThrough(joiner, client);
+  expect([findingsAfter(10), findingsAfter(5, "lan/cache")]).toEqual([["pools"], ["pools"]]);
+});
+
+it("ends a fault when the last of its members is restarted", () => {
+  const { cluster } = start();
+  const restart = (name: string): string[] => {
+    cluster.faults.execute({ kind: "restart", targets: [name] });
+    return cluster.faults.active.map(({ text }) => text);
+  };
+  cluster.inject({ fault: { kind: "kill", targets: ["dc1-server-1", "dc1-server-2"] } });
+  expect(restart("dc1-server-1")).toEqual(["dc1-server-2 is stopped"]);
+  expect(restart("dc1-server-2")).toEqual([]);
+  expect(cluster.agents.filter(({ state }) => state !== "running")).toEqual([]);
+});
+
+it("says that it has no Raft when its servers are lost, and advises only to undo the fault", () => {
+  const { cluster, findingsAfter } = start();
+  cluster.inject({ fault: { kind: "kill", targets: ["dc1-server-1", "dc1-server-2"] } });
+  expect(findingsAfter(60)).toContain("quorumLost");
+
+  const seen = cluster.pools.get("lan/dc1")?.snapshot();
+  const view = seen && { ...seen, info: { ...seen.info, testCluster: { name: "mine" } } };
+  const { step } = makeReport({ cluster: view && new WholeCluster({ view }) });
+  expect(step.flatMap(({ text, commands = [] }) => [text, ...commands]).map((each) => textOf(each))).toEqual([
+    "If a fault is still active, end it with `lanekeeper cluster undo --name mine`.",
+    "Built-in members have no Raft. To practice a recovery, run `lanekeeper cluster start --real`.",
+  ]);
+});

@@ -8,7 +8,7 @@ import {
   controlSocketPath,
   listenForControl,
   sendToCluster,
-} from "../../../../../engine/cli/commands/cluster/control.ts";
+} from "../../../../../engine/io/clusterControl.ts";
 import { parseFault } from "../../../../../engine/cli/commands/cluster/faultFlags.ts";
 import type { ClusterCommand } from "../../../../../engine/view/cluster.ts";
 import { specOf } from "../../../simulate/testCluster/clusters.ts";
