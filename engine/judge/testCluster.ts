@@ -8,8 +8,8 @@ import { msg } from "../base/message.ts";
 import type { Hints } from "../view/report/inputs.ts";
 
 export function hintsFor({ real }: TestClusterInfo): Hints {
-  // That command writes a script for the shell's own agent.
-  const hints = { leaveAll: undefined };
+  // These commands write scripts for the shell's own agent, and rules for hosts.
+  const hints = { leaveAll: undefined, openPorts: undefined };
   if (real !== undefined) return hints;
   return { ...hints, leader: msg`built-in members have no Raft`, wan: msg`built-in members have no API` };
 }

@@ -94,7 +94,7 @@ export function withTestSteps<Found extends Advised>(
     const step = stepInTestCluster(cluster, { ...finding, names });
     return {
       ...finding,
-      brief: { ...finding.brief, names, step },
+      brief: { names, step },
       firstStep: inOneText(step),
       toBeCertain: "",
     };

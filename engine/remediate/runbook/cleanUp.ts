@@ -73,7 +73,9 @@ function summaryOf(removable: number, considered: number): string {
 }
 
 /** In a merge or a split, the failed members may be running on the other side. */
-function refusalOf({ pools }: WholeCluster, report: Report): string | undefined {
+function refusalOf({ own, pools }: WholeCluster, report: Report): string | undefined {
+  if (own.info.testCluster !== undefined)
+    return t`These commands would go to your shell's agent. In a test cluster, use ${CLI.leaveOne} for one member at a time.`;
   if (pools.every(({ isStale }) => isStale))
     return t`No agent gives a current member list, so nothing is known to have failed.`;
   if (!hasForceLeave(report.seen.kind))
