@@ -71,8 +71,6 @@ describe.skipIf(isSkipped)("a test cluster of real Consul", () => {
     await workbench.screenshot("real-recovered");
   });
 
-  it.todo("opens Consul's UI; in code-server, the new tab doesn't reach it");
-
   it("opens an agent's log", async () => {
     await (await dashboard()).getByRole("button", { name: /^dc2-client-1/ }).click();
     await workbench.screenshot("real-member");
