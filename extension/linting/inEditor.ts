@@ -74,6 +74,8 @@ export function registerHovers(linting: Linting): vscode.Disposable {
   );
 }
 
+const USAGE_ORDER = { common: 0, rare: 1, replaced: 2 };
+
 export function registerCompletion(linting: Linting): vscode.Disposable {
   const provider: vscode.CompletionItemProvider = {
     async provideCompletionItems(document, position): Promise<vscode.CompletionList | undefined> {
@@ -89,19 +91,21 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
       const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
       const quote = config.text[span.start] === '"' ? '"' : "";
 
-      // Only gossip settings are known, and VS Code's loose matching would offer one of them for `acl`.
+      // VS Code's loose matching would offer unrelated settings for a short word such as `acl`.
       const typed = document.getText(range.with({ end: position })).replace(/^["-]+/, "");
       const matching = items.filter(({ label }) => label.includes(typed));
 
-      const offered = matching.map(({ kind, label, snippet, description }) => {
+      const offered = matching.map(({ kind, usage = "common", label, snippet, description }) => {
         const item =
-          kind === "address"
+          kind !== "setting"
             ? new vscode.CompletionItem({ label, description }, vscode.CompletionItemKind.Value)
             : new vscode.CompletionItem(label, vscode.CompletionItemKind.Property);
         item.documentation = description;
         item.insertText = new vscode.SnippetString(snippet);
         item.filterText = quote + label;
         item.range = range;
+        item.sortText = `${USAGE_ORDER[usage]}${label}`;
+        if (usage === "replaced") item.tags = [vscode.CompletionItemTag.Deprecated];
         return item;
       });
       return new vscode.CompletionList(offered, true);

@@ -1,10 +1,10 @@
 /**
- * Completes gossip settings, and the cluster's own servers in a join list. A half-typed word doesn't parse,
+ * Completes settings, their values, and the cluster's own servers in a join list. A half-typed word doesn't parse,
  * so it is replaced by a marker, and the marker's place in the tree says what belongs there.
  */
 import { formatAddress } from "../../base/address.ts";
-import { t, textOf } from "../../base/message.ts";
-import { hasRaft, PRODUCTS } from "../../base/products.ts";
+import { t } from "../../base/message.ts";
+import { AGENT_KINDS, hasRaft, PRODUCTS } from "../../base/products.ts";
 import { agentName, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
@@ -13,7 +13,10 @@ import { languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { stringOf, type ConfigNode, type ObjectNode, type Span } from "../parse/tree.ts";
 import { RING_BLOCK } from "../sources/memberlist.ts";
 import { flagsOf } from "../sources/programs.ts";
-import { GOSSIP_SETTINGS, type ValueKind } from "./gossipSettings.ts";
+import { MEANINGS } from "../settings/meanings.ts";
+import { blockOf, nameOf, shapeOf, type Setting, type Shape } from "../settings/setting.ts";
+import { acceptedSettings, SETTINGS } from "../settings/table.ts";
+import { describeSetting } from "./describeSetting.ts";
 import type { Completion, Completions } from "./lintProtocol.ts";
 
 const MARKER = "lanekeeper_cursor";
@@ -25,60 +28,97 @@ const CONTEXT_CHARS_MAX = 300;
 interface Place {
   readonly keys: readonly string[];
   readonly siblings: readonly string[];
-  readonly isInList: boolean;
+  readonly role: "name" | "value" | "item";
 }
 
-/** How each language writes an entry, and each kind of value as an editor's snippet. */
-const ENTRY: Readonly<Record<Language, (name: string, kind: ValueKind) => string>> = {
-  hcl: (name, kind) => `${name} ${kind === "block" ? "" : "= "}${VALUE[kind]}`,
-  json: (name, kind) => `"${name}": ${VALUE[kind]}`,
-  yaml: (name, kind) => `${name}: ${VALUE[kind]}`,
-};
-const VALUE: Readonly<Record<ValueKind, string>> = {
-  text: '"$1"',
+/** Each kind of value as an editor's snippet. */
+const VALUE: Readonly<Record<Shape, string>> = {
+  string: '"$1"',
   number: "$1",
   boolean: "${1|true,false|}",
   list: "[$1]",
-  seeds: "[$1]",
-  block: "{\n\t$1\n}",
+  object: "{\n\t$1\n}",
 };
 
 export function completionsAt(fleet: Fleet, path: string, text: string, offset: number): Completions {
   const span = wordAt(text, offset);
-  const flags = flagsAt(fleet, path, text, offset);
-  if (flags !== undefined) return flags;
+  return flagsAt(fleet, path, text, offset) ?? { span, items: itemsAt(fleet, path, text, span) };
+}
 
+function itemsAt(fleet: Fleet, path: string, text: string, span: Span): Completion[] {
   const language = languageOf(path, text);
-  if (language === undefined || (language === "yaml" && !/memberlist/i.test(text)))
-    return { span, items: [] };
+  if (language === undefined || (language === "yaml" && !/memberlist/i.test(text))) return [];
 
-  const placeOf = (marker: string): Place | undefined => {
-    const { roots } = parseConfig(path, text.slice(0, span.start) + marker + text.slice(span.end), language);
-    return roots.flatMap((root) => findMarker(root, []))[0];
-  };
-  const hasValue = /^[ \t]*[=:{]/.test(text.slice(span.end));
-  const asItem = placeOf(`"${MARKER}"`);
-  const place = hasValue || asItem?.isInList === true ? asItem : placeOf(ENTRY[language](MARKER, "text"));
+  const rest = text.slice(span.end);
+  const parseWith = (marker: string) =>
+    parseConfig(path, text.slice(0, span.start) + marker + rest, language);
+  const placeOf = (marker: string): Place | undefined =>
+    parseWith(marker).roots.flatMap((root) => findMarker(root, []))[0];
+
+  const hasValue = /^[ \t]*[=:{]/.test(rest);
+  const isValue = /[=:][ \t]*$/.test(text.slice(Math.max(0, span.start - CONTEXT_CHARS_MAX), span.start));
+  const asWord = placeOf(`"${MARKER}"`);
+  const place =
+    hasValue || isValue || asWord?.role === "item"
+      ? asWord
+      : placeOf(entrySnippet(language, MARKER, { type: "text" }));
+  if (place === undefined) return [];
 
   const agent = fleet.agents.find(({ files }) => files.includes(path));
-  const block = place && settingsBlock(place, language, agent?.product ?? productOfNewFile(path, place));
-  if (place === undefined || block === undefined) return { span, items: [] };
-  const settings = GOSSIP_SETTINGS[block.product];
+  const block = settingsBlock(place, language, agent?.product ?? productOfNewFile(path, parseWith("").root));
+  if (block === undefined) return [];
 
-  if (place.isInList) {
-    const isSeeds = agent !== undefined && settings.get(block.key)?.[0] === "seeds";
-    return { span, items: isSeeds ? ownServers(fleet, agent, place) : [] };
+  const setting = SETTINGS[block.product].get(block.key);
+  switch (place.role) {
+    case "item": {
+      const isOwnPool = setting?.type === "joins" && !block.key.endsWith("_wan");
+      return agent !== undefined && isOwnPool ? ownServers(fleet, agent, place) : [];
+    }
+    case "value":
+      return setting === undefined ? [] : valuesOf(setting);
+    case "name": {
+      const comma = language === "json" && /^\s*"/.test(rest) ? "," : "";
+      const snippetOf = (name: string, row: Setting): string => {
+        if (hasValue) return language === "json" ? `"${name}"` : name;
+        return entrySnippet(language, name, row) + comma;
+      };
+      return namesIn(block, snippetOf).filter(({ label }) => !place.siblings.includes(label));
+    }
   }
+}
 
-  const prefix = block.key === "" ? "" : `${block.key}.`;
-  const items = [...settings].flatMap(([key, [kind, meaning]]): Completion[] => {
-    const label = key.slice(prefix.length);
-    if (!key.startsWith(prefix) || label.includes(".") || place.siblings.includes(label)) return [];
-    const name = language === "json" ? `"${label}"` : label;
-    const snippet = hasValue ? name : ENTRY[language](label, kind);
-    return [{ kind: "setting", label, snippet, description: textOf(meaning) }];
-  });
-  return { span, items };
+function namesIn(
+  { product, key }: Block,
+  snippetOf: (name: string, setting: Setting) => string,
+): Completion[] {
+  return acceptedSettings(product)
+    .filter(([path]) => blockOf(path) === key)
+    .map(([path, setting]) => {
+      const usage = path in MEANINGS[product] ? "common" : "rare";
+      return {
+        kind: "setting",
+        usage: setting.replacedBy === undefined ? usage : "replaced",
+        label: nameOf(path),
+        snippet: snippetOf(nameOf(path), setting),
+        description: describeSetting(product, path).join(" "),
+      };
+    });
+}
+
+function entrySnippet(language: Language, name: string, setting: Setting): string {
+  const shape = shapeOf(setting);
+  const value = setting.values === undefined ? VALUE[shape] : `"\${1|${setting.values.join()}|}"`;
+  if (language === "hcl") return shape === "object" ? `${name} ${value}` : `${name} = ${value}`;
+  return language === "json" ? `"${name}": ${value}` : `${name}: ${value}`;
+}
+
+function valuesOf({ type, values = [] }: Setting): Completion[] {
+  return (type === "boolean" ? [true, false] : values).map((value) => ({
+    kind: "value",
+    label: String(value),
+    snippet: JSON.stringify(value),
+    description: "",
+  }));
 }
 
 /** Completes a flag in the command of an agent that this file starts. */
@@ -93,10 +133,10 @@ function flagsAt({ agents }: Fleet, path: string, text: string, offset: number):
   const isOwn = (name: string): boolean =>
     name.startsWith("cluster.") === ["alertmanager", "alloy"].includes(agent.system);
   const items = flagsOf(agent.product).flatMap(([name, { key, kind }]): Completion[] => {
-    const meaning = isOwn(name) && name !== "dc" ? GOSSIP_SETTINGS[agent.product].get(key)?.[1] : undefined;
+    const description = isOwn(name) && name !== "dc" ? describeSetting(agent.product, key).join(" ") : "";
     const label = dashes + name;
     const snippet = kind === "switch" ? label : `${label}=$1`;
-    return meaning === undefined ? [] : [{ kind: "setting", label, snippet, description: textOf(meaning) }];
+    return description === "" ? [] : [{ kind: "setting", label, snippet, description }];
   });
   return { span: { start: offset - word.length, end: offset }, items };
 }
@@ -113,26 +153,31 @@ function wordAt(text: string, offset: number): Span {
 
 function findMarker(node: ConfigNode, keys: readonly string[]): Place[] {
   if (node.kind === "object") return findInObject(node, keys);
-  if (node.kind !== "list") return [];
+  if (node.kind !== "list") return stringOf(node) === MARKER ? [{ keys, siblings: [], role: "value" }] : [];
   const siblings = node.items.flatMap((item) => stringOf(item) ?? []);
   return siblings.includes(MARKER)
-    ? [{ keys, siblings, isInList: true }]
+    ? [{ keys, siblings, role: "item" }]
     : node.items.flatMap((item) => findMarker(item, keys));
 }
 
 function findInObject({ entries }: ObjectNode, keys: readonly string[]): Place[] {
   const siblings = entries.flatMap((entry) => entry.keys[0]?.text ?? []);
   return siblings.includes(MARKER)
-    ? [{ keys, siblings, isInList: false }]
+    ? [{ keys, siblings, role: "name" }]
     : entries.flatMap((entry) => findMarker(entry.value, [...keys, ...entry.keys.map(({ text }) => text)]));
 }
 
 /** The product, and the dotted key of the place among its settings. */
+interface Block {
+  readonly product: GossipProduct;
+  readonly key: string;
+}
+
 function settingsBlock(
   { keys }: Place,
   language: Language,
   product: GossipProduct | undefined,
-): { product: GossipProduct; key: string } | undefined {
+): Block | undefined {
   const ring = keys.map((key) => RING_BLOCK.test(key)).lastIndexOf(true);
   if (ring >= 0) return { product: "memberlist", key: keys.slice(ring + 1).join(".") };
   // The other products read no YAML: such a file is a chart's values, or starts the agent.
@@ -140,12 +185,13 @@ function settingsBlock(
   return { product, key: keys.join(".") };
 }
 
-/** A file without settings shows its product only by its name or folder. */
-function productOfNewFile(path: string, { keys, siblings }: Place): GossipProduct | undefined {
-  if (keys.length > 0 || siblings.length > 1) return undefined;
-  const names = path.split("/").slice(-2).reverse();
-  const products = ["consul", "serf", "nomad"] as const;
-  return names.flatMap((name) => products.filter((product) => name.startsWith(product)))[0];
+/** A file with too few settings to be recognized shows its product by its name or folder, if it has no other keys. */
+function productOfNewFile(path: string, { entries }: ObjectNode): GossipProduct | undefined {
+  const fitting = AGENT_KINDS.filter((product) =>
+    entries.every(({ keys }) => SETTINGS[product].has(keys[0]?.text ?? "")),
+  );
+  const names = path.split("/").reverse().slice(0, 3);
+  return names.flatMap((name) => fitting.filter((product) => name.startsWith(product)))[0];
 }
 
 /** The agent's lane. If it is still alone there, for lack of joins, the only other lane with the same name. */

@@ -86,7 +86,9 @@ export interface SettingHover {
 }
 
 export interface Completion {
-  readonly kind: "setting" | "address";
+  readonly kind: "setting" | "value" | "address";
+  /** Common settings are listed first, and replaced ones last. */
+  readonly usage?: "common" | "rare" | "replaced";
   readonly label: string;
   /** What to insert, with tab stops such as `$1`. */
   readonly snippet: string;

@@ -9,7 +9,7 @@ import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { isSameLocation, type SourceOf, type Location } from "../model/source.ts";
-import { GOSSIP_SETTINGS } from "./gossipSettings.ts";
+import { describeSetting } from "./describeSetting.ts";
 import type { SettingHover } from "./lintProtocol.ts";
 
 /** File names shown in one sentence. */
@@ -32,12 +32,8 @@ export function settingHover(
   const location = sourceOf(path)?.locate((join ?? assignment).at.span);
   if (location === undefined) return undefined;
 
-  const meaning = GOSSIP_SETTINGS[agent.product].get(assignment.key)?.[1];
-  if (meaning === undefined && assignment.node.kind === "object") return undefined;
-
-  const lines: string[] = [];
-  if (join !== undefined) lines.push(joinLine(fleet, agent, join));
-  else if (meaning !== undefined) lines.push(textOf(meaning));
+  const lines =
+    join === undefined ? describeSetting(agent.product, assignment.key) : [joinLine(fleet, agent, join)];
   lines.push(...keyLines(fleet, agent, assignment), ...valueLines(agent, assignment));
   if (assignment.key === PRODUCTS[agent.product].clusterNoun) lines.push(...laneLines(fleet, agent));
   if (lines.length === 0) return undefined;
@@ -59,7 +55,8 @@ function settingAt(
     if (!agent.files.includes(path)) continue;
     for (const key of agent.settings.keys()) {
       for (const assignment of agent.settings.history(key)) {
-        const { entry } = assignment;
+        const { entry, from } = assignment;
+        if (from === "intended") continue;
         const isHere = entry.path === path && entry.span.start <= offset && offset <= entry.span.end;
         if (isHere && (best === undefined || length(entry) < length(best.assignment.entry)))
           best = { agent, assignment };

@@ -239,7 +239,8 @@ export function isSettingTaken(
   if (keys.length === 0) return false;
 
   const owners = fleet.agents.filter((agent) => isIn(edit, agent));
-  if (owners.some(({ settings }) => keys.some((key) => settings.has(key)))) return true;
+  const taken = owners.flatMap(({ settings }) => keys.flatMap((key) => settings.history(key)));
+  if (taken.some(({ from }) => from !== "intended")) return true;
 
   const beside = filesIn(folderOf(edit.path));
   const own = keysOf(beside.find(({ source }) => source.path === edit.path));

@@ -15,6 +15,8 @@ export interface Document {
   /** The text that the tree's spans refer to: the file's, or that of the string which holds the config. */
   readonly text: string;
   readonly root: ObjectNode;
+  /** Whether the text has a syntax error, so that the tree may not be what its author meant. */
+  readonly isBroken?: boolean;
   locate(span: Span): Location;
 }
 
@@ -66,7 +68,15 @@ export interface Assignment extends SettingLocation {
   readonly key: string;
   readonly node: ConfigNode;
   readonly document: Document;
-  readonly from: "file" | "flag" | "command";
+  /** `intended`: the file has a wrong name that stands for this setting. Its value is unknown. */
+  readonly from: "file" | "flag" | "command" | "intended";
+  /** Whether the agent itself reads this text. The values of a chart or a role are converted first. */
+  readonly isVerbatim?: boolean;
+}
+
+/** Marks settings as the agent's own HCL or JSON, unless their text is broken. */
+export function verbatim(assignments: readonly Assignment[]): Assignment[] {
+  return assignments.map((each) => ({ ...each, isVerbatim: each.document.isBroken !== true }));
 }
 
 /** The settings with these names, in the order of the names, under one key. */
@@ -91,8 +101,9 @@ export class Assignments {
   private readonly byKey = new Map<string, Assignment[]>();
   private readonly scalars = new Map<string, Located<Scalar> | undefined>();
 
-  constructor(inOrder: Iterable<Assignment>) {
-    for (const assignment of inOrder) addTo(this.byKey, assignment.key, assignment);
+  /** `all` is in the order of merging. */
+  constructor(readonly all: readonly Assignment[]) {
+    for (const assignment of all) addTo(this.byKey, assignment.key, assignment);
   }
 
   /** The value that the agent uses: the last one. */
@@ -179,6 +190,7 @@ function collect(
       entry: document.locate(span),
       written,
       from: "file",
+      isVerbatim: false,
     });
 
     if (depth === 0 && NOT_OF_AGENT.has(key)) continue;

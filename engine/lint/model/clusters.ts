@@ -15,9 +15,8 @@ import {
   UnionFind,
 } from "../../base/collections.ts";
 import { hasRaft } from "../../base/products.ts";
-import type { Contacts, JoinContact, Ownership } from "./contacts.ts";
+import { areOfSeveralSites, type Contacts, type JoinContact, type Ownership } from "./contacts.ts";
 import { canGossipTogether } from "./gossip.ts";
-import type { Join } from "./join.ts";
 import type { ListIndex } from "./listIndex.ts";
 import { configFolderOf, type Relation } from "./relation.ts";
 import { areTwoEnvironments } from "./site.ts";
@@ -30,17 +29,6 @@ export interface AgentCluster {
 interface GrowingCluster extends AgentCluster {
   readonly agents: Agent[];
   readonly division?: Division;
-}
-
-/** A LAN join that leads out of the agent's cluster. */
-export interface Crossing {
-  readonly agent: Agent;
-  readonly join: Join;
-  /**
-   * The agent at the join's address. For a seed that no file describes, the first agent that uses the seed.
-   */
-  readonly other: Agent;
-  readonly isDescribed: boolean;
 }
 
 /** A connection between two agents with the same cluster name, given by their indexes. */
@@ -66,7 +54,6 @@ export interface Division {
 export class Clusters {
   private readonly byAgent = new Map<Agent, GrowingCluster>();
   private readonly byMembers = new Map<readonly Agent[], Division>();
-  private found: readonly Crossing[] | undefined;
 
   constructor(
     private readonly index: ListIndex<Agent>,
@@ -120,13 +107,27 @@ export class Clusters {
     return !isFollower(agent);
   }
 
-  /** The LAN joins that lead from one cluster into another one. */
-  get crossings(): readonly Crossing[] {
-    if (this.found !== undefined) return this.found;
+  /** Whether the agent's cluster works without any other: it has the servers that it expects, or in Serf several agents. */
+  standsAlone(agent: Agent): boolean {
+    return this.isComplete(this.of(agent));
+  }
+
+  private readonly isComplete = memoize((cluster: AgentCluster): boolean => {
+    const { agents } = cluster;
+    if (!agents.some(({ product }) => hasRaft(product))) return agents.length > 1;
+
+    const servers = agents.filter(isElector);
+    const expected = Math.max(0, ...servers.map(expectedServers));
+    const ownSeeds = [...this.seedsOf(servers)].filter((seed) =>
+      this.contacts.usersOf(seed).every((user) => this.of(user) === cluster),
+    );
+    return expected > 0 && servers.length + ownSeeds.length >= expected;
+  });
+
+  /** The agents of all clusters that join another cluster's agent, or share a seed with one. */
+  withOutsideContacts(): Agent[] {
     const open = this.divisions.filter((division) => !this.isSelfContained(division));
-    const agents = [...open.flatMap(({ sets }) => sets.flat()), ...this.index.filter(isFollower)];
-    this.index.sorted(agents, (agent) => agent);
-    return (this.found = agents.flatMap((agent) => this.crossingsOf(agent)));
+    return [...open.flatMap(({ sets }) => sets.flat()), ...this.index.filter(isFollower)];
   }
 
   /** Whether no join leaves the division. A shortcut, because thousands of agents may share a seed. */
@@ -137,17 +138,6 @@ export class Clusters {
     const isOwn = (seed: string): boolean =>
       this.contacts.usersOf(seed).every((user) => this.of(user) === own);
     return division.sets.length === 1 && isClosed && seeds.every(isOwn);
-  }
-
-  private crossingsOf(agent: Agent): readonly Crossing[] {
-    const own = this.of(agent);
-    return this.contacts.of(agent).flatMap((contact): Crossing[] => {
-      const { join, owners } = contact;
-      if (join.list !== "lan" || owners.some((owner) => this.of(owner) === own)) return [];
-      const other = owners[0] ?? this.contacts.firstUser(contact, agent);
-      if (other === undefined || this.of(other) === own) return [];
-      return [{ agent, join, other, isDescribed: owners.length > 0 }];
-    });
   }
 
   private divide(members: readonly Agent[]): Omit<Division, "contacts"> {
@@ -375,12 +365,14 @@ export class Clusters {
   }
 }
 
-/** The seeds of a division's agents, and whether all agents that they join are in the division. */
+/** The seeds of a division's agents, and whether they are of one environment and join no agent outside it. */
 const reachOf = memoize(({ contacts, components }: Division) => {
   const all = flattened(contacts, (each) => each);
   return {
     seeds: [...new Set(all.map(({ seed }) => seed))].filter((seed) => seed !== undefined),
-    isClosed: all.every(({ owners }) => owners.every((owner) => components.has(owner))),
+    isClosed:
+      !areOfSeveralSites([...components.keys()]) &&
+      all.every(({ owners }) => owners.every((owner) => components.has(owner))),
   };
 });
 

@@ -310,12 +310,12 @@ const seedsOf = memoize((agent: Agent): readonly Omit<JoinContact, "owners">[] =
   agent.joins.filter(({ list }) => list !== "wan").map((join) => ({ join, seed: seedKey(join, agent) })),
 );
 
-function seedKey(join: Join, agent: Agent): string | undefined {
+export function seedKey(join: Join, agent: Agent): string | undefined {
   const seed = seedOf(join, agent);
   return seed && `${agent.product}|${exampleOfSite(agent.site)}|${seed}`;
 }
 
-export function seedKeys(agent: Agent): string[] {
+function seedKeys(agent: Agent): string[] {
   return seedsOf(agent).flatMap(({ seed }) => seed ?? []);
 }
 

@@ -378,7 +378,9 @@ const folderIdOf = memoize(({ id, path, writtenTo }: Fragment): string => {
 
 function folderDrafts(files: readonly Fragment[]): AgentDraft[] {
   const certain = new Set(
-    files.filter(({ products }) => products.length === 1).map(({ products }) => products[0]),
+    files
+      .filter(({ products, alone }) => products.length === 1 && alone !== "part")
+      .map(({ products }) => products[0]),
   );
   const byProduct = new Map<GossipProduct, Fragment[]>();
   for (const file of files) addTo(byProduct, productOf(file, certain), file);

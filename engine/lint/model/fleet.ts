@@ -1,16 +1,16 @@
 /**
  * The model of a whole workspace: its agents, the lanes that they form, and which agent has which address.
  */
-import { clusterOf, type Agent, type AgentAddress } from "./agent.ts";
+import { clusterOf, type Agent } from "./agent.ts";
 import { Clusters } from "./clusters.ts";
 import { Contacts, Ownership } from "./contacts.ts";
 import type { FleetSettings, HeadlessService, LabelledPods, NameRecord, Rejoin } from "./facts.ts";
-import { HOST_ADDRESS_PREFIX, isLoopbackHost, isShortName, isUnspecified } from "./host.ts";
+import { HOST_ADDRESS_PREFIX, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
 import { Federation, lanesOf, type ConfigLane } from "./lane.ts";
 import { ListIndex } from "./listIndex.ts";
 import type { Relation } from "./relation.ts";
-import { environmentWord, exampleOfSite } from "./site.ts";
+import { environmentWord } from "./site.ts";
 import { known, type Source, type Location } from "./source.ts";
 
 export interface Fleet {
@@ -44,10 +44,6 @@ export interface Fleet {
    * Whether the two lanes are WAN-joined, directly or through others, or federated by `settings.federations`.
    */
   federates(one: ConfigLane, other: ConfigLane): boolean;
-  /**
-   * How many clusters of the agent's product are in its fleet, by name and site. Other examples don't count.
-   */
-  clusterCount(agent: Agent): number;
   /** A path as the user can open it. */
   shownPath(path: string): string;
   /** A location for a message, such as `dc1/server.hcl:4`. */
@@ -84,14 +80,6 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   const laneOf = (agent: Agent): ConfigLane | undefined => laneByAgent.get(agent);
   const federation = new Federation(lanes, laneOf, contacts, settings);
 
-  const counts = new Map<string, Set<string>>();
-  const countedWith = ({ product, site }: Pick<ConfigLane, "product" | "site">): string =>
-    `${product}|${exampleOfSite(site)}`;
-  for (const lane of lanes) {
-    const key = countedWith(lane);
-    counts.set(key, (counts.get(key) ?? new Set()).add(`${lane.name}|${lane.site}`));
-  }
-
   const lineOf = ({ path, span }: Location): number => source(path)?.position(span.start).line ?? 1;
   return {
     agents,
@@ -110,7 +98,6 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
     machinesOf: (join, joiner) => ownership.machinesOf(join, joiner),
     reaches: (join, owners) => ownership.certaintyOf(join, owners),
     federates: (one, other) => federation.federates(one, other),
-    clusterCount: (agent) => counts.get(countedWith(agent))?.size ?? 0,
     shownPath: parts.shownPath,
     describe: (where) => `${parts.shownPath(where.path)}:${lineOf(where)}`,
     text: (path) => source(path)?.text ?? "",
@@ -152,25 +139,6 @@ function datacenterKeys(agent: Agent): string[] {
 }
 
 /**
- * The agents at an address in all environments. Only literal addresses and full names count, because a short
- * name means a different machine in each network.
- */
-export function agentsAnywhereAt(host: string, { index }: Fleet): readonly Agent[] {
-  return index.withKey(globalHosts, host);
-}
-
-function globalHosts({ addresses }: Agent): string[] {
-  return addresses
-    .filter((address) => address.scope === "" && meansOneMachine(address))
-    .map(({ host }) => host);
-}
-
-export function meansOneMachine({ host, isName }: Pick<AgentAddress, "host" | "isName">): boolean {
-  if (isLoopbackHost(host) || isUnspecified(host)) return false;
-  return !isName || !(isShortName(host) || /\.svc(\.|$)/.test(host));
-}
-
-/**
  * Endings that mean something inside one cluster only: Kubernetes, Consul's own DNS, and what never resolves.
  */
 const LOCAL_ENDING = /\.(?:svc|cluster\.local|consul|internal|local|invalid|localhost)$/;
@@ -194,18 +162,22 @@ export function resolvableNames(fleet: Fleet): readonly string[] {
  * Whether a WAN join between the two would connect, say, staging and production, and nothing says that this
  * is meant.
  */
-export function isStrayWanJoin(one: Agent, other: Agent, { settings }: Fleet): boolean {
+export function isStrayWanJoin(one: Agent, other: Agent, fleet: Fleet): boolean {
   const word = environmentWord(one.site);
   const otherWord = environmentWord(other.site);
   if (word === undefined || otherWord === undefined || word === otherWord) return false;
-  const names = [one, other].map(clusterOf);
-  const areFederated = settings.federations.some((group) =>
-    names.every((name) => group.some((each) => each.toLowerCase() === name)),
-  );
-  if (areFederated) return false;
+  if (areDeclaredFederated(one, other, fleet)) return false;
   const primary = primaryOf(one);
   const otherPrimary = primaryOf(other);
   return primary !== undefined && otherPrimary !== undefined && primary !== otherPrimary;
+}
+
+/** Whether `federations` in lanekeeper.yaml lists both clusters together. */
+export function areDeclaredFederated(one: Agent, other: Agent, { settings }: Fleet): boolean {
+  const names = [one, other].map((agent) => clusterOf(agent)?.toLowerCase());
+  return settings.federations.some((group) =>
+    names.every((name) => group.some((each) => each.toLowerCase() === name)),
+  );
 }
 
 function primaryOf(agent: Agent): string | undefined {

@@ -45,7 +45,7 @@ export interface Join extends SettingLocation {
  * Reads an item of a join list. `mustBeList`: the product requires a list here, but the file has a scalar.
  */
 export function readJoin({ value, inList, from }: ListItem, list: JoinList, mustBeList: boolean): Join {
-  const source = from === "file" ? "setting" : from;
+  const source = from === "flag" || from === "command" ? from : "setting";
   const { at, entry, written } = value;
   const text = value.known ? String(value.value) : value.text;
   return { at, entry, written, list, source, text, inList, target: targetOf(value, text, mustBeList) };

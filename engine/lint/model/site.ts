@@ -91,11 +91,6 @@ export function isMainSite(site: string): boolean {
   return site === exampleOfSite(site) + MAIN_SITE;
 }
 
-/** Whether `other` is probably a copy of `site`. Production never counts as one. */
-export function isOriginalOf(site: string, other: string): boolean {
-  return isMainSite(site) && !isMainSite(other) && environmentWord(other) !== "prod";
-}
-
 type Draft = Pick<AgentSource, "product" | "home" | "isClosed" | "isPart"> & {
   readonly assignments: readonly Assignment[];
   readonly namespace?: string | undefined;
@@ -150,6 +145,13 @@ const copyMarksOf = memoize(({ product, home, isClosed, isPart, assignments }: D
 /** Whether the sites are two environments of one fleet, which must stay separate. */
 export function areTwoEnvironments(one: string, other: string): boolean {
   return areOneFleet(one, other) && one !== other && !lacksEnvironment(one) && !lacksEnvironment(other);
+}
+
+/** Whether one is production, and the other a stage such as staging or test. */
+export function areProductionAndStage(one: string, other: string): boolean {
+  if (!areTwoEnvironments(one, other)) return false;
+  const words = [one, other].map(environmentWord);
+  return words.includes("prod") && !words.includes(undefined) && words[0] !== words[1];
 }
 
 /** Whether the sites are deployed together. Two example folders never are. */

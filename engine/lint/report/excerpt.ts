@@ -5,6 +5,7 @@ import { HIDDEN, hideSecrets, hideSecretsOf, isSecretName } from "../../base/hid
 import type { FindingLocation } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Source } from "../model/source.ts";
+import { wrongNamesOf } from "../settings/names.ts";
 
 /** A line, and the offsets of its marked part. */
 export interface Excerpt {
@@ -25,10 +26,13 @@ export function excerptOf(
   const whole = source.text.split("\n", line)[line - 1]?.trimEnd() ?? "";
   const { hide, hiddenText } = secretsOf(source);
 
+  // A name that is misspelled or misplaced may be a secret's.
   const keys = agents
-    .flatMap(({ key }) =>
-      key?.setting.at.path === source.path ? source.position(key.setting.at.span.start) : [],
-    )
+    .flatMap((agent) => [
+      agent.key?.setting.at,
+      ...wrongNamesOf(agent).map(({ assignment }) => assignment.at),
+    ])
+    .flatMap((at) => (at?.path === source.path ? source.position(at.span.start) : []))
     .flatMap((position) => (position.line === line ? position.column - 1 : []));
   const cut = Math.min(firstDifference(whole, hide(whole)), ...new Set(keys), ...possibleSecrets(whole));
   if (whole === "" || column - 1 > cut || !hiddenText.includes(`\n${whole.slice(0, cut)}`)) return undefined;

@@ -1,12 +1,12 @@
 /** GM305: servers with different values of `bootstrap_expect`, or fewer of them than it asks for. */
-import { msg, t } from "../../base/message.ts";
-import { setValue } from "../fixes/edits.ts";
 import { majorityOf } from "../../base/collections.ts";
+import { msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Known } from "../model/source.ts";
-import type { Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { MAY_HAVE_MORE } from "../sources/compose.ts";
 import { publishedGossip } from "../sources/containers.ts";
 
@@ -43,6 +43,7 @@ export const bootstrapExpectMismatch: Rule = {
     }
 
     const [first] = settings;
+    if (first === undefined) yield* withoutElection(lane);
     if (first === undefined || settings.some(({ value }) => value !== first.value)) return;
     if (lane.servers.length >= first.value || !showsAllServers(lane)) return;
     yield {
@@ -53,15 +54,43 @@ export const bootstrapExpectMismatch: Rule = {
   },
 };
 
-/** Whether one Compose file starts the servers, the joins name each of them and no other, and none is open to outsiders. */
+/** A cluster that has elected its first leader no longer needs the setting, so this is no alarm. */
+function* withoutElection(lane: ConfigLane): Iterable<RuleReport> {
+  const at = lane.servers[0]?.serverSetting?.at;
+  const mayElect = lane.servers.some(
+    ({ bootstrap, bootstrapExpect }) => (bootstrap ?? bootstrapExpect) !== undefined,
+  );
+  if (at === undefined || mayElect || !showsAllServers(lane)) return;
+  yield {
+    at,
+    severity: "information",
+    message: t`None of these servers sets \`bootstrap_expect\`, so a new cluster never elects a leader. Before the first start, set it to ${lane.servers.length} on all of them.`,
+  };
+}
+
+/**
+ * Whether the joins name each server and no other, and no file can stand for several: each server lists its own IP address too,
+ * or one Compose file starts them all and opens none to outsiders.
+ */
 function showsAllServers({ agents, servers }: ConfigLane): boolean {
+  const listsItself = (server: Agent): boolean =>
+    server.nameScope === "" &&
+    server.joins.some(
+      ({ target }) =>
+        target.kind === "host" &&
+        server.addresses.some(({ host, isName }) => !isName && host === target.host),
+    );
   const isEnclosed = (server: Agent): boolean =>
     server.nameScope.startsWith("compose:") &&
     server.home.path === servers[0]?.home.path &&
     !server.settings.has(MAY_HAVE_MORE) &&
     publishedGossip(server)?.length === 0;
   // A single service is usually meant for `docker compose up --scale`.
-  if (servers.length < 2 || !servers.every(isEnclosed) || !agents.every(({ isClosed }) => isClosed))
+  if (
+    servers.length < 2 ||
+    !(servers.every(isEnclosed) || servers.every(listsItself)) ||
+    !agents.every(({ isClosed }) => isClosed)
+  )
     return false;
 
   const joined = agents

@@ -1,9 +1,9 @@
 /** GM107: a `-dev` agent that joins a real cluster. */
 import { msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { agentName, clusterOf } from "../model/agent.ts";
-import { acceptsJoin } from "../model/gossip.ts";
 import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
+import { crossingsFor } from "../joins/classify.ts";
+import { agentName } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 
 export const devAgentJoinsCluster: Rule = {
@@ -13,13 +13,18 @@ export const devAgentJoinsCluster: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    for (const { agent, join, other, isDescribed } of fleet.clusters.crossings) {
-      const isOneName = PRODUCTS[agent.product].onlyServersGossip || clusterOf(agent) === clusterOf(other);
-      if (!agent.isDev || other.isDev || !isDescribed || !isOneName || !acceptsJoin(other, agent)) continue;
+    for (const { agent, join, other = agent, barrier } of crossingsFor("dev-agent-joins-cluster", fleet)) {
+      const noun = PRODUCTS[agent.product].clusterNoun;
+      const cluster = t`the ${noun} of ${agentName(other)} (${fleet.describe(other.home)})`;
+      const guard = barrier === "key" ? t`the gossip key` : t`the name of the ${noun}`;
       yield {
         at: join.at,
+        severity: barrier === "none" ? "error" : "information",
         restsOn: [fleet.reaches(join, [other])],
-        message: t`This \`-dev\` agent is a server. Through \`${join.text}\` it joins the ${PRODUCTS[agent.product].clusterNoun} of ${agentName(other)} (${fleet.describe(other.home)}) and votes in its Raft. Remove the join.`,
+        message:
+          barrier === "none"
+            ? t`This \`-dev\` agent is a server. Through \`${join.text}\` it joins ${cluster} and votes in its Raft. Remove the join.`
+            : t`Through \`${join.text}\`, this \`-dev\` agent tries to join ${cluster}. Only ${guard} keeps it out. Remove the join.`,
         related: [{ at: other.home, message: t`an agent of the real cluster` }],
         ...wrongJoinFixes(join, poolOf(other, fleet), fleet),
       };

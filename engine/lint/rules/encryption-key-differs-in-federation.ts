@@ -1,11 +1,14 @@
 /** GM404: a federation whose datacenters cannot decrypt each other's gossip. */
+import { majorityOf, memoize } from "../../base/collections.ts";
 import { msg, t } from "../../base/message.ts";
 import { federationListOf, hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { copyKey } from "../fixes/edits.ts";
 import { clusterOf, clusterLocation, whyNoWanPool, type Agent } from "../model/agent.ts";
 import { seedOf } from "../model/contacts.ts";
 import { isStrayWanJoin, type Fleet } from "../model/fleet.ts";
+import { usableKey } from "../model/gossip.ts";
 import type { Join } from "../model/join.ts";
+import type { ConfigLane } from "../model/lane.ts";
 import type { Rule } from "../rule.ts";
 
 export const encryptionKeyDiffersInFederation: Rule = {
@@ -17,8 +20,10 @@ export const encryptionKeyDiffersInFederation: Rule = {
   *check(fleet) {
     const servers = fleet.index.filter(mayFederate);
     for (const server of servers) {
-      const other = wanPeers(server, servers, fleet).find((peer) => keysDiffer(server, peer));
-      if (other === undefined) continue;
+      const other = wanPeers(server, servers, fleet).find(
+        (peer) => keysDiffer(server, peer) && !hasOddKey(peer, fleet),
+      );
+      if (other === undefined || hasOddKey(server, fleet)) continue;
 
       const at = server.key?.setting.at ?? clusterLocation(server);
       const there = other.key?.setting.at ?? clusterLocation(other);
@@ -75,6 +80,17 @@ function keysDiffer({ key: one, ...server }: Agent, { key: other, ...peer }: Age
   if (one?.kind === "literal") return other === undefined && lacksKey(peer);
   return other?.kind === "literal" && one === undefined && lacksKey(server);
 }
+
+/** `encryption-inconsistent-in-datacenter` reports a server that lacks the key of its own datacenter. */
+function hasOddKey(server: Agent, fleet: Fleet): boolean {
+  const lane = fleet.laneOf(server);
+  const usual = lane && usualKeyOf(lane);
+  return usual !== undefined && usual !== usableKey(server)?.identity;
+}
+
+const usualKeyOf = memoize(({ agents }: ConfigLane) =>
+  majorityOf(agents.flatMap((agent) => usableKey(agent)?.identity ?? [])),
+);
 
 function federatingJoins({ product, joins }: Agent): Join[] {
   return joins.filter(({ list }) => list === federationListOf(product));

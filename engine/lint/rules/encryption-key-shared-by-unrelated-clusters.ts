@@ -1,11 +1,12 @@
 /** GM403: one gossip key in unrelated clusters. */
-import { msg, series, t } from "../../base/message.ts";
-import { isSerf, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { misnamedIn } from "../joins/classify.ts";
+import { isSerf, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
 import { federatedNames, type Fleet } from "../model/fleet.ts";
-import type { LiteralKey } from "../model/gossipKey.ts";
 import { usableKey } from "../model/gossip.ts";
+import type { LiteralKey } from "../model/gossipKey.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { areOneFleet } from "../model/site.ts";
 import type { Rule } from "../rule.ts";
@@ -53,7 +54,8 @@ interface KeyUse {
  */
 function usesOf(fleet: Fleet): KeyUse[] {
   const named = fleet.lanes.flatMap((lane): KeyUse[] => {
-    const { product } = lane;
+    const { product, servers } = lane;
+    if (servers.every((server) => misnamedIn(fleet).has(server))) return [];
     const key = keyOf(lane);
     const name = `${product} ${PRODUCTS[product].clusterNoun} "${lane.name}"`;
     return key === undefined ? [] : [{ product, name, lane, site: lane.site, key }];

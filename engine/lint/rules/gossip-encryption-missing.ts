@@ -1,15 +1,18 @@
 /** GM401: a cluster without gossip encryption, which any agent can join. */
 import { msg, series, t } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
-import { INTENDED_KEY } from "../sources/helm.ts";
-import { addBefore } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
+import { addBefore } from "../fixes/edits.ts";
+import { hasNeighbors, misnamedIn } from "../joins/classify.ts";
 import { clusterLocation, clusterOf, keyLocation, type Agent } from "../model/agent.ts";
 import { federatedNames, type Fleet } from "../model/fleet.ts";
+import { boundAddress, ipOfSetting } from "../model/gossip.ts";
+import { isLoopbackHost } from "../model/host.ts";
 import { isRealEnvironment } from "../model/site.ts";
 import { known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
+import { INTENDED_KEY } from "../sources/helm.ts";
 
 export const gossipEncryptionMissing: Rule = {
   code: "GM401",
@@ -21,10 +24,11 @@ export const gossipEncryptionMissing: Rule = {
     const seen = new Set<string>();
     for (const agent of fleet.index.filter(lacksKey)) {
       // If another agent of the cluster has a key, `encryption-inconsistent-in-datacenter` reports this one.
-      if (seen.has(clusterKey(agent)) || fleet.laneOf(agent)?.agents.some(hasKey) === true) continue;
+      if (seen.has(clusterKey(agent)) || poolMates(agent, fleet).some(hasKey)) continue;
+      if (misnamedIn(fleet).has(agent) || isAloneOnLoopback(agent, fleet)) continue;
       seen.add(clusterKey(agent));
 
-      const isAmongOthers = agent.product === "serf" || (fleet.clusterCount(agent) > 1 && !isInside(agent));
+      const isAmongOthers = agent.product === "serf" || (hasNeighbors(agent, fleet) && !isInside(agent));
       const isExposed = isAmongOthers && !isInLab(agent, fleet);
       const name = clusterOf(agent);
       const cluster =
@@ -57,6 +61,18 @@ export const gossipEncryptionMissing: Rule = {
 function needsKey({ product, isServer, joins, settings }: Agent): boolean {
   if (product === "serf") return joins.length > 0 || settings.has("discover");
   return hasRaft(product) && isServer === true;
+}
+
+function poolMates(agent: Agent, fleet: Fleet): readonly Agent[] {
+  return (
+    fleet.laneOf(agent)?.agents ??
+    fleet.contacts.of(agent).flatMap(({ owners }) => owners.filter(({ site }) => site === agent.site))
+  );
+}
+
+function isAloneOnLoopback(agent: Agent, fleet: Fleet): boolean {
+  const isAlone = agent.joins.length === 0 && fleet.clusters.of(agent).agents.length === 1;
+  return isAlone && isLoopbackHost(ipOfSetting(boundAddress(agent)) ?? "");
 }
 
 function lacksKey(agent: Agent): boolean {

@@ -1,11 +1,12 @@
 /** GM406: a key that no agent can use. */
 import { msg, t } from "../../base/message.ts";
-import { agentProductOf, CONSUL, SERF } from "../../base/products.ts";
-import { rename } from "../fixes/edits.ts";
+import { agentProductOf } from "../../base/products.ts";
 import type { Fix } from "../finding.ts";
-import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
+import { rename } from "../fixes/edits.ts";
+import { keyLocation, type Agent } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Rule, Texts } from "../rule.ts";
+import { ruleOfName, wrongNamesOf } from "../settings/names.ts";
 
 export const gossipKeyInvalid: Rule = {
   code: "GM406",
@@ -25,9 +26,10 @@ export const gossipKeyInvalid: Rule = {
       };
     }
 
-    const wrong = WRONG_NAMES[agent.product];
     const right = agentProductOf(agent.product).settings.gossipKey;
-    for (const assignment of wrong === undefined ? [] : agent.settings.history(wrong)) {
+    for (const wrong of wrongNamesOf(agent)) {
+      if (ruleOfName(agent.product, wrong) !== "gossip-key-invalid") continue;
+      const { assignment } = wrong;
       yield {
         at: keyLocation(assignment),
         message: t`The gossip key is in \`${assignment.written}\`, which ${agentProductOf(agent.product).name} doesn't read. Put it in \`${right}\`.`,
@@ -35,13 +37,6 @@ export const gossipKeyInvalid: Rule = {
       };
     }
   },
-};
-
-/** For each product, the key setting of another product that people use by mistake. */
-const WRONG_NAMES: Readonly<Partial<Record<GossipProduct, string>>> = {
-  consul: SERF.settings.gossipKey,
-  serf: CONSUL.settings.gossipKey,
-  nomad: CONSUL.settings.gossipKey,
 };
 
 /** No fix if the key must move into a block. */

@@ -1,9 +1,10 @@
 /** GM103: an agent that joins others with the default datacenter or region name. */
 import { msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { addBefore } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { gossips, keyLocation, type Agent } from "../model/agent.ts";
+import { addBefore } from "../fixes/edits.ts";
+import { hasNeighbors, misnamedIn } from "../joins/classify.ts";
+import { clusterOf, gossips, keyLocation, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
@@ -15,22 +16,27 @@ export const implicitDatacenterJoin: Rule = {
   id: "implicit-datacenter-join",
   summary: msg`An agent that joins others sets no datacenter`,
   severity: "warning",
-  scope: "joins",
-  products: ["consul", "nomad"],
-  *check(agent, fleet) {
-    if (!agent.isClosed || agent.cluster.kind !== "implicit" || !gossips(agent)) return;
-    const joins = agent.joins.filter(({ list }) => list === "lan").filter(reachesOthers);
-    const [first] = joins;
-    if (first === undefined) return;
-    const key = PRODUCTS[agent.product].clusterNoun;
-    yield {
-      at: keyLocation(first),
-      severity: fleet.clusterCount(agent) > 1 && !staysInside(joins, agent) ? "warning" : "information",
-      message: t`No \`${key}\` is set, so this agent is in "${agent.cluster.name}", the default. ${agent.product === "nomad" ? t`If it reaches servers of another cluster that also uses the default, both become one cluster within seconds.` : t`If it reaches another cluster that also uses the default, the two merge.`}`,
-      fix: fixOf(first, key, agent, fleet),
-    };
+  scope: "fleet",
+  *check(fleet) {
+    for (const agent of fleet.index.filter(usesDefaultName)) {
+      const joins = agent.joins.filter(({ list }) => list === "lan").filter(reachesOthers);
+      const [first] = joins;
+      if (first === undefined || misnamedIn(fleet).has(agent)) continue;
+
+      const key = PRODUCTS[agent.product].clusterNoun;
+      yield {
+        at: keyLocation(first),
+        severity: hasNeighbors(agent, fleet) && !staysInside(joins, agent) ? "warning" : "information",
+        message: t`No \`${key}\` is set, so this agent is in "${clusterOf(agent) ?? ""}", the default. ${agent.product === "nomad" ? t`If it reaches servers of another cluster that also uses the default, both become one cluster within seconds.` : t`If it reaches another cluster that also uses the default, the two merge.`}`,
+        fix: fixOf(first, key, agent, fleet),
+      };
+    }
   },
 };
+
+function usesDefaultName(agent: Agent): boolean {
+  return agent.isClosed && !agent.isDev && agent.cluster.kind === "implicit" && gossips(agent);
+}
 
 function reachesOthers({ target }: Join): boolean {
   // A variable or a selector always refers to other agents.

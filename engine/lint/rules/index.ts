@@ -24,6 +24,7 @@ import { gossipKeyInvalid } from "./gossip-key-invalid.ts";
 import { gossipVerificationOff } from "./gossip-verification-off.ts";
 import { implicitDatacenterJoin } from "./implicit-datacenter-join.ts";
 import { joinAddressMalformed } from "./join-address-malformed.ts";
+import { joinCannotWork } from "./join-cannot-work.ts";
 import { joinNameUnresolved } from "./join-name-unresolved.ts";
 import { joinNonGossipPort } from "./join-non-gossip-port.ts";
 import { lanGossipOnPublicAddress } from "./lan-gossip-on-public-address.ts";
@@ -51,7 +52,9 @@ import { serfJoinForeignProduct } from "./serf-join-foreign-product.ts";
 import { serfPortsConflict } from "./serf-ports-conflict.ts";
 import { serfSnapshotReused } from "./serf-snapshot-reused.ts";
 import { settingIneffective } from "./setting-ineffective.ts";
+import { settingInvalid } from "./setting-invalid.ts";
 import { settingMisspelt } from "./setting-misspelt.ts";
+import { settingsConflict } from "./settings-conflict.ts";
 import { severalSelfBootstrappingServers } from "./several-self-bootstrapping-servers.ts";
 import { snapshotRejoinsOtherCluster } from "./snapshot-rejoins-other-cluster.ts";
 import { staleMembersKept } from "./stale-members-kept.ts";
@@ -79,6 +82,7 @@ export const RULES: readonly Rule[] = [
   joinNonGossipPort,
   joinAddressMalformed,
   joinNameUnresolved,
+  joinCannotWork,
   datacenterNameForm,
   datacenterNameVariant,
   duplicateNodeIdentity,
@@ -88,6 +92,8 @@ export const RULES: readonly Rule[] = [
   primaryDatacenterMismatch,
   settingMisspelt,
   settingIneffective,
+  settingInvalid,
+  settingsConflict,
   gossipEncryptionMissing,
   encryptionInconsistentInDatacenter,
   encryptionKeySharedByUnrelatedClusters,

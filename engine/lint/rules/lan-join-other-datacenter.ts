@@ -1,12 +1,14 @@
 /** GM101: a LAN join that reaches an agent of another datacenter. */
 import { msg, t } from "../../base/message.ts";
 import { CONSUL, hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
-import { listBeside, moveJoin, REVEALED_BY_WAN_JOIN } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { clusterLocation, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { listBeside, moveJoin, REVEALED_BY_WAN_JOIN } from "../fixes/edits.ts";
+import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
+import { crossingsFor } from "../joins/classify.ts";
+import { misnamedReports } from "../joins/reports.ts";
+import { clusterLocation, clusterOf, isNomad, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { type Join } from "../model/join.ts";
-import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinOtherDatacenter: Rule = {
@@ -14,52 +16,27 @@ export const lanJoinOtherDatacenter: Rule = {
   id: "lan-join-other-datacenter",
   summary: msg`A LAN join address belongs to an agent of another datacenter`,
   severity: "error",
-  scope: "joins",
-  // Nomad's server lists cross regions on purpose.
-  products: ["consul", "serf"],
-  *check(agent, fleet) {
-    const own = clusterOf(agent);
-    if (own === undefined) return;
+  scope: "fleet",
+  *check(fleet) {
+    yield* misnamedReports(fleet, (agent) => !isNomad(agent));
 
-    for (const { join, owners } of fleet.contacts.of(agent)) {
-      const target = foreignOwner(owners, own);
-      const other = target === undefined ? datacenterInName(join, agent, own) : clusterOf(target);
-      if (other === undefined) continue;
-
+    for (const { agent, join, other, name = "?" } of crossingsFor("lan-join-other-datacenter", fleet)) {
+      const own = clusterOf(agent) ?? "?";
       const noun = PRODUCTS[agent.product].clusterNoun;
-      const where = target === undefined ? t`by its name` : fleet.describe(clusterLocation(target));
+      const where = other === undefined ? t`by its name` : fleet.describe(clusterLocation(other));
       yield {
         at: join.at,
-        restsOn: target === undefined ? [] : [fleet.reaches(join, [target])],
-        message: t`\`${join.text}\` is an agent of ${noun} "${other}" (${where}), but this is the LAN join list of ${noun} "${own}". ${advice(agent, own)}`,
+        restsOn: other === undefined ? [] : [fleet.reaches(join, [other])],
+        message: t`\`${join.text}\` is an agent of ${noun} "${name}" (${where}), but this is the LAN join list of ${noun} "${own}". ${advice(agent, own)}`,
         related:
-          target === undefined
+          other === undefined
             ? []
-            : [{ at: clusterLocation(target), message: t`an agent of ${noun} "${other}"` }],
-        ...wrongJoinFixes(join, poolOf(target, fleet), fleet, movesToWan(join, agent, target, fleet)),
+            : [{ at: clusterLocation(other), message: t`an agent of ${noun} "${name}"` }],
+        ...wrongJoinFixes(join, poolOf(other, fleet), fleet, movesToWan(join, agent, other, fleet)),
       };
     }
   },
 };
-
-/**
- * The first owner, if all owners are in other clusters. An owner in an unknown cluster may be in this one.
- */
-function foreignOwner(owners: readonly Agent[], own: string): Agent | undefined {
-  const areForeign = owners.every((owner) => {
-    const other = clusterOf(owner);
-    // `datacenter-name-variant` reports two spellings of one name.
-    return other !== undefined && other !== own && !isSpellingVariant(other, own);
-  });
-  return areForeign ? owners[0] : undefined;
-}
-
-/** `web.node.dc2.consul` and `consul.service.dc2.consul` carry their datacenter. */
-function datacenterInName({ target }: Join, { product }: Agent, own: string): string | undefined {
-  if (product !== "consul" || target.kind !== "host") return undefined;
-  const name = /\.(?:node|service)\.([a-z0-9_-]+)\.consul$/.exec(`.${target.host}`)?.[1];
-  return name === undefined || name === own || isSpellingVariant(name, own) ? undefined : name;
-}
 
 function advice({ product, isServer }: Agent, own: string): string {
   if (!hasRaft(product)) return t`Use an agent of "${own}".`;

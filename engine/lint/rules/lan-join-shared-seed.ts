@@ -1,16 +1,11 @@
 /** GM102: one LAN seed for two datacenters. */
 import { msg, t } from "../../base/message.ts";
-import { clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
-import { memoize, addTo } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { seedOf } from "../model/contacts.ts";
-import type { NameRecord } from "../model/facts.ts";
-import type { Fleet } from "../model/fleet.ts";
-import { isAnsweredNearby, isLoopbackHost } from "../model/host.ts";
-import type { Join } from "../model/join.ts";
-import { siteOf } from "../model/site.ts";
-import { wrongJoinFixes } from "../fixes/wrongJoin.ts";
-import type { Rule, RuleReport } from "../rule.ts";
+import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
+import { crossingsFor } from "../joins/classify.ts";
+import { firstOfEachPair, whoseAddress } from "../joins/reports.ts";
+import { clusterOf } from "../model/agent.ts";
+import type { Rule } from "../rule.ts";
 
 export const lanJoinSharedSeed: Rule = {
   code: "GM102",
@@ -19,117 +14,29 @@ export const lanJoinSharedSeed: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    yield* acrossInventories(fleet);
+    const crossings = crossingsFor("lan-join-shared-seed", fleet);
 
-    for (const uses of seedUses(fleet).values()) {
-      if (uses.every(({ cluster }) => cluster === uses[0]?.cluster)) continue;
-      for (const { join, agent, cluster } of uses) {
-        // Prefer to cite another file: one file, such as a unit for all hosts, may start agents of both clusters.
-        const elsewhere = uses.filter((use) => use.cluster !== cluster && use.join.at.path !== join.at.path);
-        const others = elsewhere.length > 0 ? elsewhere : uses.filter((use) => use.cluster !== cluster);
-        const other = others.find((use) => !isSpellingVariant(use.cluster, cluster));
-        if (other === undefined) continue;
-
-        const noun = PRODUCTS[agent.product].clusterNoun;
-        yield {
-          at: join.at,
-          message: t`\`${join.text}\` is in the LAN join lists of ${noun} "${cluster}" here and of ${noun} "${other.cluster}" in ${fleet.describe(other.join.at)}. It belongs to only one of them. Remove it where it doesn't belong.`,
-          related: others.map((use) => ({
-            at: use.join.at,
-            message: t`also a join address of ${noun} "${use.cluster}"`,
-          })),
-          ...wrongJoinFixes(
-            join,
-            others.map((use) => use.agent),
-            fleet,
-          ),
-        };
-      }
-    }
-  },
-};
-
-/**
- * Reports joins to a machine in another environment's inventory. Environments may reuse addresses, so an address counts
- * only if a single inventory lists it.
- */
-function* acrossInventories(fleet: Fleet): Iterable<RuleReport> {
-  if (fleet.records.length === 0) return;
-
-  const records = new Map<string, NameRecord[]>();
-  for (const record of fleet.records) for (const key of [record.name, record.ip]) addTo(records, key, record);
-  const siteOfRecord = ({ at }: NameRecord): string => siteOf(at.path, new Set());
-  const sitesWithInventory = new Set(fleet.records.map(siteOfRecord));
-
-  for (const agent of fleet.agents) {
-    const own = clusterOf(agent);
-    const hasInventory = agent.site !== "" && sitesWithInventory.has(agent.site);
-    if (!hasInventory || own === undefined || agent.product === "memberlist") continue;
-
-    for (const join of agent.joins) {
-      if (join.target.kind !== "host" || !isComparable(join, agent, fleet)) continue;
-      const { host, isName } = join.target;
-      const [record, ...more] = records.get(host) ?? [];
-      if (record === undefined || more.some(({ ip }) => ip !== record.ip)) continue;
-      // A name that only another inventory has may mean something else here.
-      if (isName && [record, ...more].every((each) => siteOfRecord(each) !== "")) continue;
-
-      const sitesOfIp = records.get(record.ip)?.map(siteOfRecord);
-      const [site, ...others] = new Set(sitesOfIp?.filter((each) => each !== ""));
-      if (site === undefined || site === agent.site || others.length > 0) continue;
-
-      const clustersThere = fleet.lanes
-        .filter((lane) => lane.site === site && lane.product === agent.product)
-        .map(({ name }) => name);
-      if (clustersThere.length === 0 || clustersThere.includes(own)) continue;
-
+    for (const crossing of firstOfEachPair(crossings.filter(({ evidence }) => evidence === "inventory"))) {
+      const { agent, join } = crossing;
+      const { sentence, related } = whoseAddress(crossing, fleet);
       const noun = PRODUCTS[agent.product].clusterNoun;
       yield {
         at: join.at,
-        message: t`\`${join.text}\` is a machine of ${site} (${fleet.describe(record.at)}), but ${noun} "${own}" of ${agent.site} joins it. Give each ${noun} its own join addresses.`,
-        related: [{ at: record.at, message: t`a machine of ${site}` }],
+        message: t`${sentence} It is in a join list of ${agent.site}. Give each ${noun} its own join addresses.`,
+        related,
       };
-      break;
     }
-  }
-}
 
-interface SeedUse {
-  readonly join: Join;
-  readonly agent: Agent;
-  readonly cluster: string;
-}
-
-/** The uses of each seed, for seeds at which no file describes an agent. */
-function seedUses(fleet: Fleet): Map<string, SeedUse[]> {
-  const uses = new Map<string, SeedUse[]>();
-  for (const agent of fleet.index.sharing(seedKeys, areOfSeveralClusters))
-    for (const [seedKey, use] of usesOf(agent))
-      if (isComparable(use.join, agent, fleet)) addTo(uses, seedKey, use);
-  return uses;
-}
-
-function usesOf(agent: Agent): (readonly [seedKey: string, SeedUse])[] {
-  const cluster = clusterOf(agent);
-  if (agent.isDev || cluster === undefined || agent.product === "memberlist") return [];
-  return agent.joins.flatMap((join) => {
-    const seed = join.list === "wan" ? undefined : seedOf(join, agent);
-    return seed === undefined ? [] : [[`${agent.product}|${agent.site}|${seed}`, { join, agent, cluster }]];
-  });
-}
-
-function seedKeys(agent: Agent): string[] {
-  return usesOf(agent).map(([seedKey]) => seedKey);
-}
-
-const areOfSeveralClusters = memoize((agents: readonly Agent[]) => new Set(agents.map(clusterOf)).size > 1);
-
-/** Servers of Nomad's regions share one pool on purpose, so only the clients' lists are compared. */
-function isComparable(join: Join, agent: Agent, fleet: Fleet): boolean {
-  const { target, list } = join;
-  if (target.kind !== "host" || list !== (PRODUCTS[agent.product].onlyServersGossip ? "rpc" : "lan"))
-    return false;
-  if (isLoopbackHost(target.host) || isAnsweredNearby(target.host)) return false;
-  if (fleet.settings.splitHorizonNames.some((name) => name.toLowerCase() === target.host)) return false;
-  return fleet.ownersOf(join, agent).length === 0;
-}
+    for (const { agent, join, other, name = "?", at } of crossings.filter(
+      ({ evidence }) => evidence !== "inventory",
+    )) {
+      const noun = PRODUCTS[agent.product].clusterNoun;
+      yield {
+        at: join.at,
+        message: t`\`${join.text}\` is in the LAN join lists of ${noun} "${clusterOf(agent) ?? "?"}" here and of ${noun} "${name}" in ${fleet.describe(at)}. It belongs to only one of them. Remove it where it doesn't belong.`,
+        related: [{ at, message: t`also a join address of ${noun} "${name}"` }],
+        ...wrongJoinFixes(join, poolOf(other, fleet), fleet),
+      };
+    }
+  },
+};

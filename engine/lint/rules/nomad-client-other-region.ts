@@ -1,6 +1,9 @@
 /** GM901: a Nomad client that registers in the wrong region. */
 import { msg, t } from "../../base/message.ts";
 import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
+import { crossingsFor } from "../joins/classify.ts";
+import { misnamedReports } from "../joins/reports.ts";
+import { clusterLocation, clusterOf, isNomad } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 
 export const nomadClientOtherRegion: Rule = {
@@ -8,31 +11,22 @@ export const nomadClientOtherRegion: Rule = {
   id: "nomad-client-other-region",
   summary: msg`A Nomad client joins servers of another region`,
   severity: "error",
-  scope: "joins",
-  products: ["nomad"],
-  *check(agent, fleet) {
-    const { cluster } = agent;
-    if (cluster.kind === "unknown") return;
+  scope: "fleet",
+  *check(fleet) {
+    yield* misnamedReports(fleet, (agent) => isNomad(agent) && agent.isServer !== true);
 
-    for (const join of agent.joins) {
-      if (join.list !== "rpc") continue;
-
-      const servers = fleet
-        .ownersOf(join, agent)
-        .filter(({ product, isServer }) => product === "nomad" && isServer === true);
-      const [server] = servers;
-      const isForeign = servers.every(
-        ({ cluster: other }) => other.kind !== "unknown" && other.name !== cluster.name,
-      );
-      if (server === undefined || server.cluster.kind === "unknown" || !isForeign) continue;
-
-      const at = server.cluster.kind === "named" ? server.cluster.setting.at : server.home;
+    for (const { agent, join, other = agent, name = "?" } of crossingsFor(
+      "nomad-client-other-region",
+      fleet,
+    )) {
+      const own = clusterOf(agent) ?? "?";
+      const at = clusterLocation(other);
       yield {
         at: join.at,
-        restsOn: [fleet.reaches(join, servers)],
-        message: t`\`${join.text}\` is a server of region "${server.cluster.name}" (${fleet.describe(at)}). This client is in region "${cluster.name}". Use a server of "${cluster.name}".`,
-        related: [{ at, message: t`region "${server.cluster.name}"` }],
-        ...wrongJoinFixes(join, poolOf(server, fleet), fleet),
+        restsOn: [fleet.reaches(join, [other])],
+        message: t`\`${join.text}\` is a server of region "${name}" (${fleet.describe(at)}). This client is in region "${own}". Use a server of "${own}".`,
+        related: [{ at, message: t`region "${name}"` }],
+        ...wrongJoinFixes(join, poolOf(other, fleet), fleet),
       };
     }
   },

@@ -1,5 +1,7 @@
 /** GM905: Nomad servers that wait for each other, but are in different regions. */
 import { msg, t } from "../../base/message.ts";
+import { misnamedIn } from "../joins/classify.ts";
+import { misnamedReports } from "../joins/reports.ts";
 import {
   expectedServers,
   clusterLocation,
@@ -9,7 +11,7 @@ import {
   type Agent,
 } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import type { Rule, RuleReport } from "../rule.ts";
+import type { Rule } from "../rule.ts";
 
 export const nomadRegionLacksServers: Rule = {
   code: "GM905",
@@ -18,15 +20,18 @@ export const nomadRegionLacksServers: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
+    yield* misnamedReports(fleet, isNomadServer);
+
     const agents = fleet.index.filter(isNomad);
     for (const agent of agents) {
       const expected = expectedServers(agent);
       const region = clusterOf(agent);
       if (agent.isDev || expected < 2 || region === undefined) continue;
       const joined = joinedServers(agent, fleet);
+      if ([agent, ...joined].some((server) => misnamedIn(fleet).has(server))) continue;
+
       const elsewhere = joined.filter((other) => clusterOf(other) !== region);
       const own = agents.filter((one) => isServerOf(one, agent));
-      if (joined.length === 0 && own.length === 1) yield* oddOneOut(agent, region, fleet);
 
       // A server that no file describes may be in this region.
       if (elsewhere.length === 0 || elsewhere.length < joined.length || own.length >= expected) continue;
@@ -42,25 +47,6 @@ export const nomadRegionLacksServers: Rule = {
     }
   },
 };
-
-/** Without addresses in the files, only a count suggests the mistake: another region lacks exactly this server. */
-function* oddOneOut(server: Agent, region: string, fleet: Fleet): Iterable<RuleReport> {
-  const users = fleet.contacts.of(server).flatMap(({ seed }) => fleet.contacts.usersOf(seed));
-  const others = [...new Set(users)].filter((user) => user !== server && isNomadServer(user));
-  const [first] = others;
-  const expected = expectedServers(server);
-  if (first?.site !== server.site || others.length !== expected - 1) return;
-
-  const theirs = clusterOf(first);
-  if (theirs === undefined || !others.every((other) => isServerOf(other, first))) return;
-
-  yield {
-    at: clusterLocation(server),
-    severity: "information",
-    message: t`This server is in region "${region}", but the others with its join addresses are in "${theirs}". If these ${expected} are all the servers, it never gets a leader. Give all servers of one cluster the same region.`,
-    related: [{ at: clusterLocation(first), message: t`region "${theirs}"` }],
-  };
-}
 
 /** The servers that the agent joins; empty if any join address belongs to no known agent. */
 function joinedServers(agent: Agent, { contacts }: Fleet): readonly Agent[] {

@@ -24,6 +24,8 @@ export const serfPortsConflict: Rule = {
 
     yield {
       at,
+      // A join that does reach the wrong pool is reported at its address.
+      severity: lan === wan ? "error" : "information",
       message: t`\`ports.serf_lan\` (${lan}) and \`ports.serf_wan\` (${wan}) can lead members into the wrong pool. Use two different ports, and not the other pool's default.`,
       fix: {
         title: t`Use the default ports 8301 and 8302`,

@@ -2,9 +2,13 @@
 import { msg, series, t } from "../../base/message.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { lan, wan } from "../../protocol/swim/config.ts";
+import { wrongNameFixes } from "../fixes/moveSetting.ts";
 import { isNomad, keyLocation, type Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
-import type { Rule, RuleReport } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
+import { ruleOfName, wrongNamesOf } from "../settings/names.ts";
+import { blockOf, nameOf } from "../settings/setting.ts";
+import { SETTINGS } from "../settings/table.ts";
 import { MISPLACED_JOIN } from "../sources/helm.ts";
 import { effective, switchSetting } from "../sources/settings.ts";
 
@@ -15,43 +19,29 @@ export const settingIneffective: Rule = {
   severity: "warning",
   scope: "agent",
   products: ["consul", "nomad"],
-  check: (agent) =>
+  check: (agent, texts) =>
     isNomad(agent)
-      ? [...misplacedInNomad(agent), ...joinOfIdleClient(agent), ...removedFromNomad(agent)]
+      ? [...misplacedInNomad(agent, texts), ...joinOfIdleClient(agent), ...removedFromNomad(agent)]
       : [...misplacedInChart(agent), ...longProbeTimeout(agent, "lan"), ...longProbeTimeout(agent, "wan")],
 };
 
-/** The blocks in which Nomad reads each setting, the best first. Source: nomad command/agent/config.go. */
-const NOMAD_BLOCKS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["server_join", ["server", "client"]],
-  ["retry_join", ["server.server_join", "client.server_join", "server"]],
-  ["start_join", ["server.server_join", "client.server_join", "server"]],
-  ["servers", ["client"]],
-  ["encrypt", ["server"]],
-  ["bootstrap_expect", ["server"]],
-]);
+function* misplacedInNomad(agent: Agent, texts: Texts): Iterable<RuleReport> {
+  for (const wrong of wrongNamesOf(agent)) {
+    if (ruleOfName(agent.product, wrong) !== "setting-ineffective") continue;
 
-/** Blocks whose keys the user or a plugin chooses. */
-const FREE_FORM = /\b(?:meta|options|plugin|host_volume|host_network)\./;
-
-function* misplacedInNomad({ settings, isServer }: Agent): Iterable<RuleReport> {
-  const misplaced = new Set<string>();
-  for (const key of settings.keys()) {
-    const name = key.slice(key.lastIndexOf(".") + 1);
-    const block = key.slice(0, -name.length - 1);
-    const right = NOMAD_BLOCKS.get(name);
-    if (right === undefined || right.includes(block) || misplaced.has(block) || FREE_FORM.test(key)) continue;
-    // `gossip-key-invalid` reports this one.
-    if (key === "encrypt") continue;
-    misplaced.add(key);
-
-    const place = right.find((each) => each.startsWith(isServer === false ? "client" : "server"));
+    const [first = ""] = wrong.meant;
+    const meant = wrong.meant.filter((path) =>
+      path.startsWith(agent.isServer === false ? "client" : "server"),
+    );
     const advice =
-      place === undefined
-        ? t`It counts only in the \`${right[0] ?? ""}\` block.`
-        : t`Move it into the \`${place}\` block.`;
-    for (const setting of settings.history(key).filter(({ from }) => from === "file"))
-      yield { at: keyLocation(setting), message: t`Nomad doesn't read \`${name}\` here. ${advice}` };
+      meant[0] === undefined
+        ? t`It counts only in the \`${blockOf(first)}\` block.`
+        : t`Move it into the \`${blockOf(meant[0])}\` block.`;
+    yield {
+      at: keyLocation(wrong.assignment),
+      message: t`Nomad doesn't read \`${nameOf(first)}\` here. ${advice}`,
+      ...wrongNameFixes({ ...wrong, meant }, agent, texts),
+    };
   }
 }
 
@@ -66,8 +56,9 @@ function joinOfIdleClient({ settings, isServer, isClosed, joins }: Agent): RuleR
 
 /** Source: hashicorp/nomad#28554. */
 function* removedFromNomad({ settings }: Agent): Iterable<RuleReport> {
-  const old = ["retry_join", "start_join", "retry_max", "retry_interval"].flatMap(
-    (name) => settings.history(`server.${name}`).find(({ from }) => from === "file") ?? [],
+  const old = settings.all.filter(
+    ({ key, from }) =>
+      from === "file" && SETTINGS.nomad.get(key)?.replacedBy?.startsWith("server.server_join."),
   );
   if (old[0] === undefined) return;
 

@@ -1,96 +1,51 @@
-/** GM308: an unknown key that looks like a misspelled membership setting. */
-import { msg, t } from "../../base/message.ts";
-import { CONSUL, SERF } from "../sources/productKeys.ts";
-import { closestName } from "../config/ruleNames.ts";
-import { rename } from "../fixes/edits.ts";
-import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
-import { memoizeByText } from "../../base/collections.ts";
+/** GM308: a name that isn't in the table of settings. */
+import { either, msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { wrongNameFixes } from "../fixes/moveSetting.ts";
+import { keyLocation } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
+import { decidesPool, ruleOfName, wrongNamesOf, type WrongName } from "../settings/names.ts";
+import { blockOf, nameOf } from "../settings/setting.ts";
 
 export const settingMisspelt: Rule = {
   code: "GM308",
   id: "setting-misspelt",
-  summary: msg`A setting that decides which pool an agent joins is misspelled`,
+  summary: msg`A setting is misspelled, in the wrong block, or unknown`,
   severity: "error",
   scope: "agent",
-  *check({ product, settings, isClosed }: Agent, texts) {
-    const meantBy = meanings(product);
-    for (const key of settings.keys()) {
-      const meant = meantBy(key);
-      if (meant === undefined) continue;
+  *check(agent, texts) {
+    const { product, isClosed } = agent;
+    for (const wrong of wrongNamesOf(agent)) {
+      if (ruleOfName(product, wrong) !== "setting-misspelt") continue;
 
-      for (const setting of settings.history(key)) {
-        if (setting.from !== "file") continue;
-        yield {
-          at: keyLocation(setting),
-          // A part of a config may be meant for another program, or be changed before the agent reads it.
-          severity: isClosed ? "error" : "warning",
-          message: t`${PRODUCTS[product].name} won't start: it has no setting \`${setting.written}\`. Did you mean \`${meant}\`?`,
-          fix: {
-            title: t`Change it to ${meant}`,
-            edits: [rename(setting, meant, texts)],
-            isSafe: false,
-            reveals: "any",
-          },
-        };
-      }
+      // Any other name may be right for an agent that is newer than the table.
+      const isSure = isClosed && wrong.kind === "misspelt" && decidesPool(product, wrong);
+      yield {
+        at: keyLocation(wrong.assignment),
+        severity: isSure ? "error" : "warning",
+        message: messageOf(wrong, PRODUCTS[product].name),
+        ...wrongNameFixes(wrong, agent, texts),
+      };
     }
   },
 };
 
-/** Memoized, because most files have the same keys. */
-const meanings = memoizeByText(4, (product) =>
-  memoizeByText(5_000, (key) => closestSetting(key, product as GossipProduct)),
-);
+function messageOf({ kind, assignment: { written }, meant }: WrongName, product: string): string {
+  const [first = ""] = meant;
+  const choices = (partOf: (path: string) => string) =>
+    either(meant.slice(0, 4).map((path) => `\`${partOf(path)}\``));
 
-/** The most similar setting in the same block. */
-function closestSetting(key: string, product: GossipProduct): string | undefined {
-  const at = key.lastIndexOf(".") + 1;
-  const name = key.slice(at);
-  const names = GOSSIP[product]?.[key.slice(0, at)];
-  if (names === undefined || names.includes(name) || isKnown(key)) return undefined;
-  const long = names.filter(({ length }) => length > SHORT);
-  return closestName(name, long) ?? closestName(name, names, 2);
+  switch (kind) {
+    case "misspelt":
+    case "foreignKey":
+      return t`${product} has no setting \`${written}\`. Did you mean ${choices(nameOf)}?`;
+    case "misplaced":
+      return blockOf(first) === ""
+        ? t`${product} has no setting \`${written}\` in this block. Move it to the top level.`
+        : t`${product} has no setting \`${written}\` here. It belongs in ${choices(blockOf)}.`;
+    case "removed":
+      return t`${product} no longer has \`${written}\`, and won't start with it. Use \`${first}\`.`;
+    case "unknown":
+      return t`\`${written}\` isn't a known setting of ${product}. Check it against the documentation of your version.`;
+  }
 }
-
-/** Names up to this length need a closer match, because many unrelated words resemble them. */
-const SHORT = 8;
-
-/** Keys of old versions that resemble a current one. */
-const OLD = new Set(["advertise_addrs"]);
-
-function isKnown(key: string): boolean {
-  return CONSUL.has(key) || SERF.has(key) || OLD.has(key);
-}
-
-const JOINS = ["retry_join", "start_join"];
-
-/** Settings that affect pool membership, by their block. */
-const GOSSIP: Readonly<Partial<Record<GossipProduct, Readonly<Record<string, readonly string[]>>>>> = {
-  consul: {
-    "": [
-      "datacenter",
-      ...JOINS,
-      "retry_join_wan",
-      "start_join_wan",
-      "encrypt",
-      "encrypt_verify_incoming",
-      "encrypt_verify_outgoing",
-      "bind_addr",
-      "advertise_addr",
-      "advertise_addr_wan",
-      "bootstrap_expect",
-      "node_name",
-      "serf_lan_allowed_cidrs",
-      "serf_wan_allowed_cidrs",
-    ],
-  },
-  serf: { "": [...JOINS, "encrypt_key", "keyring_file", "node_name", "snapshot_path"] },
-  nomad: {
-    "server.": ["encrypt", "server_join", ...JOINS, "bootstrap_expect", "authoritative_region"],
-    "server.server_join.": JOINS,
-    "client.": ["server_join", "servers"],
-    "client.server_join.": JOINS,
-  },
-};

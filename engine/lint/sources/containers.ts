@@ -114,7 +114,7 @@ export function bridgedPort(port: string | undefined, at: Location): Assignment[
 }
 
 /** A synthetic setting: each port that a container publishes, such as `8301:8301/udp`. */
-const PUBLISHED = "published port";
+export const PUBLISHED = "published port";
 
 export function publishedPort(port: string, at: Location): Assignment {
   return wordAssignment(PUBLISHED, port, at, at, "ports", "flag");

@@ -6,6 +6,7 @@ import {
   fileDocument,
   innerSpan,
   readAssignments,
+  verbatim,
   type Assignment,
   type Document,
 } from "../model/assignments.ts";
@@ -45,13 +46,13 @@ export function embeddedDocument(embedded: Source): {
   readonly isTemplate: boolean;
 } {
   const isJson = /^\s*\{/.test(embedded.text);
-  const { root, isTemplate } = parseConfig("", embedded.text, isJson ? "json" : "hcl");
-  return { document: fileDocument(embedded, root), isJson, isTemplate };
+  const { root, isTemplate, problems } = parseConfig("", embedded.text, isJson ? "json" : "hcl");
+  return { document: { ...fileDocument(embedded, root), isBroken: problems.length > 0 }, isJson, isTemplate };
 }
 
 /** Reads the settings of embedded HCL or JSON; `within` names the setting that holds it, for messages. */
 export function embeddedAssignments(embedded: Source, within: string): Assignment[] {
-  return readAssignments(embeddedDocument(embedded).document).map((assignment) => ({
+  return verbatim(readAssignments(embeddedDocument(embedded).document)).map((assignment) => ({
     ...assignment,
     written: `${within} › ${assignment.written}`,
   }));

@@ -10,6 +10,7 @@ import type { AgentDraft } from "../model/draft.ts";
 import { readGossipKey } from "../model/gossipKey.ts";
 import type { Join } from "../model/join.ts";
 import { known, type Located } from "../model/source.ts";
+import { withIntendedSettings } from "../settings/names.ts";
 import { RING_PORTS } from "./memberlist.ts";
 import {
   clusterName,
@@ -25,7 +26,8 @@ import {
   textSetting,
 } from "./settings.ts";
 
-export function readAgent(draft: AgentDraft, site: string): Agent {
+export function readAgent(written: AgentDraft, site: string): Agent {
+  const draft = { ...written, assignments: withIntendedSettings(written.product, written.assignments) };
   switch (draft.product) {
     case "consul":
       return readConsul(draft, site);
@@ -183,7 +185,7 @@ function oldAutoJoins(settings: Assignments): Join[] {
     const isTemplate = values.some(([, value]) => value?.known === false);
     const autoJoin = autoJoinOf([["provider", provider], ...pairs], isTemplate);
     const { at, entry, written, from } = first;
-    const source = from === "file" ? "setting" : from;
+    const source = from === "flag" ? from : "setting";
     const target = { kind: "autoJoin", autoJoin } as const;
     return [{ at, entry, written, list: "lan", source, text: autoJoin.selector, inList: undefined, target }];
   });

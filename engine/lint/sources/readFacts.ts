@@ -314,7 +314,12 @@ function readConfig(
   });
   const isTemplate = parsed.isTemplate || realProblems.length < parsed.problems.length;
 
-  const fragment = readFragment(source, document, isJson, isTemplate);
+  const fragment = readFragment(
+    source,
+    { ...document, isBroken: realProblems.length > 0 },
+    isJson,
+    isTemplate,
+  );
   const problems = isJson
     ? refusedBy(fragment?.products[0], realProblems, source, parsed.root)
     : realProblems;

@@ -6,19 +6,19 @@ import { groupBy } from "../../base/collections.ts";
 import { AGENT_KINDS } from "../../base/products.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Mount, GossipProduct } from "../model/agent.ts";
-import { fileDocument, readAssignments, type Assignment } from "../model/assignments.ts";
+import { fileDocument, readAssignments } from "../model/assignments.ts";
 import { launchOf, type Launch } from "../model/facts.ts";
 import { hostFolderOf } from "../model/relation.ts";
 import type { Source } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
 import { overlaps } from "../parse/tree.ts";
-import { readAgentFlags, readCommandLine, type CommandLine, type Word } from "./commandLine.ts";
+import { readAgentFlags, readCommandLine, type CommandLine } from "./commandLine.ts";
 import { mountOf } from "./compose.ts";
-import { bridgedPort, publishedPort, settingsOf, startedBy, wordsOfNode } from "./containers.ts";
-import { mayBePart } from "./fragment.ts";
+import { startedBy, wordsOfNode } from "./containers.ts";
+import { readDockerRun } from "./dockerRun.ts";
+import { productsOfPart } from "./fragment.ts";
 import { programOf } from "./programs.ts";
 import { readShell, withoutCommentLines, type Command } from "./shell.ts";
-import type { ScriptWord } from "./shellExpansion.ts";
 
 /** One launch for each agent that the commands start. A `consul join` belongs to the agent before it. */
 export function readLaunches(source: Source, commands: readonly Command[]): Launch[] {
@@ -29,14 +29,12 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
 
   const started = groupLines(lines, source).map((group) => {
     const words = group[0]?.words ?? [];
-    const embedded = [...givenSettings(words), ...publishedIn(words)];
     return {
       ...launch(
         source,
         group.map(({ line }) => line),
       ),
-      ...mountsIn(source, words),
-      embedded,
+      ...readDockerRun(source.path, words),
     };
   });
 
@@ -83,39 +81,6 @@ export function readLooseFlags(source: Source, commands: readonly Command[]): La
   });
 }
 
-/** The mounts of `docker run -v ./config:/consul/config`. Consul's image reads that directory by default. */
-function mountsIn({ path }: Source, words: readonly Word[]): Pick<Launch, "mounts" | "configDirs"> {
-  const folder = folderOf(path);
-  const mounts = words.flatMap(({ text, at }, index) => {
-    const isGiven = /^(?:-v|--volume)$/.test(words[index - 1]?.text ?? "");
-    const place = text.replace(/^(?:\$\(pwd\)|\$PWD|\$\{PWD\})(?=\/|:)/, ".").split(":");
-    return isGiven ? mountOf(folder, place, at) : [];
-  });
-  return { mounts, configDirs: mounts.length > 0 ? ["/consul/config"] : [] };
-}
-
-/** `docker run -p 8301:8301`, without another network than the bridge. */
-function publishedIn(words: readonly Word[]): Assignment[] {
-  if (words.some(({ text }) => /^--net(?:work)?\b/.test(text))) return [];
-  return words.flatMap(({ text, at }, index) => {
-    const isAfterFlag = /^(?:-p|--publish)$/.test(words[index - 1]?.text ?? "");
-    const port = isAfterFlag ? text : /^(?:-p=?|--publish=)(\d.*)/.exec(text)?.[1];
-    return port === undefined ? [] : [...bridgedPort(port, at), publishedPort(port, at)];
-  });
-}
-
-/** The settings in `docker run -e NAME=value`. */
-function givenSettings(words: readonly ScriptWord[]): Assignment[] {
-  return words.flatMap((word, index) => {
-    const { text, at } = word;
-    const isGiven = /^(?:-e|--env)$/.test(words[index - 1]?.text ?? "") || text.startsWith("--env=");
-    const [before, name = ""] = (isGiven ? /^(?:--env=)?(\w+)=/.exec(text) : null) ?? [];
-    if (before === undefined) return [];
-    const value = word.content.part(before.length);
-    return settingsOf({ name, value, at });
-  });
-}
-
 /**
  * `jq '.datacenter = "a"' /opt/agent.json > /etc/consul.d/agent.json`: the agent has the file's settings and
  * these.
@@ -126,7 +91,7 @@ function readEdit(source: Source, { words, target }: Command): Launch[] {
   const file = words.slice(1).find(({ text }) => /\.json$/.test(text));
   if (filter === undefined || file === undefined) return [];
   const { root } = parseLiterals(filter.text);
-  if (!mayBePart(root)) return [];
+  if (productsOfPart(root).length === 0) return [];
   const program = (target ?? file.text).split(/[/.]/).flatMap((part) => programOf(part) ?? [])[0];
   const line: CommandLine = {
     ...(program ?? { product: "consul", system: "consul" }),

@@ -44,7 +44,12 @@ describe("settings", () => {
       '{\n  "rpc_addr": "a:1",\n  "enc|"\n}',
       '{\n  "rpc_addr": "a:1",\n  "encrypt_key": "$1"\n}',
     ],
-    ["serf.json", '{\n  |\n  "rpc_addr": "a:1"\n}', '{\n  "discover": "$1"\n  "rpc_addr": "a:1"\n}'],
+    ["serf.json", '{\n  |\n  "rpc_addr": "a:1"\n}', '{\n  "discover": "$1",\n  "rpc_addr": "a:1"\n}'],
+    ["a/agent.hcl", `${CLIENT}server = |`, `${CLIENT}server = true`],
+    ["a/agent.hcl", `${CLIENT}log_level = "|"`, `${CLIENT}log_level = "warn"`],
+    ["consul.d/tls.hcl", "tls {\n defaults {\n ca|\n }\n}", 'tls {\n defaults {\n ca_file = "$1"\n }\n}'],
+    ["consul.json", '{"server": true,\n "da|"}', '{"server": true,\n "data_dir": "$1"}'],
+    ["nomad.hcl", "server {\n en|\n}", "server {\n enabled = ${1|true,false|}\n}"],
     ["consul.d/new.hcl", "|", 'datacenter = "$1"'],
     [
       "n.hcl",
@@ -62,12 +67,12 @@ describe("settings", () => {
   });
 
   it("are those of the block, without the ones that it has", () => {
-    expect(labels("a/agent.hcl", `${CLIENT}ports {\n serf_lan = 1\n |\n}`)).toEqual(["serf_wan"]);
+    expect(labels("a/agent.hcl", `${CLIENT}locality {\n region = "a"\n |\n}`)).toEqual(["zone"]);
   });
 
   it.each([
     ["a value", "a/agent.hcl", `${CLIENT}node_name = "we|"`],
-    ["a value without quotes", "a/agent.hcl", `${CLIENT}server = |`],
+    ["a value without quotes", "a/agent.hcl", `${CLIENT}retry_max = |`],
     ["a comment", "a/agent.hcl", `${CLIENT}# |`],
     ["a service", "a/agent.hcl", `${CLIENT}service {\n |\n}`],
     ["a job", "nomad/web.hcl", 'job "web" {\n}\n|'],

@@ -35,7 +35,7 @@ it("explains a gossip setting", () => {
 it("tells which of two files wins", () => {
   const hover = hoverOver("hosts/a/etc/consul.d/10-base.hcl", "log_level");
   expect(hover?.title).toBe("log_level");
-  expect(hover?.lines[0]).toBe(
+  expect(hover?.lines.at(-1)).toBe(
     'The agent uses "info". Set in hosts/a/etc/consul.d/10-base.hcl, hosts/a/etc/consul.d/20-server.hcl. hosts/a/etc/consul.d/20-server.hcl is read last and wins.',
   );
 });
@@ -62,7 +62,16 @@ it("gives a malformed key no fingerprint, and describes the cluster only at its 
 
   expect(linesAt("datacenter")?.at(-1)).toBe('The files describe datacenter "fra" with 1 server.');
   expect(linesAt("encrypt")).toEqual([expect.stringMatching(/^The gossip key/)]);
-  expect(linesAt("log_level")).toBeUndefined();
+  expect(linesAt("log_level")?.at(-1)).toBe("Its values are trace, debug, info, warn, err, error.");
+});
+
+it("gives a rare setting's type, and what replaced it", () => {
+  const text = 'data_dir = "/d"\nacl_ttl = "30s"\n';
+  const { fleet, sourceOf } = createSession([["consul.hcl", text]], { rules: [] });
+  expect(settingHover(fleet, "consul.hcl", text.indexOf("acl_ttl"), sourceOf)?.lines).toEqual([
+    'Takes a duration, such as "30s".',
+    "Newer versions have acl.token_ttl in its place.",
+  ]);
 });
 
 it("says nothing where no setting stands", () => {

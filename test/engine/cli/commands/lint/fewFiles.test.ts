@@ -241,7 +241,7 @@ it.each<[string, Files, ...string[]]>([
         n === 3 ? "bya" : "bay",
       ),
     ),
-    "information nomad-region-lacks-servers s3.hcl:8",
+    "warning nomad-region-lacks-servers s3.hcl:8",
   ],
   [
     "a ring that joins the default gRPC port",

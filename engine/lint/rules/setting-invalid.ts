@@ -1,0 +1,52 @@
+/** GM310: a value that the agent refuses. */
+import { msg, t } from "../../base/message.ts";
+import { AGENT_KINDS, PRODUCTS } from "../../base/products.ts";
+import type { Fix } from "../finding.ts";
+import type { Assignment } from "../model/assignments.ts";
+import type { Rule } from "../rule.ts";
+import { shapeOf, type ValueProblem } from "../settings/setting.ts";
+import { SETTINGS } from "../settings/table.ts";
+import { valueProblem } from "../settings/values.ts";
+
+export const settingInvalid: Rule = {
+  code: "GM310",
+  id: "setting-invalid",
+  summary: msg`A setting has a value with which the agent won't start`,
+  severity: "error",
+  scope: "agent",
+  products: AGENT_KINDS,
+  *check({ product, settings }) {
+    for (const assignment of settings.all) {
+      const { key, node, at, written } = assignment;
+      const problem = valueProblem(product, assignment);
+      const row = SETTINGS[product].get(key);
+      if (problem === undefined || row === undefined) continue;
+
+      // The agent checks the types in every file, but the content only of the value that wins.
+      const isOverridden = settings.history(key).at(-1) !== assignment;
+      if (isOverridden && node.kind === shapeOf(row)) continue;
+
+      const { needs, repair } = problem;
+      const reason = t`${PRODUCTS[product].name} won't start, because \`${written}\` needs ${needs}.`;
+      yield {
+        at,
+        message: repair === undefined ? reason : t`${reason} Did you mean \`${JSON.stringify(repair)}\`?`,
+        ...fixOf(assignment, problem),
+      };
+    }
+  },
+};
+
+function fixOf({ at, node, from, key }: Assignment, { repair }: ValueProblem): { fix?: Fix } {
+  if (repair === undefined || from !== "file" || !("value" in node)) return {};
+  const text = JSON.stringify(repair);
+  const changes = [{ kind: "values", from: [String(node.value)], to: [String(repair)] }] as const;
+  return {
+    fix: {
+      title: t`Set ${key} to ${text}`,
+      edits: [{ ...at, text, changes }],
+      isSafe: false,
+      reveals: "any",
+    },
+  };
+}

@@ -1,0 +1,160 @@
+/** GM311: settings of one agent that exclude each other, or one that lacks another. */
+import { msg, t } from "../../base/message.ts";
+import { AGENT_KINDS, CONSUL, NOMAD, PRODUCTS } from "../../base/products.ts";
+import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
+import { isWhollyInSight, stateOf } from "../model/settingState.ts";
+import { missingTlsFile } from "../model/tls.ts";
+import type { Rule, RuleReport } from "../rule.ts";
+import { SETTINGS } from "../settings/table.ts";
+import { effective, numberSetting } from "../sources/settings.ts";
+
+export const settingsConflict: Rule = {
+  code: "GM311",
+  id: "settings-conflict",
+  summary: msg`Two settings exclude each other, or one lacks another`,
+  severity: "error",
+  scope: "agent",
+  products: AGENT_KINDS,
+  check: (agent) =>
+    [exclusions, unmetNeeds, missingTlsFiles, missingRole, sharedPorts, repeatedBlocks].flatMap((find) => [
+      ...find(agent),
+    ]),
+};
+
+type ByProduct<T> = Readonly<Partial<Record<GossipProduct, T>>>;
+
+/** The first of each pair is reported. */
+const EXCLUSIONS: ByProduct<readonly (readonly [string, string])[]> = {
+  consul: [
+    ["bootstrap", "bootstrap_expect"],
+    ["auto_encrypt.tls", "server"],
+    ["auto_config.enabled", "server"],
+    ["auto_encrypt.tls", "auto_config.enabled"],
+    ["advertise_reconnect_timeout", "server"],
+  ],
+  serf: [
+    ["tags_file", "tags"],
+    ["keyring_file", "encrypt_key"],
+  ],
+};
+
+function* exclusions(agent: Agent): Iterable<RuleReport> {
+  for (const [key, otherKey] of EXCLUSIONS[agent.product] ?? []) {
+    if (!agent.settings.has(key)) continue;
+    const one = stateOf(agent, key);
+    const other = stateOf(agent, otherKey);
+    if (one.is !== "on" || other.is !== "on") continue;
+
+    yield {
+      at: keyLocation(one.setting),
+      // A template may write only one of them.
+      severity: agent.isClosed || agent.isPart ? "error" : "information",
+      message: t`${PRODUCTS[agent.product].name} won't start with both \`${key}\` and \`${otherKey}\`. Remove one of them.`,
+      related: [{ at: keyLocation(other.setting), message: t`the other setting` }],
+    };
+  }
+}
+
+/** Switches, each with the settings that need it to be on. */
+const NEEDED_BY: ByProduct<Readonly<Record<string, readonly string[]>>> = {
+  consul: {
+    server: [
+      "bootstrap_expect",
+      "bootstrap",
+      "auto_encrypt.allow_tls",
+      "primary_gateways",
+      "connect.enable_mesh_gateway_wan_federation",
+    ],
+  },
+};
+
+function* unmetNeeds(agent: Agent): Iterable<RuleReport> {
+  for (const [needed, keys] of Object.entries(NEEDED_BY[agent.product] ?? {})) {
+    const user = keys.map((key) => stateOf(agent, key)).find(({ is }) => is === "on")?.setting;
+    const { is, setting } = stateOf(agent, needed);
+    if (user === undefined || is !== "off" || !agent.isClosed) continue;
+
+    yield {
+      at: keyLocation(user),
+      message: t`${PRODUCTS[agent.product].name} won't start, because \`${user.key}\` needs \`${needed} = true\`. Set that, or remove \`${user.key}\`.`,
+      related: setting === undefined ? [] : [{ at: setting.at, message: t`turned off here` }],
+    };
+  }
+}
+
+function* missingTlsFiles(agent: Agent): Iterable<RuleReport> {
+  const missing = missingTlsFile(agent);
+  if (missing === undefined) return;
+  yield {
+    at: keyLocation(missing.neededBy),
+    message: t`\`${missing.neededBy.key}\` can't work without \`${missing.name}\`, and no file of this agent sets that. Add it.`,
+  };
+}
+
+/** A config that says nothing about its cluster is usually the common part of several agents. */
+function* missingRole(agent: Agent): Iterable<RuleReport> {
+  if (agent.product !== "nomad" || !isWhollyInSight(agent)) return;
+  if (agent.joins.length === 0 && agent.bootstrapExpect === undefined) return;
+
+  const [block] = ["server", "client"].flatMap((key) => agent.settings.history(key));
+  const roles = ["server.enabled", "client.enabled"].map((key) => stateOf(agent, key));
+  if (block?.node.kind !== "object" || roles.some(({ is }) => is !== "off")) return;
+
+  yield {
+    at: roles.find(({ setting }) => setting !== undefined)?.setting?.at ?? keyLocation(block),
+    severity: "warning",
+    message: t`Nomad won't start, because it is neither a server nor a client. Set \`${block.key}.enabled\` to true, unless a flag gives it its role.`,
+  };
+}
+
+/** The default ports of listeners that share an address. `serf-ports-conflict` compares Consul's LAN and WAN ports. */
+const LISTENERS: ByProduct<readonly Readonly<Record<string, number>>[]> = {
+  consul: [
+    { server: CONSUL.raft.port, serf_lan: CONSUL.gossipPort },
+    { server: CONSUL.raft.port, serf_wan: CONSUL.wanPort },
+    { http: CONSUL.api.ports.http, https: -1, dns: 8600, grpc: -1 },
+  ],
+  nomad: [{ http: NOMAD.api.ports.http, rpc: NOMAD.raft.port, serf: NOMAD.gossipPort }],
+};
+
+function* sharedPorts(agent: Agent): Iterable<RuleReport> {
+  const { product, settings, isServer } = agent;
+  const hasOwnAddresses = ["addresses", "serf_lan", "serf_wan"].some((key) => settings.has(key));
+  if (!settings.has("ports") || hasOwnAddresses || !isWhollyInSight(agent)) return;
+  if (product === "nomad" && isServer !== true) return;
+
+  for (const defaults of LISTENERS[product] ?? []) {
+    const listeners = Object.entries(defaults).map(([name, usual]) => {
+      const setting = numberSetting(settings, `ports.${name}`);
+      return { name, usual, setting, port: effective(setting, usual) ?? -1 };
+    });
+
+    for (const { name, usual, setting, port } of listeners) {
+      const other = listeners.find((each) => each.name !== name && each.port === port);
+      if (setting === undefined || other === undefined || port <= 0 || port === usual) continue;
+      yield {
+        at: setting.at,
+        message: t`${PRODUCTS[product].name} won't start, because \`ports.${other.name}\` is ${String(port)} too. Give each its own port.`,
+      };
+      return;
+    }
+  }
+}
+
+/** Consul merges the blocks of several files, but not those of one HCL file. */
+function* repeatedBlocks(agent: Agent): Iterable<RuleReport> {
+  if (agent.product !== "consul" || !isWhollyInSight(agent)) return;
+
+  for (const block of agent.settings.all) {
+    const { key, document } = block;
+    if (block.node.kind !== "object" || SETTINGS.consul.get(key)?.type !== "block") continue;
+    const first = agent.settings.history(key).find((each) => each.document === document);
+    if (first === undefined || first === block || /^\s*\{/.test(document.text)) continue;
+
+    yield {
+      at: keyLocation(block),
+      message: t`Consul won't start with two \`${key}\` blocks in one file. Merge them.`,
+      related: [{ at: keyLocation(first), message: t`the first block` }],
+    };
+  }
+}

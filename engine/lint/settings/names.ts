@@ -1,0 +1,147 @@
+/** Finds the names in a config that the product doesn't have, and works out which setting was meant. */
+import { memoize, memoizeByText } from "../../base/collections.ts";
+import { agentProductOf, AGENT_KINDS } from "../../base/products.ts";
+import { closestName } from "../config/ruleNames.ts";
+import type { Agent, GossipProduct } from "../model/agent.ts";
+import type { Assignment } from "../model/assignments.ts";
+import { blockOf, nameOf, shapeOf } from "./setting.ts";
+import { acceptedSettings, SETTINGS } from "./table.ts";
+
+/**
+ *     misspelt    `datacentre`                     meant: datacenter
+ *     misplaced   `probe_interval` at the top      meant: gossip_lan.probe_interval, gossip_wan.probe_interval
+ *     removed     `retry_join_ec2`                 meant: retry_join
+ *     foreignKey  Serf's `encrypt_key` in Consul   meant: encrypt
+ *     unknown     resembles nothing
+ */
+export interface WrongName {
+  readonly assignment: Assignment;
+  readonly kind: "misspelt" | "misplaced" | "removed" | "foreignKey" | "unknown";
+  /** The paths that it may stand for, the likeliest first. */
+  readonly meant: readonly string[];
+}
+
+export const wrongNamesOf = memoize(({ product, settings }: Agent) => wrongNames(product, settings.all));
+
+function wrongNames(product: GossipProduct, assignments: readonly Assignment[]): WrongName[] {
+  if (product === "memberlist") return [];
+  const table = SETTINGS[product];
+  const hasBlockOf = (path: string): number =>
+    Number(assignments.some(({ key }) => path.startsWith(`${key}.`)));
+
+  const found: WrongName[] = [];
+  for (const assignment of assignments) {
+    const { key, from, node } = assignment;
+    const setting = table.get(key);
+    if (from !== "file" || (setting !== undefined && setting.isRemoved !== true)) continue;
+
+    // Nothing is judged inside a free-form block or an unknown one, and a template may compute a name.
+    const isInKnownBlock = blockOf(key) === "" || table.get(blockOf(key))?.type === "block";
+    if (!isInKnownBlock || !/^[a-z][\w.-]*$/.test(key)) continue;
+
+    const { kind, meant } = guesses[product][node.kind === "object" ? "block" : "value"](key);
+    found.push({ assignment, kind, meant: [...meant].sort((a, b) => hasBlockOf(b) - hasBlockOf(a)) });
+  }
+
+  // Roles and modules have names of their own beside the agent's, so there only the pool's settings are looked for.
+  return found.filter(
+    (wrong) =>
+      wrong.assignment.isVerbatim === true || (wrong.kind !== "removed" && decidesPool(product, wrong)),
+  );
+}
+
+export function decidesPool(product: GossipProduct, { meant: [path = ""] }: WrongName): boolean {
+  return SETTINGS[product].get(path)?.decidesPool === true;
+}
+
+/** The rule that reports the name. */
+export function ruleOfName(
+  product: GossipProduct,
+  wrong: WrongName,
+): "setting-misspelt" | "setting-ineffective" | "gossip-key-invalid" {
+  if (wrong.kind === "foreignKey") return "gossip-key-invalid";
+  const isUnread = product === "nomad" && wrong.kind === "misplaced" && decidesPool(product, wrong);
+  return isUnread ? "setting-ineffective" : "setting-misspelt";
+}
+
+/**
+ * Adds the settings that wrong names stand for, with unknown values. `datacentre = "east"` then gets one finding, and no
+ * more for a datacenter that seems to be missing.
+ */
+export function withIntendedSettings(
+  product: GossipProduct,
+  assignments: readonly Assignment[],
+): readonly Assignment[] {
+  const intended = wrongNames(product, assignments).flatMap(({ kind, assignment, meant }) =>
+    kind === "removed" || kind === "foreignKey"
+      ? []
+      : meant.flatMap((path) => movedTo(path, assignment, assignments)),
+  );
+
+  const unknown = intended.flatMap((each): Assignment[] => {
+    const setting = SETTINGS[product].get(each.key);
+    if (setting === undefined || ["list", "object"].includes(shapeOf(setting))) return [];
+    return [{ ...each, from: "intended", node: { kind: "unknown", span: each.node.span, text: "" } }];
+  });
+  return unknown.length === 0 ? assignments : [...unknown, ...assignments];
+}
+
+/** The setting and all that are inside it, as they would be under another path. */
+export function movedTo(path: string, moved: Assignment, all: readonly Assignment[]): Assignment[] {
+  return all
+    .filter(
+      (each) => each === moved || (each.document === moved.document && each.key.startsWith(`${moved.key}.`)),
+    )
+    .map((each) => ({ ...each, key: path + each.key.slice(moved.key.length) }));
+}
+
+type Guess = Omit<WrongName, "assignment">;
+
+/** Memoized, because the files of a fleet repeat their names. */
+const guesses = { consul: guessers("consul"), nomad: guessers("nomad"), serf: guessers("serf") };
+
+function guessers(product: GossipProduct): Record<"block" | "value", (key: string) => Guess> {
+  return {
+    block: memoizeByText(5_000, (key) => guess(product, key, true)),
+    value: memoizeByText(5_000, (key) => guess(product, key, false)),
+  };
+}
+
+function guess(product: GossipProduct, key: string, isBlock: boolean): Guess {
+  const replacement = SETTINGS[product].get(key)?.replacedBy;
+  if (replacement !== undefined) return { kind: "removed", meant: [replacement] };
+
+  const keySetting = (each: GossipProduct): string => agentProductOf(each).settings.gossipKey;
+  if (AGENT_KINDS.some((each) => keySetting(each) === key))
+    return { kind: "foreignKey", meant: [keySetting(product)] };
+
+  const name = nameOf(key);
+  const candidates = acceptedSettings(product).filter(
+    ([, setting]) => setting.type === "free" || (setting.type === "block") === isBlock,
+  );
+  const siblings = candidates.map(([path]) => path).filter((path) => blockOf(path) === blockOf(key));
+
+  const elsewhere = candidates.filter(
+    ([path, { replacedBy }]) => nameOf(path) === name && replacedBy === undefined,
+  );
+  const nearest = nearestTo(
+    key,
+    elsewhere.map(([path]) => path),
+  );
+  if (nearest.length > 0) return { kind: "misplaced", meant: nearest };
+
+  const closest = closestName(name, siblings.map(nameOf), name.length > SHORT_NAME ? 3 : 2);
+  const similar = siblings.filter((path) =>
+    closest === undefined ? nameOf(path).startsWith(`${name}_`) : nameOf(path) === closest,
+  );
+  return { kind: similar.length > 0 ? "misspelt" : "unknown", meant: similar };
+}
+
+/** Names up to this length need a closer match, because many unrelated words resemble them. */
+const SHORT_NAME = 8;
+
+/** The paths in the key's own outermost block, or all if it has none. The shallowest come first. */
+function nearestTo(key: string, paths: readonly string[]): string[] {
+  const near = paths.filter((path) => path.split(".")[0] === key.split(".")[0]);
+  return [...(near.length > 0 ? near : paths)].sort((a, b) => a.split(".").length - b.split(".").length);
+}

@@ -1,0 +1,146 @@
+/**
+ * Checks a value against its row in the table. No message repeats a value, because it may be a secret. Each check has an
+ * example that a real agent refuses, in `test/support/lint/slips/examples.ts`.
+ */
+import { series, t } from "../../base/message.ts";
+import { parseGoDurationMs } from "../../base/time.ts";
+import { closestName } from "../config/ruleNames.ts";
+import type { GossipProduct } from "../model/agent.ts";
+import type { Assignment } from "../model/assignments.ts";
+import { hasPlaceholder, isPlaceholderAddress } from "../model/placeholder.ts";
+import type { ConfigNode } from "../parse/tree.ts";
+import { addressProblem } from "./addresses.ts";
+import { shapeOf, type Setting, type ValueProblem } from "./setting.ts";
+import { SETTINGS } from "./table.ts";
+
+export function valueProblem(
+  product: GossipProduct,
+  { key, node, from, isVerbatim }: Assignment,
+): ValueProblem | undefined {
+  const setting = SETTINGS[product].get(key);
+  if (setting === undefined || setting.isRemoved === true || isFilledInLater(node)) return undefined;
+
+  // All flags are strings, so only their content can be wrong.
+  if (from === "flag") return contentProblem(product, setting, node);
+  if (isVerbatim !== true) return undefined;
+  return shapeProblem(product, key, setting, node) ?? contentProblem(product, setting, node);
+}
+
+function isFilledInLater(node: ConfigNode): boolean {
+  if (node.kind !== "string") return node.kind === "unknown" || node.kind === "null";
+  // An address template with a missing brace would look like the start of a placeholder.
+  return (
+    hasPlaceholder(node.value.replace(/\{\{\s*Get(?=[A-Z])/g, "")) ||
+    /^[A-Z][A-Z\d]*_[A-Z\d_]+$/.test(node.value)
+  );
+}
+
+function shapeProblem(
+  product: GossipProduct,
+  key: string,
+  setting: Setting,
+  node: ConfigNode,
+): ValueProblem | undefined {
+  const shape = shapeOf(setting);
+  const isText = node.kind === "string";
+  if (node.kind === shape || (isText && isPlaceholderAddress(node.value))) return undefined;
+  // Consul takes a list with one item for that item.
+  if (product === "consul" && node.kind === "list" && node.items.length === 1) return undefined;
+
+  const text = "value" in node ? String(node.value) : undefined;
+  // Nomad converts between strings, numbers and booleans. Consul and Serf don't.
+  const converts = product === "nomad" && text !== undefined;
+  switch (shape) {
+    case "boolean":
+      if (converts && /^(?:true|false|[tf01])$/i.test(text)) return undefined;
+      return { needs: t`true or false, without quotes`, repair: BOOLEANS.get(text?.toLowerCase() ?? "") };
+    case "number": {
+      const number = /^-?\d+(?:\.\d+)?$/.test(text ?? "") ? Number(text) : undefined;
+      return converts && number !== undefined
+        ? undefined
+        : { needs: t`a number, without quotes`, repair: number };
+    }
+    case "string":
+      if (setting.type === "duration") return converts ? durationProblem(text) : wrongDuration(text ?? "");
+      return converts ? undefined : { needs: t`one value in quotes` };
+    case "list":
+      // `join-address-malformed` reports join lists. In Nomad's `consul` and `vault`, one value counts as a list.
+      if (setting.type === "joins" ? text !== undefined : converts && /^(?:consul|vault)\./.test(key))
+        return undefined;
+      return {
+        needs: t`a list in square brackets`,
+        repair: isText && /^[\w.:/-]+$/.test(node.value) ? [node.value] : undefined,
+      };
+    case "object":
+      // In JSON, a block may be a list of objects.
+      return node.kind === "list" ? undefined : { needs: t`a block in braces` };
+  }
+}
+
+const BOOLEANS = new Map([
+  ...["true", "yes", "on", "1"].map((word) => [word, true] as const),
+  ...["false", "no", "off", "0"].map((word) => [word, false] as const),
+]);
+
+function contentProblem(
+  product: GossipProduct,
+  setting: Setting,
+  node: ConfigNode,
+): ValueProblem | undefined {
+  if (node.kind === "number") return numberProblem(setting, node.value);
+  // An empty string mostly means the default, or is filled in by a script.
+  if (node.kind !== "string" || node.value === "") return undefined;
+
+  const text = node.value;
+  if (setting.values !== undefined)
+    return choiceProblem(setting.values, setting.ignoresCase ? text.toLowerCase() : text);
+  if (isPlaceholderAddress(text) && !text.includes("{{")) return undefined;
+
+  switch (setting.type) {
+    case "duration":
+      return durationProblem(text);
+    case "absolutePath":
+      return /^(?:[/\\]|[A-Za-z]:|[A-Z_]+\/)/.test(text) ? undefined : { needs: t`an absolute path` };
+    case "uuid":
+      return /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text) ? undefined : { needs: t`a UUID` };
+    case "ip":
+    case "ips":
+    case "host":
+    case "hostPort":
+    case "template":
+    case "socket":
+      return addressProblem(product, setting, text);
+    default:
+      return undefined;
+  }
+}
+
+function numberProblem({ type, range }: Setting, value: number): ValueProblem | undefined {
+  if (range === undefined)
+    return type === "port" && value > 65_535 ? { needs: t`a port up to 65535` } : undefined;
+  const [min, max] = range;
+  return value < min || value > max
+    ? { needs: t`a number from ${String(min)} to ${String(max)}` }
+    : undefined;
+}
+
+function choiceProblem(values: readonly string[], text: string): ValueProblem | undefined {
+  if (values.includes(text)) return undefined;
+  return {
+    needs: t`one of ${series(values.map((value) => `"${value}"`))}`,
+    repair: closestName(text, values),
+  };
+}
+
+function durationProblem(text: string): ValueProblem | undefined {
+  return parseGoDurationMs(text) === undefined ? wrongDuration(text) : undefined;
+}
+
+/** Repairs `30`, `30 sec` and `3d`. */
+function wrongDuration(text: string): ValueProblem {
+  const needs = t`a duration with the unit ms, s, m or h, such as "30s"`;
+  const [, amount, unit = "s"] =
+    /^(\d+) ?(?:(ms|[smhd])(?:ec|econd|in|inute|r|our|ay)?s?)?$/.exec(text) ?? [];
+  if (amount === undefined) return { needs };
+  return { needs, repair: unit === "d" ? `${Number(amount) * 24}h` : amount + unit };
+}
