@@ -7,6 +7,7 @@ import { t } from "../base/message.ts";
 import { hasRaft, PRODUCTS } from "../base/products.ts";
 import { settingsIn } from "./changes/referenceChains.ts";
 import { folderOf } from "./fileNames.ts";
+import { missesOf } from "./joins/ports.ts";
 import { hasTemplateMarks, isTemplateName } from "./parse/template.ts";
 import { withoutCommentLines } from "./sources/shell.ts";
 import { fileKind } from "./sources/readFacts.ts";
@@ -55,7 +56,7 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
       ...(pathsWithGaps.size + openAgents.length === 0
         ? lanes.flatMap((lane) => missingJoin(lane, fleet))
         : []),
-      ...distinct(lanes.flatMap(joinsBesidePort)),
+      ...distinct(lanes.flatMap((lane) => joinsBesidePort(lane, fleet))),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
       ...distinct(otherAgents.flatMap(joinsWithoutAgent)),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
@@ -195,12 +196,13 @@ function isDeadEnd(
 }
 
 /** Joins that miss the port to which all servers have moved. They work only if something that no file shows forwards them. */
-function joinsBesidePort({ product, agents, servers }: ConfigLane): Unread[] {
+function joinsBesidePort({ product, agents, servers }: ConfigLane, fleet: Fleet): Unread[] {
   const [port, ...others] = new Set(servers.map(({ ports }) => ports.lan));
   const usual = PRODUCTS[servers[0]?.system === "alertmanager" ? "alertmanager" : product].gossipPort;
   if (port === undefined || others.length > 0 || port === usual) return [];
 
-  return agents.flatMap(({ joins, ports }): Unread[] => {
+  const unproven = agents.filter((agent) => missesOf(agent, fleet).length === 0);
+  return unproven.flatMap(({ joins, ports }): Unread[] => {
     const lan = joins.filter(({ list }) => list === "lan");
     if (lan[0] === undefined || lan.some((join) => (portOf(join) ?? ports.lan ?? port) === port)) return [];
     return [

@@ -3,8 +3,9 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import type { Locator } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { findAgent, isConsulFrom, skip } from "../support/agents/agents.ts";
+import { eventually, findAgent, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { KEY, textOf, type Config } from "../support/lint/slips/deployments.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
@@ -18,7 +19,7 @@ beforeAll(async () => {
   if (isSkipped) return;
   for (const file of FILES) {
     mkdirSync(path.join(folder, path.dirname(file)));
-    writeFileSync(path.join(folder, file), "");
+    writeFileSync(path.join(folder, file), file.endsWith(".json") ? "{\n\n}" : "");
   }
   workbench = await Workbench.open({ folder, extension: path.resolve(".") });
 });
@@ -48,14 +49,17 @@ function securedServer(): Config {
   };
 }
 
-/** Takes the suggestion with this label. */
-async function choose(label: string): Promise<void> {
-  const { page } = workbench;
-  await page
-    .locator(".suggest-widget.visible .monaco-list-row .label-name")
-    .getByText(label, { exact: true })
-    .first()
-    .click();
+function suggestion(label: string): Locator {
+  return workbench.page.locator(".suggest-widget.visible .label-name").getByText(label, { exact: true }).first();
+}
+
+/** Asks until the name is offered, because the linter offers nothing while it first reads the workspace. */
+async function complete(name: string): Promise<void> {
+  await eventually(`a suggestion of ${name}`, async () => {
+    for (const key of ["Escape", "Control+Space"]) await workbench.page.keyboard.press(key);
+    return suggestion(name).waitFor({ timeout: 5_000 }).then(() => true, () => false);
+  }, PATIENCE_MS);
+  await suggestion(name).click();
 }
 
 async function write(config: Config, isJson: boolean): Promise<void> {
@@ -63,10 +67,9 @@ async function write(config: Config, isJson: boolean): Promise<void> {
   for (const [index, [name, value]] of Object.entries(config).entries()) {
     if (index > 0) await keyboard.type(isJson ? ",\n" : "\n");
     await keyboard.type(name.slice(0, -2));
-    await keyboard.press("Control+Space");
-    await choose(name);
+    await complete(name);
 
-    if (value === true || value === "deny") await choose(String(value));
+    if (value === true || value === "deny") await suggestion(String(value)).click();
     else if (Array.isArray(value)) await keyboard.insertText(JSON.stringify(value[0]));
     else if (typeof value === "string" || typeof value === "number") await keyboard.insertText(String(value));
     else {
@@ -81,7 +84,7 @@ it.skipIf(isSkipped).each(FILES)("%s is written by completion, and Consul accept
   const { keyboard } = workbench.page;
   const isJson = file.endsWith(".json");
   await workbench.openFile(file);
-  if (isJson) await keyboard.type("{\n");
+  if (isJson) await keyboard.press("ArrowDown");
   await write(securedServer(), isJson);
   await keyboard.press("Control+S");
 

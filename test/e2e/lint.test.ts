@@ -200,10 +200,10 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
     await workbench.screenshot("lint-fixed-dark");
   });
 
-  it("are helped by completion of gossip settings", async () => {
+  it("are helped by completion of settings", async () => {
     const { page } = workbench;
     await page.keyboard.press("Control+End");
-    const unrelated = page.locator(".suggest-widget .monaco-list-row", { hasText: "serf_lan_allowed_cidrs" });
+    const unrelated = page.locator(".suggest-widget .monaco-list-row", { hasText: "advertise_addr_wan" });
     await page.keyboard.type("a");
     await page.keyboard.press("Control+Space");
     await unrelated.waitFor();

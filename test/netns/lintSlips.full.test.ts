@@ -23,7 +23,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("real age
 
   for (const { title, rule, edited, needsCurrentConsul } of EXAMPLES)
     it.skipIf(isOldConsul && needsCurrentConsul)(`fail with ${title}`, async () => {
-      expect(rule.startsWith("setting") ? ["refused", "exits"] : ["apart", "exits"]).toContain(
+      expect(/^(?:setting|syntax)/.test(rule) ? ["refused", "exits"] : ["apart", "exits"]).toContain(
         await fateOf(edited, lab),
       );
     });

@@ -83,7 +83,7 @@ export type CrossingRule =
  * A rule, or the reason why none of them reports the join:
  *
  *     federation   the list exists to reach other clusters
- *     trial        nothing shows that this `-dev` agent gets into a real cluster
+ *     trial        the `-dev` agent doesn't become one of that cluster's servers
  *     byName       `datacenter-name-reused` compares the two clusters
  *     bySelector   the `auto-join-…` rules compare the strings
  *     byRing       the `memberlist-…` rules compare systems and labels

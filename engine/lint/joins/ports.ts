@@ -1,13 +1,15 @@
 /** Compares the port that a join dials with the one on which the agent at that address listens. */
-import { majorityOf, memoize } from "../../base/collections.ts";
+import { flattened, majorityOf, memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS } from "../../base/products.ts";
 import { setPort } from "../fixes/edits.ts";
-import { agentName, clusterOf, whyNoWanPool, type Agent } from "../model/agent.ts";
-import type { AgentCluster } from "../model/clusters.ts";
+import { agentName, clusterOf, joinsWan, whyNoWanPool, type Agent } from "../model/agent.ts";
+import type { AgentCluster, Division } from "../model/clusters.ts";
+import { seedKey } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { advertisedAddress } from "../model/gossip.ts";
 import { portOf, type Join, type JoinList } from "../model/join.ts";
+import { SERVERS_MAX } from "../model/lane.ts";
 import { isWhollyInSight, stateOf } from "../model/settingState.ts";
 import type { Location } from "../model/source.ts";
 import type { RuleReport } from "../rule.ts";
@@ -24,9 +26,7 @@ interface Miss {
 }
 
 export function* portReports(fleet: Fleet): Iterable<RuleReport> {
-  // Where no agent has moved a port, only a join with a port of its own can miss.
-  const suspects = fleet.index.filter(hasMovedPort).length > 0 ? fleet.agents : fleet.index.filter(namesPort);
-
+  const suspects = fleet.clusters.divisions.flatMap(suspectsIn).concat(fleet.index.filter(joinsWan));
   for (const agent of suspects) {
     const misses = missesOf(agent, fleet);
     for (const miss of misses) {
@@ -40,31 +40,52 @@ export function* portReports(fleet: Fleet): Iterable<RuleReport> {
   }
 }
 
-function hasMovedPort(agent: Agent): boolean {
-  return (["lan", "wan", "rpc"] as const).some((list) => portSetting(agent, list) !== undefined);
+/** No join can miss if all agents listen on one port and dial no other. A shortcut, because this runs after each keystroke. */
+const suspectsIn = memoize(({ components }: Division): Agent[] => {
+  const agents = [...components.keys()];
+  const ports = new Set(flattened(agents, portsInUse));
+  return ports.size > new Set([...ports].map((port) => port.split(" ")[0])).size ? agents : [];
+});
+
+/** Such as `lan 8301`. */
+const portsInUse = memoize((agent: Agent): string[] =>
+  (["lan", "rpc"] as const).flatMap((list) => {
+    const dialed = agent.joins.filter((join) => join.list === list).map((join) => dialedPort(join, agent));
+    return [listeningPort(agent, list), ...dialed].flatMap((port) =>
+      port === undefined ? [] : `${list} ${port}`,
+    );
+  }),
+);
+
+function dialedPort(join: Join, agent: Agent): number | undefined {
+  return portOf(join) ?? (join.list === "rpc" ? NOMAD.raft.port : listeningPort(agent, join.list));
 }
 
-function namesPort({ joins }: Agent): boolean {
-  return joins.some((join) => portOf(join) !== undefined);
+export function missesOf(agent: Agent, fleet: Fleet): Miss[] {
+  return agent.joins.flatMap((join) => missOf(join, agent, fleet) ?? []);
 }
 
-/** An agent's contacts stay the same array until it, or an agent that it joins, changes. */
-const MISSES = new WeakMap<object, readonly Miss[]>();
+/** The agent at the address. If no file has it, another server stands in, provided that they all use one port. */
+function targetOf(join: Join, agent: Agent, fleet: Fleet): Agent | undefined {
+  const owners = fleet.ownersOf(join, agent).filter(({ product }) => product === agent.product);
+  // A machine with several agents may have one more.
+  if (owners.length > 0) return owners.length === 1 && owners[0] !== agent ? owners[0] : undefined;
 
-function missesOf(agent: Agent, fleet: Fleet): readonly Miss[] {
-  const contacts = fleet.contacts.of(agent);
-  const misses = MISSES.get(contacts) ?? agent.joins.flatMap((join) => missOf(join, agent, fleet) ?? []);
-  MISSES.set(contacts, misses);
-  return misses;
+  // A port that is written in the address may be a proxy's.
+  if (join.list !== "lan" || portOf(join) !== undefined || seedKey(join, agent) === undefined)
+    return undefined;
+  const servers = (fleet.laneOf(agent)?.servers.slice(0, SERVERS_MAX) ?? []).filter(
+    (server) => server !== agent && fleet.clusters.relation(agent, server).certainty === "certain",
+  );
+  return new Set(servers.map((server) => listeningPort(server, "lan"))).size === 1 ? servers[0] : undefined;
 }
 
 function missOf(join: Join, agent: Agent, fleet: Fleet): Miss | undefined {
   const { list } = join;
-  const [target, ...others] = fleet.ownersOf(join, agent).filter(({ product }) => product === agent.product);
-  // A machine with several agents may have one more.
-  if (target === undefined || target === agent || others.length > 0 || agent.isDev) return undefined;
+  const target = targetOf(join, agent, fleet);
+  if (target === undefined || agent.isDev) return undefined;
 
-  const dialed = portOf(join) ?? (list === "rpc" ? NOMAD.raft.port : listeningPort(agent, list));
+  const dialed = dialedPort(join, agent);
   const listening = listeningPort(target, list);
   if (dialed === undefined || listening === undefined || dialed === listening) return undefined;
 
@@ -80,6 +101,9 @@ function listeningPort(agent: Agent, list: JoinList): number | undefined {
   if (product === "memberlist" || !isWhollyInSight(agent) || isBehindHost || settings.has("segments"))
     return undefined;
   if (portKeys(agent, list).some((key) => stateOf(agent, key).is === "unknown")) return undefined;
+
+  // `settings-conflict` reports a gossip port that another listener has too.
+  if (ports.others.has(ports.lan ?? 0)) return undefined;
 
   if (list === "wan") return whyNoWanPool(agent) === undefined ? ports.wan : undefined;
   // Behind NAT, Nomad advertises another port than it listens on.
@@ -169,10 +193,10 @@ function joinReport(
   };
 }
 
-/** Whether the agent has such a list, and none of its joins reaches another agent. */
+/** Whether the agent has such a list, and the files prove that none of its joins reaches another agent. */
 function isCutOff(agent: Agent, list: JoinList, fleet: Fleet): boolean {
   const joins = agent.joins.filter(
     (join) => join.list === list && !fleet.ownersOf(join, agent).includes(agent),
   );
-  return joins.length > 0 && joins.every((join) => missesOf(agent, fleet).some((miss) => miss.join === join));
+  return joins.length > 0 && joins.every((join) => fleet.ownersOf(join, agent).length > 0 && missOf(join, agent, fleet) !== undefined);
 }

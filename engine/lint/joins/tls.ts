@@ -6,6 +6,7 @@ import { keyLocation, type Agent } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Division } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
+import { SERVERS_MAX } from "../model/lane.ts";
 import { isWhollyInSight, stateOf } from "../model/settingState.ts";
 import type { Location } from "../model/source.ts";
 import { missingTlsFile, rpcTlsOf } from "../model/tls.ts";
@@ -62,9 +63,6 @@ const isComparable = memoize(
     stateOf(agent, "tls.rpc_upgrade_mode").is === "off",
 );
 
-/** Raft works best with seven servers at most, so this many show what a cluster's servers agree on. */
-const SERVERS_MAX = 9;
-
 /** The agents that don't fit most of the other servers. */
 function oddOnesAmong(agents: readonly Agent[]): { odd: Agent; mismatch: Mismatch }[] {
   const servers = agents.filter(({ isServer }) => isServer === true).slice(0, SERVERS_MAX);
@@ -101,7 +99,8 @@ function unmetByCaller(caller: Agent, server: Agent): Mismatch | undefined {
       : undefined;
   if (certificate.is === "off" || privateKey.is === "off")
     return { ...ends, lacks: t`a TLS certificate with its key`, turnedOff: automatic.setting };
-  return outgoing.is === "off"
+  // A cluster still forms if only a server lacks this.
+  return outgoing.is === "off" && caller.isServer === false
     ? { ...ends, lacks: "`verify_outgoing = true`", turnedOff: outgoing.setting }
     : undefined;
 }

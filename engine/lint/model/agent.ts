@@ -200,6 +200,10 @@ export function whyNoWanPool({ isServer, ports, settings }: Agent): string | und
     : undefined;
 }
 
+export function joinsWan(agent: Agent): boolean {
+  return !agent.isDev && agent.joins.some(({ list }) => list === "wan") && whyNoWanPool(agent) === undefined;
+}
+
 /** `segments` of a Consul server: more LAN pools beside the default one, each on a port of its own. */
 export interface Segment {
   readonly name: string;

@@ -25,6 +25,9 @@ export interface ConfigLane {
   readonly seeds: readonly Join[];
 }
 
+/** Raft works best with seven servers at most, so this many show what a cluster's servers agree on. */
+export const SERVERS_MAX = 9;
+
 /** The lanes formed by the agents with one cluster name. */
 export const lanesOf = memoize(({ components }: Division): readonly ConfigLane[] => {
   const groups = new Map<string, Agent[]>();

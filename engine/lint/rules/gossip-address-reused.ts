@@ -1,7 +1,7 @@
 /** GM604: two agents claim one gossip address. */
-import { msg, t } from "../../base/message.ts";
-import type { Agent, AgentAddress } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
+import { msg, t } from "../../base/message.ts";
+import { clusterOf, gossips, isNomad, type Agent, type AgentAddress } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys, reachableIp } from "../model/gossip.ts";
 import { isLinkLocal } from "../model/host.ts";
@@ -94,17 +94,17 @@ function hasContainerAddress({ addresses }: Agent): boolean {
 
 interface Claim {
   readonly agent: Agent;
-  readonly cluster: string;
+  readonly cluster: string | undefined;
   readonly ip: Known<string>;
   readonly port: number;
 }
 
 function claimsOf(agent: Agent): Claim[] {
-  const { product, cluster, isDev, ports } = agent;
-  if ((product !== "consul" && product !== "serf") || isDev || cluster.kind === "unknown") return [];
+  const { product, isDev, ports } = agent;
+  if (product === "memberlist" || !gossips(agent) || isDev) return [];
   const ip = reachableIp(agent);
   if (ip === undefined || ports.lan === undefined || isLinkLocal(ip.value)) return [];
-  return [{ agent, cluster: cluster.name, ip, port: ports.lan }];
+  return [{ agent, cluster: clusterOf(agent), ip, port: ports.lan }];
 }
 
 function endpointOf({ ip, port }: Claim): string {
@@ -126,6 +126,8 @@ function isSameEndpoint(one: Claim, other: Claim): boolean {
 }
 
 function areApart(one: Claim, other: Claim, fleet: Fleet): boolean {
+  // All regions of Nomad are one pool.
+  if ([one, other].some(({ agent, cluster }) => cluster === undefined || isNomad(agent))) return false;
   if (one.agent.product !== other.agent.product || one.cluster !== other.cluster) return true;
   // With the same name, they are two clusters only if no join connects them and their keys differ.
   return fleet.laneOf(one.agent) !== fleet.laneOf(other.agent) && haveDifferentKeys(one.agent, other.agent);
@@ -135,6 +137,6 @@ function nameOf({ agent }: Claim): string {
   return known(agent.nodeName) ?? agent.files[0] ?? t`an agent`;
 }
 
-function clusterText({ agent, cluster }: Claim): string {
+function clusterText({ agent, cluster = "" }: Claim): string {
   return agent.product === "consul" ? t`datacenter "${cluster}"` : t`Serf cluster "${cluster}"`;
 }

@@ -1,11 +1,11 @@
 /** GM212: a malformed join address. */
-import { withoutPort } from "../../base/hostPort.ts";
 import { HIDDEN } from "../../base/hideSecrets.ts";
+import { withoutPort } from "../../base/hostPort.ts";
 import { msg, series, t } from "../../base/message.ts";
 import { AGENT_KINDS } from "../../base/products.ts";
+import type { Fix } from "../finding.ts";
 import { replaceJoin } from "../fixes/edits.ts";
 import { ipOfHost } from "../model/host.ts";
-import type { Fix } from "../finding.ts";
 import type { Join } from "../model/join.ts";
 import type { Rule, Texts } from "../rule.ts";
 
@@ -17,8 +17,14 @@ export const joinAddressMalformed: Rule = {
   scope: "agent",
   products: AGENT_KINDS,
   *check(agent, texts) {
+    // With a quote or a bracket missing, a list seems to have entries that were never meant as addresses.
+    const brokenFiles = agent.settings.all.flatMap(({ document, at }) =>
+      document.isBroken === true && document.text === texts.text(at.path) ? at.path : [],
+    );
+
     for (const join of agent.joins) {
       const { target } = join;
+      if (join.inList !== undefined && brokenFiles.includes(join.at.path)) continue;
       // Consul drops empty entries. Source: agent/config/builder.go, expandOptionalAddrs.
       if (agent.product === "consul" && join.text.trim() === "") continue;
 

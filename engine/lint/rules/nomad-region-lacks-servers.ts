@@ -8,6 +8,7 @@ import {
   clusterOf,
   isNomad,
   isNomadServer,
+  isSpellingVariant,
   type Agent,
 } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -30,7 +31,10 @@ export const nomadRegionLacksServers: Rule = {
       const joined = joinedServers(agent, fleet);
       if ([agent, ...joined].some((server) => misnamedIn(fleet).has(server))) continue;
 
-      const elsewhere = joined.filter((other) => clusterOf(other) !== region);
+      // `datacenter-name-variant` reports two spellings of one name.
+      const elsewhere = joined.filter(
+        (other) => clusterOf(other) !== region && !isSpellingVariant(clusterOf(other) ?? "", region),
+      );
       const own = agents.filter((one) => isServerOf(one, agent));
 
       // A server that no file describes may be in this region.

@@ -1,9 +1,9 @@
 /** GM307: a federation that disagrees about its primary. */
+import { groupBy, memoize, majorityOf } from "../../base/collections.ts";
 import { msg, t, type Message } from "../../base/message.ts";
+import { federationListOf, hasRaft } from "../../base/products.ts";
 import { setValue } from "../fixes/edits.ts";
 import { clusterLocation, type Agent } from "../model/agent.ts";
-import { groupBy, memoize, majorityOf } from "../../base/collections.ts";
-import { federationListOf, hasRaft } from "../../base/products.ts";
 import { datacenterKey, type Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { ConfigLane } from "../model/lane.ts";
@@ -24,7 +24,9 @@ export const primaryDatacenterMismatch: Rule = {
       const explicit = opinions.filter(({ isExplicit }) => isExplicit);
       if (new Set(opinions.map(({ primary }) => primary)).size < 2) continue;
 
-      const majority = majorityOf(explicit.map(({ primary }) => primary));
+      // Without a second datacenter, the default counts as much as a written name.
+      const voters = federation.length === 1 && opinions.length > 2 * explicit.length ? opinions : explicit;
+      const majority = majorityOf(voters.map(({ primary }) => primary));
       for (const opinion of opinions) {
         const other = opinions.find(
           ({ primary }) => primary !== opinion.primary && primary === (majority ?? primary),

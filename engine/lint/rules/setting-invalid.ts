@@ -2,8 +2,9 @@
 import { msg, t } from "../../base/message.ts";
 import { AGENT_KINDS, PRODUCTS } from "../../base/products.ts";
 import type { Fix } from "../finding.ts";
+import { keyLocation, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
-import type { Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { shapeOf, type ValueProblem } from "../settings/setting.ts";
 import { SETTINGS } from "../settings/table.ts";
 import { valueProblem } from "../settings/values.ts";
@@ -17,6 +18,8 @@ export const settingInvalid: Rule = {
   products: AGENT_KINDS,
   *check({ product, settings }) {
     for (const assignment of settings.all) {
+      yield* missingEquals(product, assignment);
+
       const { key, node, at, written } = assignment;
       const problem = valueProblem(product, assignment);
       const row = SETTINGS[product].get(key);
@@ -36,6 +39,20 @@ export const settingInvalid: Rule = {
     }
   },
 };
+
+/** Without its `=`, HCL takes a setting and its value for the labels of the block that follows. */
+function* missingEquals(product: GossipProduct, assignment: Assignment): Iterable<RuleReport> {
+  const { key, written, node, isVerbatim } = assignment;
+  if (isVerbatim !== true || node.kind !== "object" || !written.includes(" ")) return;
+
+  const [name = ""] = written.split(" ");
+  const row = SETTINGS[product].get(key.slice(0, -written.length) + name);
+  if (row === undefined || shapeOf(row) === "object") return;
+  yield {
+    at: keyLocation({ ...assignment, written: name }),
+    message: t`${PRODUCTS[product].name} won't start, because \`${name}\` needs = before its value.`,
+  };
+}
 
 function fixOf({ at, node, from, key }: Assignment, { repair }: ValueProblem): { fix?: Fix } {
   if (repair === undefined || from !== "file" || !("value" in node)) return {};

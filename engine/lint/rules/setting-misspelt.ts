@@ -46,6 +46,6 @@ function messageOf({ kind, assignment: { written }, meant }: WrongName, product:
     case "removed":
       return t`${product} no longer has \`${written}\`, and won't start with it. Use \`${first}\`.`;
     case "unknown":
-      return t`\`${written}\` isn't a known setting of ${product}. Check it against the documentation of your version.`;
+      return t`\`${written}\` isn't a known setting of ${product} in this place. Check it against the documentation of your version.`;
   }
 }

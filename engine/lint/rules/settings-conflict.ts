@@ -2,9 +2,11 @@
 import { msg, t } from "../../base/message.ts";
 import { AGENT_KINDS, CONSUL, NOMAD, PRODUCTS } from "../../base/products.ts";
 import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
+import type { Assignment } from "../model/assignments.ts";
 import { isWhollyInSight, stateOf } from "../model/settingState.ts";
 import { missingTlsFile } from "../model/tls.ts";
 import type { Rule, RuleReport } from "../rule.ts";
+import { blockOf } from "../settings/setting.ts";
 import { SETTINGS } from "../settings/table.ts";
 import { effective, numberSetting } from "../sources/settings.ts";
 
@@ -16,9 +18,15 @@ export const settingsConflict: Rule = {
   scope: "agent",
   products: AGENT_KINDS,
   check: (agent) =>
-    [exclusions, unmetNeeds, missingTlsFiles, missingRole, sharedPorts, repeatedBlocks].flatMap((find) => [
-      ...find(agent),
-    ]),
+    [
+      exclusions,
+      unmetNeeds,
+      missingTlsFiles,
+      missingRole,
+      sharedPorts,
+      repeatedBlocks,
+      repeatedSettings,
+    ].flatMap((find) => [...find(agent)]),
 };
 
 type ByProduct<T> = Readonly<Partial<Record<GossipProduct, T>>>;
@@ -155,6 +163,35 @@ function* repeatedBlocks(agent: Agent): Iterable<RuleReport> {
       at: keyLocation(block),
       message: t`Consul won't start with two \`${key}\` blocks in one file. Merge them.`,
       related: [{ at: keyLocation(first), message: t`the first block` }],
+    };
+  }
+}
+
+/** The blocks in which Nomad is known to refuse a setting that is written twice. */
+const STRICT_BLOCKS = ["", "server", "client", "ports", "tls"];
+
+function* repeatedSettings(agent: Agent): Iterable<RuleReport> {
+  if (agent.product !== "nomad" || !isWhollyInSight(agent)) return;
+
+  const seen = new Map<string, Assignment>();
+  for (const setting of agent.settings.all) {
+    const { key, node, document, from } = setting;
+    const first = seen.get(key);
+    seen.set(key, setting);
+    if (
+      from !== "file" ||
+      first?.document !== document ||
+      !("value" in node) ||
+      !STRICT_BLOCKS.includes(blockOf(key))
+    )
+      continue;
+
+    // A second block may repeat the settings of the first.
+    if ((seen.get(blockOf(key))?.node.span.start ?? -1) > first.node.span.start) continue;
+    yield {
+      at: keyLocation(setting),
+      message: t`Nomad won't start, because \`${key}\` is set twice. Remove one.`,
+      related: [{ at: keyLocation(first), message: t`also set here` }],
     };
   }
 }

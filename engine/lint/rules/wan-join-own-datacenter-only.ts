@@ -1,6 +1,6 @@
 /** GM206: a WAN join list that names only the agent's own datacenter. */
 import { msg, t } from "../../base/message.ts";
-import { clusterOf, keyLocation, whyNoWanPool, type Agent } from "../model/agent.ts";
+import { clusterOf, joinsWan, keyLocation, type Agent } from "../model/agent.ts";
 import { datacenterKey, type Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
@@ -32,10 +32,6 @@ export const wanJoinOwnDatacenterOnly: Rule = {
     }
   },
 };
-
-function joinsWan(agent: Agent): boolean {
-  return !agent.isDev && agent.joins.some(({ list }) => list === "wan") && whyNoWanPool(agent) === undefined;
-}
 
 /** The WAN joins by which other datacenters reach this one. */
 function joinsFromElsewhere(agent: Agent, servers: readonly Agent[], fleet: Fleet): Join[] {

@@ -139,7 +139,7 @@ export const CONSUL_ROWS: Rows = {
   "connect.enabled": "boolean",
   data_dir: { type: "text", identifies: "withOthers" },
   datacenter: { type: "text", decidesPool: true, identifies: "withOthers" },
-  default_intention_policy: { type: "text", values: ["allow", "deny"] },
+  default_intention_policy: "text",
   default_query_time: "duration",
   disable_anonymous_signature: "boolean",
   disable_coordinates: "boolean",

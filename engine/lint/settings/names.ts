@@ -66,7 +66,7 @@ export function ruleOfName(
 
 /**
  * Adds the settings that wrong names stand for, with unknown values. `datacentre = "east"` then gets one finding, and no
- * more for a datacenter that seems to be missing.
+ * more for a datacenter that seems to be missing. The same goes for a list in the place of a single value.
  */
 export function withIntendedSettings(
   product: GossipProduct,
@@ -78,7 +78,10 @@ export function withIntendedSettings(
       : meant.flatMap((path) => movedTo(path, assignment, assignments)),
   );
 
-  const unknown = intended.flatMap((each): Assignment[] => {
+  const inBrackets = assignments.filter(
+    ({ node, isVerbatim }) => isVerbatim === true && node.kind === "list",
+  );
+  const unknown = [...intended, ...inBrackets].flatMap((each): Assignment[] => {
     const setting = SETTINGS[product].get(each.key);
     if (setting === undefined || ["list", "object"].includes(shapeOf(setting))) return [];
     return [{ ...each, from: "intended", node: { kind: "unknown", span: each.node.span, text: "" } }];
@@ -140,8 +143,12 @@ function guess(product: GossipProduct, key: string, isBlock: boolean): Guess {
 /** Names up to this length need a closer match, because many unrelated words resemble them. */
 const SHORT_NAME = 8;
 
-/** The paths in the key's own outermost block, or all if it has none. The shallowest come first. */
+/** The paths in the key's own outermost block, or else those elsewhere. The shallowest come first. */
 function nearestTo(key: string, paths: readonly string[]): string[] {
-  const near = paths.filter((path) => path.split(".")[0] === key.split(".")[0]);
+  const outermost = (path: string): string | undefined => path.split(".")[0];
+  const near = paths.filter((path) => outermost(path) === outermost(key));
+
+  // A name that many blocks have, such as `enabled`, would turn on something unrelated there.
+  if (near.length === 0 && new Set(paths.map(outermost)).size > 2) return [];
   return [...(near.length > 0 ? near : paths)].sort((a, b) => a.split(".").length - b.split(".").length);
 }

@@ -4,6 +4,7 @@
  */
 import { unreachable } from "../../base/assert.ts";
 import { t } from "../../base/message.ts";
+import { AGENT_KINDS } from "../../base/products.ts";
 import {
   COMPUTING_ENDINGS,
   endsIn,
@@ -17,7 +18,7 @@ import {
 } from "../fileNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { fileDocument, type Document } from "../model/assignments.ts";
-import type { FileFacts, Launch } from "../model/facts.ts";
+import type { FileFacts, Fragment, Launch } from "../model/facts.ts";
 import { hasPlaceholder, isFilledInLater, isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord } from "../model/site.ts";
 import { readSnapshotFile, SNAPSHOT_PATH } from "../model/snapshot.ts";
@@ -34,6 +35,7 @@ import {
   type Parsed,
   type SyntaxProblem,
 } from "../parse/tree.ts";
+import { SETTINGS } from "../settings/table.ts";
 import { ALONE, LEFT_OUT, type FileContext } from "./fileContext.ts";
 import { readCompose, readComposeHosts } from "./compose.ts";
 import { readFragment, productsOf } from "./fragment.ts";
@@ -293,8 +295,10 @@ function readForeign(source: Source, context: FileContext): ReadFile {
   return readAs(source, { fragments, launches, unread }, hashComments(source.text));
 }
 
-/** Paths at which a single agent setting identifies the file as an agent config: `consul.d/join.hcl`, `nomad.json`. */
-const AGENT_PATH = /(?:^|\/)(?:(?:consul|nomad|serf)\.d\/[^/]+|(?:consul|nomad|serf)\.(?:hcl|json))$/i;
+/** Whether a single setting identifies the file, because its path names the product: `consul.d/join.hcl`, `nomad.json`. */
+function isAtAgentPath({ path, products }: Fragment): boolean {
+  return products.some((product) => new RegExp(`(?:^|/)${product}\\.(?:d/[^/]+|hcl|json)$`, "i").test(path));
+}
 
 /** Further syntax errors in one file usually follow from the first ones. */
 const PROBLEMS_MAX = 3;
@@ -310,6 +314,8 @@ function readConfig(
   const isFilledIn = parsed.problems.length > 0 && isFilledInLater(source.path, source.text);
   const realProblems = parsed.problems.filter(({ span }) => {
     const word = source.slice(span);
+    // `bind_addr` looks like a placeholder for an address.
+    if (!isFilledIn && AGENT_KINDS.some((product) => SETTINGS[product].has(word))) return true;
     return !isPlaceholderAddress(word) && !(isFilledIn && /^[A-Za-z_]\w*$/.test(word));
   });
   const isTemplate = parsed.isTemplate || realProblems.length < parsed.problems.length;
@@ -326,7 +332,7 @@ function readConfig(
 
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =
-    isNamed || (fragment !== undefined && (fragment.alone === "agent" || AGENT_PATH.test(source.path)));
+    isNamed || (fragment !== undefined && (fragment.alone === "agent" || isAtAgentPath(fragment)));
   // If few settings could be read, all further problems follow from the first one.
   const shown = isKnown
     ? onePerLine(problems, source).slice(0, PROBLEMS_MAX)

@@ -72,6 +72,11 @@ describe("a misplaced setting", () => {
   });
 });
 
+it("a name that many blocks have isn't moved into one of them", () => {
+  const found = lintFleet([["nomad.hcl", `${NOMAD}consul { enabled = true }`]], { rules });
+  expect(found.map(({ severity, fix }) => [severity, fix])).toEqual([["warning", undefined]]);
+});
+
 it("the value of a wrong name isn't shown, since it may be a secret", () => {
   const text = `${NOMAD}consul {\n  tokne = "swordfish"\n}\n`;
   const session = createSession([["nomad.hcl", text]], { rules });

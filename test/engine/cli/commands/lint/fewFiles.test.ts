@@ -256,6 +256,11 @@ it.each<[string, Files, ...string[]]>([
   ],
   ["a single member that advertises loopback", { "a.yaml": ring("a", "logs", "advertise_addr: 127.0.0.1") }],
   [
+    "clients that miss the servers' port",
+    { "a.hcl": consul(`${SERVER}ports { serf_lan = 9301 }`), "b.hcl": consul() },
+    "warning join-cannot-work b.hcl:4",
+  ],
+  [
     "one label in two spellings",
     { "a.yaml": ring("a"), "b.yaml": ring("a", "Logs") },
     "warning memberlist-cannot-form b.yaml:3",
@@ -298,10 +303,6 @@ it.each([
 it.each<[string, Files]>([
   ["servers without a join", { "a.hcl": consul(SERVER, "[]") }],
   ["servers that join only themselves", { "a.hcl": consul(SERVER, '["127.0.0.1"]') }],
-  [
-    "clients that miss the servers' port",
-    { "a.hcl": consul(`${SERVER}ports { serf_lan = 9301 }`), "b.hcl": consul() },
-  ],
   [
     "servers that each join their own address",
     threeFiles((n) => consul(`${SERVER}bind_addr = "10.7.0.2${n}"`, `["10.7.0.2${n}"]`)),
