@@ -28,7 +28,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
     dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
   },
   "keep pools from merging": {
-    lint: ["check agent configs for mistakes that merge pools", () => import("./commands/lint/index.ts")],
+    lint: ["check that agents will start and join the right pool", () => import("./commands/lint/index.ts")],
     rules: ["list the lint rules, or explain one", () => import("./commands/rules.ts")],
     rehearse: ["simulate a deployment of agent configs", () => import("./commands/rehearse.ts")],
     "check-join": [

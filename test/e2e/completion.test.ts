@@ -50,15 +50,27 @@ function securedServer(): Config {
 }
 
 function suggestion(label: string): Locator {
-  return workbench.page.locator(".suggest-widget.visible .label-name").getByText(label, { exact: true }).first();
+  return workbench.page
+    .locator(".suggest-widget.visible .label-name")
+    .getByText(label, { exact: true })
+    .first();
 }
 
 /** Asks until the name is offered, because the linter offers nothing while it first reads the workspace. */
 async function complete(name: string): Promise<void> {
-  await eventually(`a suggestion of ${name}`, async () => {
-    for (const key of ["Escape", "Control+Space"]) await workbench.page.keyboard.press(key);
-    return suggestion(name).waitFor({ timeout: 5_000 }).then(() => true, () => false);
-  }, PATIENCE_MS);
+  await eventually(
+    `a suggestion of ${name}`,
+    async () => {
+      for (const key of ["Escape", "Control+Space"]) await workbench.page.keyboard.press(key);
+      return suggestion(name)
+        .waitFor({ timeout: 5_000 })
+        .then(
+          () => true,
+          () => false,
+        );
+    },
+    PATIENCE_MS,
+  );
   await suggestion(name).click();
 }
 

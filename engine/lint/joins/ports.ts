@@ -198,5 +198,8 @@ function isCutOff(agent: Agent, list: JoinList, fleet: Fleet): boolean {
   const joins = agent.joins.filter(
     (join) => join.list === list && !fleet.ownersOf(join, agent).includes(agent),
   );
-  return joins.length > 0 && joins.every((join) => fleet.ownersOf(join, agent).length > 0 && missOf(join, agent, fleet) !== undefined);
+  return (
+    joins.length > 0 &&
+    joins.every((join) => fleet.ownersOf(join, agent).length > 0 && missOf(join, agent, fleet) !== undefined)
+  );
 }
