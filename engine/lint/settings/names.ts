@@ -23,6 +23,9 @@ export interface WrongName {
 
 export const wrongNamesOf = memoize(({ product, settings }: Agent) => wrongNames(product, settings.all));
 
+/** Each wrong name costs a search of the table and of the config. */
+const WRONG_NAMES_MAX = 100;
+
 function wrongNames(product: GossipProduct, assignments: readonly Assignment[]): WrongName[] {
   if (product === "memberlist") return [];
   const table = SETTINGS[product];
@@ -31,6 +34,7 @@ function wrongNames(product: GossipProduct, assignments: readonly Assignment[]):
 
   const found: WrongName[] = [];
   for (const assignment of assignments) {
+    if (found.length === WRONG_NAMES_MAX) break;
     const { key, from, node } = assignment;
     const setting = table.get(key);
     if (from !== "file" || (setting !== undefined && setting.isRemoved !== true)) continue;

@@ -82,6 +82,8 @@ const BOOLEANS = new Map([
   ...["false", "no", "off", "0"].map((word) => [word, false] as const),
 ]);
 
+const VALUE_CHARS_MAX = 4_000;
+
 function contentProblem(
   product: GossipProduct,
   setting: Setting,
@@ -89,7 +91,7 @@ function contentProblem(
 ): ValueProblem | undefined {
   if (node.kind === "number") return numberProblem(setting, node.value);
   // An empty string mostly means the default, or is filled in by a script.
-  if (node.kind !== "string" || node.value === "") return undefined;
+  if (node.kind !== "string" || node.value === "" || node.value.length > VALUE_CHARS_MAX) return undefined;
 
   const text = node.value;
   if (setting.values !== undefined)
