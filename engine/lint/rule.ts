@@ -61,7 +61,7 @@ export interface AgentRule {
  *     lane   the agents of one lane         when one of them changes, is added or is removed
  *     fleet  everything                     after every change
  *
- * In a `joins` rule, only messages and fixes may depend on the rest of the fleet. The first two scopes are not
+ * In a `joins` rule, only messages, severities and fixes may depend on the rest of the fleet. The first two scopes are not
  * run for `-dev` agents.
  */
 export type Rule = RuleFacts &

@@ -168,10 +168,16 @@ export function clusterLocation({ cluster, home }: Agent): Location {
   return cluster.kind === "implicit" ? home : (cluster.setting?.at ?? home);
 }
 
+/** A setting's name without the variable that holds it, such as `CONSUL_LOCAL_CONFIG`. */
+export function writtenName({ written }: SettingLocation): string {
+  return written.split(" › ").at(-1) ?? written;
+}
+
 /** The key of a setting, or the flag's name. */
-export function keyLocation({ entry, written }: SettingLocation): Location {
+export function keyLocation(setting: SettingLocation): Location {
+  const { entry } = setting;
   const { start, end } = entry.span;
-  const name = written.split(" › ").at(-1) ?? written;
+  const name = writtenName(setting);
   return { path: entry.path, span: { start, end: Math.min(end, start + name.length) } };
 }
 

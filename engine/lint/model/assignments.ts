@@ -68,7 +68,7 @@ export interface Assignment extends SettingLocation {
   readonly key: string;
   readonly node: ConfigNode;
   readonly document: Document;
-  /** `intended`: the file has a wrong name that stands for this setting. Its value is unknown. */
+  /** `intended`: the file has this setting under a wrong name or in a wrong form. Its value is unknown. */
   readonly from: "file" | "flag" | "command" | "intended";
   /** Whether the agent itself reads this text. The values of a chart or a role are converted first. */
   readonly isVerbatim?: boolean;

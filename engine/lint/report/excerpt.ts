@@ -4,7 +4,7 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { HIDDEN, hideSecrets, hideSecretsOf, isSecretName } from "../../base/hideSecrets.ts";
 import type { FindingLocation } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import type { Source } from "../model/source.ts";
+import type { Location, Source } from "../model/source.ts";
 import { wrongNamesOf } from "../settings/names.ts";
 
 /** A line, and the offsets of its marked part. */
@@ -26,13 +26,10 @@ export function excerptOf(
   const whole = source.text.split("\n", line)[line - 1]?.trimEnd() ?? "";
   const { hide, hiddenText } = secretsOf(source);
 
-  // A name that is misspelled or misplaced may be a secret's.
   const keys = agents
-    .flatMap((agent) => [
-      agent.key?.setting.at,
-      ...wrongNamesOf(agent).map(({ assignment }) => assignment.at),
-    ])
-    .flatMap((at) => (at?.path === source.path ? source.position(at.span.start) : []))
+    .filter(({ files, key }) => files.includes(source.path) || key?.setting.at.path === source.path)
+    .flatMap(secretPlacesOf)
+    .flatMap((at) => (at.path === source.path ? source.position(at.span.start) : []))
     .flatMap((position) => (position.line === line ? position.column - 1 : []));
   const cut = Math.min(firstDifference(whole, hide(whole)), ...new Set(keys), ...possibleSecrets(whole));
   if (whole === "" || column - 1 > cut || !hiddenText.includes(`\n${whole.slice(0, cut)}`)) return undefined;
@@ -46,6 +43,13 @@ export function excerptOf(
     end,
   };
 }
+
+/** The gossip key, and the values that no pattern would know as secrets: under a wrong name, or in a wrong form. */
+const secretPlacesOf = memoize((agent: Agent): Location[] => {
+  const misnamed = wrongNamesOf(agent).map(({ assignment }) => assignment);
+  const misshapen = agent.settings.all.filter(({ from }) => from === "intended");
+  return [agent.key?.setting ?? [], misnamed, misshapen].flat().map(({ at }) => at);
+});
 
 const secretsOf = memoize(({ text }: Source) => ({
   hide: hideSecretsOf([text]),

@@ -2,7 +2,7 @@
 import { either, msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { wrongNameFixes } from "../fixes/moveSetting.ts";
-import { keyLocation } from "../model/agent.ts";
+import { keyLocation, writtenName } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 import { decidesPool, ruleOfName, wrongNamesOf, type WrongName } from "../settings/names.ts";
 import { blockOf, nameOf } from "../settings/setting.ts";
@@ -30,7 +30,8 @@ export const settingMisspelt: Rule = {
   },
 };
 
-function messageOf({ kind, assignment: { written }, meant }: WrongName, product: string): string {
+function messageOf({ kind, assignment, meant }: WrongName, product: string): string {
+  const written = writtenName(assignment);
   const [first = ""] = meant;
   const choices = (partOf: (path: string) => string) =>
     either(meant.slice(0, 4).map((path) => `\`${partOf(path)}\``));

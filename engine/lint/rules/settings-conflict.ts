@@ -3,6 +3,7 @@ import { msg, t } from "../../base/message.ts";
 import { AGENT_KINDS, CONSUL, NOMAD, PRODUCTS } from "../../base/products.ts";
 import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
+import type { Fleet } from "../model/fleet.ts";
 import { isWhollyInSight, stateOf } from "../model/settingState.ts";
 import { missingTlsFile } from "../model/tls.ts";
 import type { Rule, RuleReport } from "../rule.ts";
@@ -15,9 +16,9 @@ export const settingsConflict: Rule = {
   id: "settings-conflict",
   summary: msg`Two settings exclude each other, or one lacks another`,
   severity: "error",
-  scope: "agent",
+  scope: "joins",
   products: AGENT_KINDS,
-  check: (agent) =>
+  check: (agent, fleet) =>
     [
       exclusions,
       unmetNeeds,
@@ -26,7 +27,7 @@ export const settingsConflict: Rule = {
       sharedPorts,
       repeatedBlocks,
       repeatedSettings,
-    ].flatMap((find) => [...find(agent)]),
+    ].flatMap((find) => [...find(agent, fleet)]),
 };
 
 type ByProduct<T> = Readonly<Partial<Record<GossipProduct, T>>>;
@@ -76,7 +77,7 @@ const NEEDED_BY: ByProduct<Readonly<Record<string, readonly string[]>>> = {
   },
 };
 
-function* unmetNeeds(agent: Agent): Iterable<RuleReport> {
+function* unmetNeeds(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   for (const [needed, keys] of Object.entries(NEEDED_BY[agent.product] ?? {})) {
     const user = keys.map((key) => stateOf(agent, key)).find(({ is }) => is === "on")?.setting;
     const { is, setting } = stateOf(agent, needed);
@@ -84,10 +85,28 @@ function* unmetNeeds(agent: Agent): Iterable<RuleReport> {
 
     yield {
       at: keyLocation(user),
+      severity: mayGetByFlag(agent, needed, fleet) ? "information" : "error",
       message: t`${PRODUCTS[agent.product].name} won't start, because \`${user.key}\` needs \`${needed} = true\`. Set that, or remove \`${user.key}\`.`,
       related: setting === undefined ? [] : [{ at: setting.at, message: t`turned off here` }],
     };
   }
+}
+
+/** Whether a command whose config files weren't found has this flag. Those files may be this agent's. */
+function mayGetByFlag({ product, isPart }: Agent, key: string, fleet: Fleet): boolean {
+  return (
+    isPart &&
+    fleet.index
+      .filter(isIncomplete)
+      .some(
+        (other) =>
+          other.product === product && other.settings.history(key).some(({ from }) => from === "flag"),
+      )
+  );
+}
+
+function isIncomplete({ isClosed }: Agent): boolean {
+  return !isClosed;
 }
 
 function* missingTlsFiles(agent: Agent): Iterable<RuleReport> {
@@ -100,7 +119,7 @@ function* missingTlsFiles(agent: Agent): Iterable<RuleReport> {
 }
 
 /** A config that says nothing about its cluster is usually the common part of several agents. */
-function* missingRole(agent: Agent): Iterable<RuleReport> {
+function* missingRole(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   if (agent.product !== "nomad" || !isWhollyInSight(agent)) return;
   if (agent.joins.length === 0 && agent.bootstrapExpect === undefined) return;
 
@@ -110,7 +129,7 @@ function* missingRole(agent: Agent): Iterable<RuleReport> {
 
   yield {
     at: roles.find(({ setting }) => setting !== undefined)?.setting?.at ?? keyLocation(block),
-    severity: "warning",
+    severity: mayGetByFlag(agent, `${block.key}.enabled`, fleet) ? "information" : "warning",
     message: t`Nomad won't start, because it is neither a server nor a client. Set \`${block.key}.enabled\` to true, unless a flag gives it its role.`,
   };
 }

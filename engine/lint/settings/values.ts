@@ -15,7 +15,7 @@ import { SETTINGS } from "./table.ts";
 
 export function valueProblem(
   product: GossipProduct,
-  { key, node, from, isVerbatim }: Assignment,
+  { key, node, from, written, isVerbatim }: Assignment,
 ): ValueProblem | undefined {
   const setting = SETTINGS[product].get(key);
   if (setting === undefined || setting.isRemoved === true || isFilledInLater(node)) return undefined;
@@ -23,6 +23,7 @@ export function valueProblem(
   // All flags are strings, so only their content can be wrong.
   if (from === "flag") return contentProblem(product, setting, node);
   if (isVerbatim !== true) return undefined;
+  if (/^\w+\.[a-z][\w.]*$/.test(written)) return { needs: t`nested blocks in place of the dots in its name` };
   return shapeProblem(product, key, setting, node) ?? contentProblem(product, setting, node);
 }
 
@@ -94,8 +95,7 @@ function contentProblem(
   if (node.kind !== "string" || node.value === "" || node.value.length > VALUE_CHARS_MAX) return undefined;
 
   const text = node.value;
-  if (setting.values !== undefined)
-    return choiceProblem(setting.values, setting.ignoresCase ? text.toLowerCase() : text);
+  if (setting.values !== undefined) return choiceProblem(setting, text);
   if (isPlaceholderAddress(text) && !text.includes("{{")) return undefined;
 
   switch (setting.type) {
@@ -126,12 +126,13 @@ function numberProblem({ type, range }: Setting, value: number): ValueProblem | 
     : undefined;
 }
 
-function choiceProblem(values: readonly string[], text: string): ValueProblem | undefined {
-  if (values.includes(text)) return undefined;
-  return {
-    needs: t`one of ${series(values.map((value) => `"${value}"`))}`,
-    repair: closestName(text, values),
-  };
+function choiceProblem({ values = [], ignoresCase }: Setting, text: string): ValueProblem | undefined {
+  if (values.includes(ignoresCase ? text.toLowerCase() : text)) return undefined;
+
+  // `WARNING` is a slip, and `LOGLEVEL` a placeholder.
+  const repair = closestName(text, values) ?? values.find((value) => value.startsWith(text.toLowerCase()));
+  if (repair === undefined && isPlaceholderAddress(text)) return undefined;
+  return { needs: t`one of ${series(values.map((value) => `"${value}"`))}`, repair };
 }
 
 function durationProblem(text: string): ValueProblem | undefined {

@@ -27,6 +27,7 @@ it.each(["consul", "nomad", "serf", "memberlist"] as const)(
 it.each<[string, Record<string, string>]>([
   ["Enterprise", { "consul.hcl": `${CONSUL}license_path = "/l"\naudit { sink "a" { type = "file" } }` }],
   ["free-form blocks", { "consul.hcl": `${CONSUL}node_meta { sever = "a" }\nservice { prot = 1 }` }],
+  ["a word in capitals", { "consul.hcl": `${CONSUL}log_level = "LOGLEVEL"` }],
   ["a plugin", { "nomad.hcl": `${NOMAD}plugin "docker" { config { retry_join = 1 } }` }],
   ["placeholders", { "consul.hcl": `${CONSUL}bind_addr = "BIND_IP"\nbootstrap_expect = "\${count}"` }],
   ["a template", { "consul.hcl.j2": `${CONSUL}server = {{ is_server }}\nbootstrap_expect = 3\n` }],
@@ -77,8 +78,18 @@ it("a name that many blocks have isn't moved into one of them", () => {
   expect(found.map(({ severity, fix }) => [severity, fix])).toEqual([["warning", undefined]]);
 });
 
-it("the value of a wrong name isn't shown, since it may be a secret", () => {
-  const text = `${NOMAD}consul {\n  tokne = "swordfish"\n}\n`;
+it("a missing role is no alarm if a unit may set it", () => {
+  const files = {
+    "consul.hcl": `${CONSUL}bootstrap_expect = 3`,
+    "consul.service": "[Service]\nExecStart=/usr/bin/consul agent -server -config-dir=/etc/consul.d\n",
+  };
+  expect(lintFleet(Object.entries(files), { rules }).map(({ severity }) => severity)).toEqual([
+    "information",
+  ]);
+});
+
+it.each(['tokne = "swordfish"', 'auth = ["me:swordfish"]'])("the secret in %s isn't shown", (line) => {
+  const text = `${NOMAD}consul {\n  ${line}\n}\n`;
   const session = createSession([["nomad.hcl", text]], { rules });
   const shown = session
     .findings()

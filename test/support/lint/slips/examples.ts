@@ -34,6 +34,8 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ["consul", "a3", "", 'recursors = "10.77.1.1"'],
     ["consul", "a3", "", "connect = true"],
     ["consul", "a3", "", 'node_id = "three"'],
+    ["consul", "a3", "", "connect.enabled = true"],
+    ["nomad", "a3", "", "acl.enabled = false"],
     ["consul", "a3", "8600", "86000"],
     ["consul", "a3", "8301", "0"],
     ["consul", "a3", "multiplier = 1", "multiplier = 11"],
