@@ -1,6 +1,6 @@
 /** GM311: settings of one agent that exclude each other, or one that lacks another. */
 import { msg, t } from "../../base/message.ts";
-import { AGENT_KINDS, CONSUL, NOMAD, PRODUCTS } from "../../base/products.ts";
+import { AGENT_KINDS, CONSUL, hasRaft, NOMAD, PRODUCTS } from "../../base/products.ts";
 import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -110,7 +110,7 @@ function isIncomplete({ isClosed }: Agent): boolean {
 }
 
 function* missingTlsFiles(agent: Agent): Iterable<RuleReport> {
-  const missing = missingTlsFile(agent);
+  const missing = hasRaft(agent.product) ? missingTlsFile(agent) : undefined;
   if (missing === undefined) return;
   yield {
     at: keyLocation(missing.neededBy),

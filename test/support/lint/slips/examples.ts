@@ -23,6 +23,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ["openConsul", "a3", "", '"statsd_address": "127.0.0.1:8125",'],
     ["nomad", "a3", "enabled", "enable"],
     ["nomad", "a3", "rpc =", "prc ="],
+    ["serf", "a3", "", '"verify_outgoing": true,'],
     ["serf", "a3", "profile", "profil"],
   ],
   "setting-invalid": [
