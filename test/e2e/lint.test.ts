@@ -203,7 +203,7 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
   it("are helped by completion of settings", async () => {
     const { page } = workbench;
     await page.keyboard.press("Control+End");
-    const unrelated = page.locator(".suggest-widget .monaco-list-row", { hasText: "advertise_addr_wan" });
+    const unrelated = page.locator(".suggest-widget .monaco-list-row", { hasText: "autopilot" });
     await page.keyboard.type("a");
     await page.keyboard.press("Control+Space");
     await unrelated.waitFor();
