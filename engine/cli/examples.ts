@@ -73,7 +73,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper cluster start --dc dc1=3+12 --simulate --seed 7",
     "lanekeeper cluster start --real",
   ],
-  "cluster env": ['eval "$(lanekeeper cluster env)" && consul members'],
+  "cluster env": ["lanekeeper cluster env > test.env && . ./test.env && consul members"],
   "cluster restart": ["lanekeeper cluster restart dc1-server-2"],
   "cluster fault": [
     "lanekeeper cluster fault kill dc1-client-3 --for 30s",

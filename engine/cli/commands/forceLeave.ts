@@ -176,6 +176,10 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
   if (obstacle !== "") return exitWith(1, obstacle);
+  if (roster.testCluster !== undefined)
+    warn(
+      t`note: don't run this script. It can't reach built-in members, and would go to your shell's own agent.`,
+    );
   if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
 
   const files = sets.map((set) => forceLeaveFiles(plan, set, style));

@@ -30,7 +30,7 @@ export function* tlsReports(fleet: Fleet): Iterable<RuleReport> {
     yield odd === lacking
       ? {
           at: lackAt,
-          message: t`This agent lacks ${lacks}, but ${fleet.describe(demandAt)} sets \`${demand.key}\`, so calls between the two fail. Add it here.`,
+          message: t`This agent lacks ${lacks}, but ${fleet.describe(demandAt)} sets \`${demand.key}\`, so calls between the two fail. Add it here, or turn it on.`,
           related: [{ at: demandAt, message: t`needs TLS` }],
         }
       : {

@@ -46,7 +46,11 @@ export function practiceRecovery(
       // Stays English: it is a command.
       script([run("fault kill", running), ...copies]),
     ],
-    [title(msg`3. Write peers.json for ${hostNames(kept)}.`), script(writes)],
+    [
+      title(msg`3. Write peers.json for ${hostNames(kept)}.`),
+      script(writes),
+      paragraph(msg`Do this only once. A second recovery would drop the servers that have joined since.`),
+    ],
     [
       title(msg`4. Start ${hostNames(kept)}.`),
       script([run("restart", kept)]),
