@@ -1,7 +1,7 @@
 /** The captures of real clusters, read by gossip and by API. */
 import path from "node:path";
 import { findCaptures, readCapture, type Capture } from "../scenes/capture.ts";
-import { viewByApi, viewByGossip } from "../scenes/replay.ts";
+import { backgroundOf, viewByApi, viewByGossip } from "../scenes/replay.ts";
 import type { Case, Situation, Truth } from "./case.ts";
 
 export const CAPTURED: Situation[] = findCaptures("test/fixtures/scenes").map((folder) => ({
@@ -14,7 +14,12 @@ async function casesOf(capture: Capture): Promise<Case[]> {
   return Object.entries(views).flatMap(([way, own]) => {
     if (own === undefined) return [];
     const truth = { ...placesIn(capture), shows: shownBy(capture, way === "api") };
-    return { name: `by ${way}`, readings: { own, others: [] }, truth, isSettled: true };
+    return {
+      name: `by ${way}`,
+      readings: { own, others: [], background: backgroundOf(capture.accepted ?? []) },
+      truth,
+      isSettled: true,
+    };
   });
 }
 

@@ -1,4 +1,5 @@
 /** What was read of a cluster at one moment, and what was really wrong with it. */
+import type { Background } from "../../engine/view/background.ts";
 import type { PoolView } from "../../engine/view/view.ts";
 
 export interface Readings {
@@ -8,6 +9,8 @@ export interface Readings {
   readonly others: readonly PoolView[];
   /** A second address that the user named as another cluster, as in `observe A B`. */
   readonly second?: PoolView;
+  /** What the user has accepted. */
+  readonly background?: Background;
 }
 
 export interface Truth {

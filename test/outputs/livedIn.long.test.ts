@@ -25,7 +25,7 @@ function watched(names: readonly string[], seed: number, ...accepted: string[]) 
     for (const pool of pools) pool.renew();
     const [own = assert.fail(), ...others] = pools.map((pool) => pool.snapshot());
 
-    const report = makeReport({ ...readAll({ own, others }, []), background: backgroundOf(tracking) });
+    const report = makeReport(readAll({ own, others, background: backgroundOf(tracking) }, []));
     const { tracking: next, events } = track(tracking, report, runtime.wallMs);
     tracking = next;
     const pages = events.filter(({ kind }) => kind === "opened" || kind === "ended");

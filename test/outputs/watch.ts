@@ -2,6 +2,7 @@
 import assert from "node:assert";
 import { ClusterWatch } from "../../engine/observe/cluster/clusterWatch.ts";
 import type { PoolAddress, Session, SessionHost } from "../../engine/observe/cluster/session.ts";
+import { NO_BACKGROUND } from "../../engine/view/background.ts";
 import { ownDatacenter } from "../../engine/view/datacenters.ts";
 import type { LiveReadings } from "../../engine/view/report/inputs.ts";
 import type { FindingRow, PoolView } from "../../engine/view/view.ts";
@@ -17,10 +18,16 @@ export interface Obstacles {
 const TIMEOUT = { kind: "timeout", message: "No answer in time.", advice: "Check the firewall." } as const;
 
 /** The user has named every pool. */
-export function readAll({ own, others }: Readings, compared: readonly FindingRow[]): LiveReadings {
+export function readAll(
+  { own, others, background = NO_BACKGROUND }: Readings,
+  compared: readonly FindingRow[],
+): LiveReadings {
   const main = sessionOf(addressOf(own), own);
   const parts = others.map((view) => sessionOf(addressOf(view), view));
-  const watch = new ClusterWatch(hostOf([main, ...parts]), () => own.atMs);
+  const watch = new ClusterWatch(
+    { ...hostOf([main, ...parts]), backgroundOf: () => background },
+    () => own.atMs,
+  );
   return watch.read({ main, parts, compared }).readings;
 }
 

@@ -173,7 +173,7 @@ export function endOfRecording(file: string, accepted: readonly string[]): strin
   return jsonOf(played.snapshot(), backgroundOf(accepted));
 }
 
-function backgroundOf(texts: readonly string[]): Background {
+export function backgroundOf(texts: readonly string[]): Background {
   const accepted = texts.map(parseCondition).map((condition) => {
     assert(condition.ok);
     return condition.value;
