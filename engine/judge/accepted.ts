@@ -7,7 +7,15 @@ import { leadershipOf, type Seen } from "../view/seen.ts";
 import { fullName, whereIs, withoutDatacenter } from "../view/subject.ts";
 import { shownName, stateOf } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
-import { fullNamesIn, homeOf, kindOf, type Gathered, type Reason, type ReasonKind } from "./reason.ts";
+import {
+  fullNamesIn,
+  homeOf,
+  isAbout,
+  kindOf,
+  type Gathered,
+  type Reason,
+  type ReasonKind,
+} from "./reason.ts";
 
 export interface SetAside extends Pick<Accepted, "condition" | "state" | "datacenter"> {
   readonly reasons: readonly Reason[];
@@ -195,12 +203,19 @@ function datacentersOf({ reasons, seen }: Gathered): string[] {
 }
 
 /** The reasons that weren't set aside. A check's note about failed members goes with the last of them. */
-export function stillOpen(reasons: readonly Reason[], accepted: readonly SetAside[]): Reason[] {
+export function stillOpen({ reasons, seen }: Gathered, accepted: readonly SetAside[]): Reason[] {
   const aside = new Set(accepted.flatMap((each) => each.reasons));
   const members = new Set([...aside].flatMap(({ member }) => member?.name ?? []));
-  return reasons.filter(
+  const open = reasons.filter(
     (reason) => !aside.has(reason) && reason.aboutFailed?.every((name) => members.has(name)) !== true,
   );
+
+  // An accepted cut must not take trouble with the leader at home along as its effect.
+  return open.map((reason) => {
+    const { explainedBy, ...unexplained } = reason;
+    const isOfHomeLeader = reason.effect?.check === "leader" && isAbout(reason, homeOf(seen));
+    return isOfHomeLeader && explainedBy !== undefined && aside.has(explainedBy) ? unexplained : reason;
+  });
 }
 
 /** What was seen, without the accepted members, datacenters and links, so that they mark no row. */

@@ -61,9 +61,9 @@ function reportOn(readings: Readings, given: Hints): Report {
   // Pasted text has no clock, so nothing in it is known to be old.
   const { reasons, seen } =
     examined?.pasted === undefined ? withLeftovers(united, background.inWaves) : united;
-  const explained = explain(reasons);
+  const explained = { reasons: explain(reasons), seen };
 
-  const aside = setAside(background.accepted, { reasons: explained, seen }, cluster);
+  const aside = setAside(background.accepted, explained, cluster);
   const open = joinStates(stillOpen(explained, aside))
     .map(withoutBlame)
     .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, seen) }));

@@ -99,6 +99,16 @@ describe("accepting doesn't cover", () => {
     expect(textOf(report.backgroundLines.accepted)).toContain("not fra, because");
   });
 
+  it("a lost leader at home, although a cut around home would explain it", () => {
+    const servers = [
+      { cluster: "fra", size: 1, running: 1, leader: "", mayFail: undefined, areFollowersRead: true },
+    ];
+    const wan = poolOf("wan", { fra: "fra-s1", ams: "ams-s1:failed", nyc: "nyc-s1:failed" });
+    const cut = withFinding(wan, "wanUnreachable", /fra/, { subject: { kind: "datacenter", name: "fra" } });
+    const { problems } = reportWith(["ams", "nyc"], { ...poolOf("lan", { fra: "fra-s1" }), servers }, cut);
+    expect(problems).toMatchObject([{ kind: "election", status: "error" }]);
+  });
+
   it("a merge", () => {
     const subject = { kind: "sides", datacenters: ["ams"] } as const;
     const ams = withFinding(poolOf("lan", { ams: "ams-s1 ams-s2" }), "raft", /s2/, { subject });
