@@ -223,6 +223,11 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
 
   it("gives the force-leave command of one failed member, which works", async () => {
     await agents.get("east-c1")?.stop();
+    // The API is read every five seconds, and a member that any source sees alive isn't cleaned up.
+    await page
+      .getByText(/^east-c1: failed (\d\d\ss|\d+\smin)/)
+      .first()
+      .waitFor({ state: "attached" });
     await workbench
       .row(/^east-c1.*failed/)
       .first()
