@@ -13,6 +13,7 @@ import { previewRules, requestedSides } from "../../../remediate/firewall/rulesV
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { liveAllowSheet } from "../../../remediate/firewall/allow/allowSheet.ts";
 import { cleanUpSheet } from "../../../remediate/runbook/cleanUp.ts";
+import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
@@ -122,9 +123,11 @@ function commandHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => Read
       const { whole, report } = read();
       return Promise.resolve(cleanUpSheet(whole, report, members));
     },
-    allowRules: (asked) => {
+    allowRules: async (asked) => {
+      if (await hasOpenRunbook())
+        return refuse("./unmix has an open runbook. Finish it before you open ports.");
       const { whole, report } = read();
-      return Promise.resolve(liveAllowSheet(whole, report, asked));
+      return liveAllowSheet(whole, report, asked);
     },
   } satisfies Partial<Handlers>;
 }

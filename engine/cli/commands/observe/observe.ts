@@ -6,6 +6,7 @@ import { ok } from "../../../base/result.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
 import { parseClusterAccess } from "../../../io/network/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
+import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
@@ -82,7 +83,12 @@ async function observe(
 
   try {
     for (const note of cluster.notes) warn(note);
-    const observation = new Observation(cluster, given, options, receivers);
+    const observation = new Observation(
+      cluster,
+      given,
+      { ...options, hasOpenRunbook: await hasOpenRunbook() },
+      receivers,
+    );
     observation.renew();
     if (!observation.isAlive) return observation.end();
 

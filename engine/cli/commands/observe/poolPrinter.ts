@@ -51,6 +51,8 @@ export interface PrintOptions {
   readonly once?: boolean;
   readonly verbose?: boolean;
   readonly federation?: boolean;
+  /** A separation blocks ports on purpose, so the report offers no rules that open them. */
+  readonly hasOpenRunbook?: boolean;
   /** The table ends after this many members. */
   readonly rowsMax?: number;
 }
@@ -297,7 +299,13 @@ function printReport({ title, words, isCompared, cluster }: ShownPool, options: 
     wan: isCompared ? t`observe it by itself, with --federation` : t`add --federation`,
   };
   const onePool = `lanekeeper observe ${words.observing()}${options.once === true ? " --once" : ""} --one-pool`;
-  const report = makeReport(readings, { ...words.hints(own), ...separation(own, words), ...wan, onePool });
+  const report = makeReport(readings, {
+    ...words.hints(own),
+    ...separation(own, words),
+    ...wan,
+    ...(options.hasOpenRunbook === true && { openPorts: undefined }),
+    onePool,
+  });
   const others =
     options.verbose === true ? report.problems.filter(({ finding }) => finding === undefined) : [];
   printBelow([
