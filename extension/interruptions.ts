@@ -1,8 +1,8 @@
 /** Which events of incidents interrupt the user. Being away, a single server and an end don't. No VS Code here. */
 import { titleOf } from "../engine/view/findingKinds.ts";
 import { clockText } from "../engine/view/formatting.ts";
+import type { IncidentEvent } from "../engine/view/incidents/incident.ts";
 import { isOutage, symptomOf } from "../engine/view/incidents/symptom.ts";
-import type { IncidentEvent } from "../engine/view/incidents/track.ts";
 import { isCompared, placesOf } from "../engine/view/report/places.ts";
 import type { Problem } from "../engine/view/report/report.ts";
 import { showSamePool } from "../engine/view/sameCluster.ts";

@@ -8,7 +8,8 @@ import {
   type FindingRow,
   type PoolView,
 } from "../engine/index.ts";
-import { problemOf, type Incident } from "../engine/view/incidents/track.ts";
+import type { Incident } from "../engine/view/incidents/incident.ts";
+import { problemOf } from "../engine/view/incidents/track.ts";
 import { isCompared } from "../engine/view/report/places.ts";
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, STATUS_CLICK, UNMIX_COMMANDS } from "./contributions.ts";

@@ -4,6 +4,7 @@
  */
 import * as vscode from "vscode";
 import { parseCondition } from "../../engine/view/background.ts";
+import type { IncidentEvent } from "../../engine/view/incidents/incident.ts";
 import { msg, t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
@@ -21,7 +22,6 @@ import {
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/clusterDatacenters.ts";
 import { CLI } from "../../engine/view/commandWords.ts";
-import type { IncidentEvent } from "../../engine/view/incidents/track.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { Refresh } from "../trees/tree.ts";

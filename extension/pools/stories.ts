@@ -2,8 +2,9 @@
 import type { Memento } from "vscode";
 import type { Background, Condition } from "../../engine/view/background.ts";
 import { withConditions } from "../../engine/view/incidents/acceptances.ts";
+import type { IncidentEvent } from "../../engine/view/incidents/incident.ts";
 import { continueStory, startStory, type Story, type StoryEntry } from "../../engine/view/incidents/story.ts";
-import { backgroundOf, type IncidentEvent } from "../../engine/view/incidents/track.ts";
+import { backgroundOf } from "../../engine/view/incidents/track.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 
 const STORIES = "lanekeeper.stories";

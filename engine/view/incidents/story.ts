@@ -13,6 +13,7 @@ import type { Check } from "../report/parts.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
 import { withoutDatacenter } from "../subject.ts";
+import type { Incident, IncidentEvent } from "./incident.ts";
 import { isOutage, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
   backgroundOf,
@@ -22,8 +23,6 @@ import {
   problemOf,
   startTracking,
   track,
-  type Incident,
-  type IncidentEvent,
   type Tracking,
 } from "./track.ts";
 

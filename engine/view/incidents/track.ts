@@ -7,66 +7,15 @@
  *     our certificate expires    unread, and a second incident opens: we are blind
  *     ams is read as good        ended
  */
-import type { Message } from "../../base/message.ts";
 import type { Background, Condition } from "../background.ts";
-import { countsServers } from "../findingKinds.ts";
 import type { Check } from "../report/parts.ts";
 import type { Problem, Report } from "../report/report.ts";
 import { fullName, whereIs } from "../subject.ts";
 import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
-import { readingsBehind, recoveryOf, type Reading } from "./recovery.ts";
-import {
-  arePlacedAlike,
-  isOneTrouble,
-  isOutage,
-  isSame,
-  isWaveKind,
-  isWorse,
-  symptomOf,
-  type Symptom,
-  type Topic,
-} from "./symptom.ts";
-
-export interface Incident {
-  readonly id: string;
-  /** The `Tracking.watch` that opened it. */
-  readonly watch: string;
-  /** That of its first symptom. */
-  readonly topic: Topic;
-  /** The worst that it has been, such as `Quorum lost in ams`. */
-  readonly label: Message;
-  readonly startedAtMs: number;
-  /** It ends with the last of them. */
-  readonly symptoms: readonly Tracked[];
-  /** How many clients its wave had at the last page. */
-  readonly pagedClients?: number | undefined;
-  /** For a lost source, the kind of its failure. */
-  readonly failure?: string | undefined;
-  /** Set while nothing shows it, but what would isn't read. */
-  readonly unreadSinceMs?: number | undefined;
-}
-
-export interface Tracked extends Symptom {
-  readonly needs: readonly Reading[];
-  readonly goodSinceMs?: number | undefined;
-  /** An earlier process saw it, and this one hasn't yet. */
-  readonly isInherited?: boolean;
-}
-
-export type IncidentEvent =
-  | {
-      readonly kind: "opened" | "worsened" | "changed";
-      readonly incident: Incident;
-      readonly problem: Problem;
-    }
-  | { readonly kind: "unread"; readonly incident: Incident }
-  /** `endedAtMs` is when it was first read as good. */
-  | {
-      readonly kind: "ended";
-      readonly incident: Incident;
-      readonly endedAtMs: number;
-      readonly isAccepted?: boolean;
-    };
+import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
+import { readingsBehind, recoveryOf } from "./recovery.ts";
+import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
+import { followsRepair, mayBeAftermath, WAIT_MS, waitFor } from "./waits.ts";
 
 export interface Tracking {
   /** Tells this cluster from others, also after a restart. */
@@ -86,15 +35,6 @@ interface Pending extends Symptom {
   readonly isAftermath?: boolean;
 }
 
-/** How long a problem must last. A detector has already waited out an election or a restart; a bare state hasn't. */
-const WAIT_MS = {
-  merge: 0,
-  finding: 5_000,
-  state: 20_000,
-  silence: 15_000,
-  lostSource: 25_000,
-  aftermath: 90_000,
-} as const;
 /** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
 const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 /** While a source is unread, symptoms can only add up. */
@@ -255,46 +195,6 @@ function incidentFor(
 /** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. */
 function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
   return explainedBy !== undefined && incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
-}
-
-/** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
-function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
-  if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
-  return symptom.topic === "members" || symptom.topic === "blind";
-}
-
-/** Whether an outage in the same place has just ended. A cut also leaves its traces in all of the WAN pool. */
-function followsRepair(
-  problem: Problem,
-  symptom: Symptom,
-  incidents: readonly Incident[],
-  report: Report,
-): boolean {
-  const isNear = (known: Symptom): boolean =>
-    arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
-  return incidents.some(({ symptoms }) => {
-    const outages = symptoms.filter((known) => isOutage(known) && isNear(known));
-    return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
-  });
-}
-
-function isOfWanGossip({ kind, live }: Problem): boolean {
-  return kind === "offWan" || live?.view.info.poolType === "wan";
-}
-
-function waitFor(
-  { kind, status, finding, live }: Problem,
-  { topic }: Symptom,
-  own: Incident | undefined,
-): number {
-  if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
-  if (status === "unchecked") return kind === "silent" ? WAIT_MS.silence : WAIT_MS.lostSource;
-
-  // The WAN pool loses the servers of a dead datacenter one by one, so its first count is too high.
-  const isRecount =
-    own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
-  if (isRecount) return WAIT_MS.state;
-  return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
 }
 
 function begin(

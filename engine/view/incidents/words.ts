@@ -4,7 +4,7 @@ import { utcText } from "../../base/time.ts";
 import { durationText } from "../formatting.ts";
 import type { Problem, Report } from "../report/report.ts";
 import { datacentersIn } from "../subject.ts";
-import type { Incident, IncidentEvent } from "./track.ts";
+import type { Incident, IncidentEvent } from "./incident.ts";
 
 export function incidentSentence(event: IncidentEvent, report: Report): Message {
   if (event.kind === "ended") return endSentence(event);

@@ -2,7 +2,7 @@
 import { jsonText } from "../../../base/json.ts";
 import { msg } from "../../../base/message.ts";
 import { isMerge, type FindingKind } from "../../../view/findingKinds.ts";
-import type { Incident } from "../../../view/incidents/track.ts";
+import type { Incident } from "../../../view/incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
 import { fromPublicKind } from "../../../view/publicNames.ts";
 import type { ProblemKind } from "../../../view/report/parts.ts";

@@ -1,9 +1,9 @@
 /** The watcher keeps nothing on disk. What it needs after a restart is in the annotation `lanekeeper` of its alerts. */
 import * as v from "valibot";
 import { subject } from "../../../observe/recording/lineSchemas.ts";
+import type { Incident } from "../../../view/incidents/incident.ts";
 import { FACTS } from "../../../view/incidents/recovery.ts";
 import { ANY_KIND, TOPICS } from "../../../view/incidents/symptom.ts";
-import type { Incident } from "../../../view/incidents/track.ts";
 import { ALERT_NAMES, type Alarm } from "./alarmFormats.ts";
 
 export interface EarlierAlert extends Alarm {

@@ -1,6 +1,7 @@
 /** Delivers incidents to the webhook. An alarm counts as sent only when the receiver has accepted it. */
 import { t } from "../../../base/message.ts";
-import { problemOf, type Incident, type IncidentEvent } from "../../../view/incidents/track.ts";
+import type { Incident, IncidentEvent } from "../../../view/incidents/incident.ts";
+import { problemOf } from "../../../view/incidents/track.ts";
 import { endSentence, unreadSentence, withStep } from "../../../view/incidents/words.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";

@@ -1,5 +1,6 @@
 /** Tracks the incidents of each cluster that `observe` watches, for the terminal and the webhook. */
-import { inherit, track, type Incident, type Tracking } from "../../../view/incidents/track.ts";
+import type { Incident } from "../../../view/incidents/incident.ts";
+import { inherit, track, type Tracking } from "../../../view/incidents/track.ts";
 import { isActive } from "../../../view/memberStates.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import { mergesIn, type Report } from "../../../view/report/report.ts";

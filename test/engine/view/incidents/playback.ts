@@ -1,5 +1,6 @@
 /** Plays reports to the tracker, on a clock of its own. */
-import { startTracking, track, type IncidentEvent } from "../../../../engine/view/incidents/track.ts";
+import type { IncidentEvent } from "../../../../engine/view/incidents/incident.ts";
+import { startTracking, track } from "../../../../engine/view/incidents/track.ts";
 import type { Report } from "../../../../engine/view/report/report.ts";
 
 export class Playback {

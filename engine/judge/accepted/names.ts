@@ -1,0 +1,49 @@
+/** Finds the member or datacenter that an accepted name stands for. */
+import { shownDatacenter } from "../../view/datacenters.ts";
+import { fullName, whereIs, withoutDatacenter } from "../../view/subject.ts";
+import { shownName, stateOf } from "../../view/view.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { homeOf, kindOf, type Gathered } from "../reason.ts";
+import { CUTS } from "./acceptable.ts";
+
+export interface Listed {
+  readonly name: string;
+  readonly datacenter: string;
+  /** `name.datacenter` */
+  readonly key: string;
+  readonly isAlive: boolean;
+}
+
+/** A product may forget its dead, so those that only a reason names count too. */
+export function listedMembers({ reasons, seen }: Gathered, cluster: WholeCluster | undefined): Listed[] {
+  const named = reasons.flatMap(({ names = [], subject }) => {
+    const [datacenter = homeOf(seen), other] = subject === undefined ? [] : whereIs(subject);
+    return other === undefined ? names.map((name) => ({ name, datacenter, isAlive: false })) : [];
+  });
+  const rows = (cluster === undefined ? [] : [cluster.view]).flatMap((view) =>
+    Array.from({ length: view.count }, (_, row) => ({
+      name: shownName(view, row),
+      datacenter: shownDatacenter(view, row) || homeOf(seen),
+      isAlive: stateOf(view.columns.state[row]) === "alive",
+    })),
+  );
+
+  const all = [...named, ...rows].map((each) => ({ ...each, key: fullName(each.name, each.datacenter) }));
+  return [...new Map(all.map((each) => [each.key, each])).values()];
+}
+
+/** `srv-1` never stands for several members. It means `srv-1.ams` only if no other datacenter has that name. */
+export function memberCalled(name: string, listed: readonly Listed[]): Listed | undefined {
+  const [only, namesake] = listed.filter((each) => withoutDatacenter(each.name, [each.datacenter]) === name);
+  return (
+    listed.find((each) => each.key === name || each.name === name) ??
+    (namesake === undefined ? only : undefined)
+  );
+}
+
+export function datacentersOf({ reasons, seen }: Gathered): string[] {
+  const cutOff = reasons.flatMap((reason) =>
+    CUTS.includes(kindOf(reason)) && reason.subject ? whereIs(reason.subject) : [],
+  );
+  return [...seen.clusters, ...seen.remote, ...cutOff];
+}

@@ -1,0 +1,56 @@
+/** How long a problem must last before it counts as a part of an incident. */
+import { countsServers } from "../findingKinds.ts";
+import type { Problem, Report } from "../report/report.ts";
+import type { Incident } from "./incident.ts";
+import { recoveryOf } from "./recovery.ts";
+import { arePlacedAlike, isOutage, type Symptom } from "./symptom.ts";
+
+/** A detector has already waited out an election or a restart; a bare state hasn't. */
+export const WAIT_MS = {
+  merge: 0,
+  finding: 5_000,
+  state: 20_000,
+  silence: 15_000,
+  lostSource: 25_000,
+  aftermath: 90_000,
+} as const;
+
+/** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
+export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
+  if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
+  return symptom.topic === "members" || symptom.topic === "blind";
+}
+
+/** Whether an outage in the same place has just ended. A cut also leaves its traces in all of the WAN pool. */
+export function followsRepair(
+  problem: Problem,
+  symptom: Symptom,
+  incidents: readonly Incident[],
+  report: Report,
+): boolean {
+  const isNear = (known: Symptom): boolean =>
+    arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
+  return incidents.some(({ symptoms }) => {
+    const outages = symptoms.filter((known) => isOutage(known) && isNear(known));
+    return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
+  });
+}
+
+function isOfWanGossip({ kind, live }: Problem): boolean {
+  return kind === "offWan" || live?.view.info.poolType === "wan";
+}
+
+export function waitFor(
+  { kind, status, finding, live }: Problem,
+  { topic }: Symptom,
+  own: Incident | undefined,
+): number {
+  if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
+  if (status === "unchecked") return kind === "silent" ? WAIT_MS.silence : WAIT_MS.lostSource;
+
+  // The WAN pool loses the servers of a dead datacenter one by one, so its first count is too high.
+  const isRecount =
+    own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
+  if (isRecount) return WAIT_MS.state;
+  return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
+}
