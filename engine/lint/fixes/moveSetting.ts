@@ -54,7 +54,7 @@ function moveEdits(
 ): TextEdit[] {
   const { path: file, span } = setting.entry;
   const text = texts.text(file);
-  if (setting.isVerbatim !== true) return [];
+  if (setting.isVerbatim !== true || neighbors.some(({ key }) => key === path)) return [];
 
   const block = neighbors
     .filter(({ key, node }) => node.kind === "object" && path.startsWith(`${key}.`))

@@ -173,6 +173,7 @@ export class Clusters {
     const index = new Map(members.map((agent, at) => [agent, at]));
     const first = new Map<string, Map<string, number>>();
     const firstJoiners = new Map<readonly Agent[], Agent>();
+    const hasSeveralKeys = new Set(members.map(gossipKeyOf)).size > 1;
     const edges: Edge[] = [];
 
     const bind = (at: number, other: number, isByFolder: boolean): void => {
@@ -201,7 +202,11 @@ export class Clusters {
           const other = index.get(owner);
           if (other !== undefined) bind(at, other, false);
         }
-        if (seed !== undefined) connectByKey(seed, agent, at, false);
+        if (seed === undefined) continue;
+
+        connectByKey(seed, agent, at, false);
+        // If the first agent has a wrong gossip key, the others must still be connected with each other.
+        if (hasSeveralKeys) connectByKey(`${seed} ${gossipKeyOf(agent)}`, agent, at, false);
       }
 
       const mdns = agent.product === "serf" ? known(agent.settings.scalar("discover")) : undefined;
@@ -375,6 +380,10 @@ const reachOf = memoize(({ contacts, components }: Division) => {
       all.every(({ owners }) => owners.every((owner) => components.has(owner))),
   };
 });
+
+function gossipKeyOf({ key }: Agent): string {
+  return key?.kind === "literal" ? key.identity : "";
+}
 
 function linkEdges(members: readonly Agent[], edges: readonly Edge[]): UnionFind {
   const links = new UnionFind(members.length);

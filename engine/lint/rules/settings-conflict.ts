@@ -193,17 +193,11 @@ function* repeatedSettings(agent: Agent): Iterable<RuleReport> {
   if (agent.product !== "nomad" || !isWhollyInSight(agent)) return;
 
   const seen = new Map<string, Assignment>();
-  for (const setting of agent.settings.all) {
-    const { key, node, document, from } = setting;
+  for (const setting of agent.settings.all.filter(({ from }) => from === "file")) {
+    const { key, node, document } = setting;
     const first = seen.get(key);
     seen.set(key, setting);
-    if (
-      from !== "file" ||
-      first?.document !== document ||
-      !("value" in node) ||
-      !STRICT_BLOCKS.includes(blockOf(key))
-    )
-      continue;
+    if (first?.document !== document || !("value" in node) || !STRICT_BLOCKS.includes(blockOf(key))) continue;
 
     // A second block may repeat the settings of the first.
     if ((seen.get(blockOf(key))?.node.span.start ?? -1) > first.node.span.start) continue;

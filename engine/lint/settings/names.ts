@@ -29,8 +29,6 @@ const WRONG_NAMES_MAX = 100;
 function wrongNames(product: GossipProduct, assignments: readonly Assignment[]): WrongName[] {
   if (product === "memberlist") return [];
   const table = SETTINGS[product];
-  const hasBlockOf = (path: string): number =>
-    Number(assignments.some(({ key }) => path.startsWith(`${key}.`)));
 
   const found: WrongName[] = [];
   for (const assignment of assignments) {
@@ -44,7 +42,10 @@ function wrongNames(product: GossipProduct, assignments: readonly Assignment[]):
     if (!isInKnownBlock || !/^[a-z][\w.-]*$/.test(key)) continue;
 
     const { kind, meant } = guesses[product][node.kind === "object" ? "block" : "value"](key);
-    found.push({ assignment, kind, meant: [...meant].sort((a, b) => hasBlockOf(b) - hasBlockOf(a)) });
+    // After a missing brace, all settings of that block seem to be in the wrong place.
+    if (assignment.document.isBroken === true && kind !== "misspelt") continue;
+
+    found.push({ assignment, ...likeliest({ kind, meant }, assignments) });
   }
 
   // Roles and modules have names of their own beside the agent's, so there only the pool's settings are looked for.
@@ -52,6 +53,22 @@ function wrongNames(product: GossipProduct, assignments: readonly Assignment[]):
     (wrong) =>
       wrong.assignment.isVerbatim === true || (wrong.kind !== "removed" && decidesPool(product, wrong)),
   );
+}
+
+/** Prefers the paths whose block the config already has. */
+function likeliest({ kind, meant }: Guess, assignments: readonly Assignment[]): Guess {
+  const has = (path: string): boolean => assignments.some(({ key }) => key === path);
+  const inUse = meant.filter((path) => has(outermost(path)));
+  if (new Set(meant.map(outermost)).size <= 2 || kind !== "misplaced")
+    return { kind, meant: [...new Set([...inUse, ...meant])] };
+
+  // A name that many blocks have, such as `enabled`, would turn on something unrelated in a new block.
+  const lacking = inUse.filter((path) => has(blockOf(path)) && !has(path));
+  return { kind: lacking.length > 0 ? kind : "unknown", meant: lacking };
+}
+
+function outermost(path: string): string {
+  return path.split(".")[0] ?? "";
 }
 
 export function decidesPool(product: GossipProduct, { meant: [path = ""] }: WrongName): boolean {
@@ -70,7 +87,8 @@ export function ruleOfName(
 
 /**
  * Adds the settings that wrong names stand for, with unknown values. `datacentre = "east"` then gets one finding, and no
- * more for a datacenter that seems to be missing. The same goes for a list in the place of a single value.
+ * more for a datacenter that seems to be missing. The same goes for a list in the place of a single value, and for a
+ * setting that a syntax error hides.
  */
 export function withIntendedSettings(
   product: GossipProduct,
@@ -85,12 +103,27 @@ export function withIntendedSettings(
   const inBrackets = assignments.filter(
     ({ node, isVerbatim }) => isVerbatim === true && node.kind === "list",
   );
-  const unknown = [...intended, ...inBrackets].flatMap((each): Assignment[] => {
-    const setting = SETTINGS[product].get(each.key);
-    if (setting === undefined || ["list", "object"].includes(shapeOf(setting))) return [];
-    return [{ ...each, from: "intended", node: { kind: "unknown", span: each.node.span, text: "" } }];
-  });
+  const unknown = [...intended, ...inBrackets, ...lostInSyntax(product, assignments)].flatMap(
+    (each): Assignment[] => {
+      const setting = SETTINGS[product].get(each.key);
+      if (setting === undefined || ["list", "object"].includes(shapeOf(setting))) return [];
+      return [{ ...each, from: "intended", node: { kind: "unknown", span: each.node.span, text: "" } }];
+    },
+  );
   return unknown.length === 0 ? assignments : [...unknown, ...assignments];
+}
+
+/** The pool's settings whose names stand in a broken file, but which weren't read. */
+function lostInSyntax(product: GossipProduct, assignments: readonly Assignment[]): Assignment[] {
+  const broken = assignments.filter(({ document }) => document.isBroken === true);
+  const oneForEachFile = new Map(broken.map((each) => [each.document.text, each]));
+
+  return [...oneForEachFile].flatMap(([text, neighbor]) =>
+    acceptedSettings(product)
+      .filter(([path, setting]) => setting.decidesPool === true && !broken.some(({ key }) => key === path))
+      .filter(([path]) => new RegExp(String.raw`^[ \t"]*${nameOf(path)}\b`, "m").test(text))
+      .map(([key]) => ({ ...neighbor, key })),
+  );
 }
 
 /** The setting and all that are inside it, as they would be under another path. */
@@ -149,10 +182,7 @@ const SHORT_NAME = 8;
 
 /** The paths in the key's own outermost block, or else those elsewhere. The shallowest come first. */
 function nearestTo(key: string, paths: readonly string[]): string[] {
-  const outermost = (path: string): string | undefined => path.split(".")[0];
   const near = paths.filter((path) => outermost(path) === outermost(key));
 
-  // A name that many blocks have, such as `enabled`, would turn on something unrelated there.
-  if (near.length === 0 && new Set(paths.map(outermost)).size > 2) return [];
   return [...(near.length > 0 ? near : paths)].sort((a, b) => a.split(".").length - b.split(".").length);
 }

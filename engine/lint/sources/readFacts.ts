@@ -320,15 +320,12 @@ function readConfig(
   });
   const isTemplate = parsed.isTemplate || realProblems.length < parsed.problems.length;
 
-  const fragment = readFragment(
-    source,
-    { ...document, isBroken: realProblems.length > 0 },
-    isJson,
-    isTemplate,
-  );
+  const read = (isBroken: boolean) => readFragment(source, { ...document, isBroken }, isJson, isTemplate);
+  const asWritten = read(false);
   const problems = isJson
-    ? refusedBy(fragment?.products[0], realProblems, source, parsed.root)
+    ? refusedBy(asWritten?.products[0], realProblems, source, parsed.root)
     : realProblems;
+  const fragment = problems.length > 0 ? read(true) : asWritten;
 
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =

@@ -20,6 +20,8 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ["consul", "a3", "", 'recursor = "10.77.1.1"'],
     ["consul", "a3", "", "frobnicate = true"],
     ["currentConsul", "a3", "defaults", "default"],
+    ["nomad", "a3", "tls {", 'tls {\nregion = "north"'],
+    ["nomad", "a3", /(tls \{[^]*)(ca_file.*)/, "$2\n$1"],
     ["openConsul", "a3", "", '"statsd_address": "127.0.0.1:8125",'],
     ["nomad", "a3", "enabled", "enable"],
     ["nomad", "a3", "rpc =", "prc ="],
@@ -116,6 +118,8 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ["serf", "a3", "7946", "7947"],
   ],
   syntax: [
+    ["serf", "a3", '"encrypt_key":', '"encrypt_key"'],
+    ["openConsul", "a3", '"datacenter"', 'datacenter"'],
     ["consul", "a3", "bind_addr =", "bind_addr"],
     ["consul", "a3", '["10', "[10"],
   ],
@@ -124,6 +128,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
   "bootstrap-expect-mismatch": [["consul", "a1 a2 a3", "expect = 3", "expect = 5"]],
   "encryption-inconsistent-in-datacenter": [
     ["consul", "a3", KEY, OTHER_KEY],
+    ["openConsul", "a1", "", `"encrypt": "${KEY}",`],
     ["nomad", "a3", KEY, OTHER_KEY],
     ["serf", "a3", KEY, OTHER_KEY],
     ["serf", "a3", /"encrypt_key.*/, ""],
