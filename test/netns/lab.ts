@@ -167,6 +167,12 @@ export class Lab {
     if (code !== 0) throw new Error(stderr);
   }
 
+  /** Drops arriving packets as a part of the scenery, which `unblock` leaves alone. */
+  async dropForGood(host: string, input: string): Promise<void> {
+    const rules = `table inet scenery { chain input { type filter hook input priority 0; ${input} drop; }; }`;
+    await ip("netns", "exec", this.namespace(host), "nft", rules);
+  }
+
   /** Undoes `drop` and `block`, if the host has any. */
   async unblock(host: string): Promise<void> {
     await this.exec(host, "nft", ["delete", "table", "inet", "trouble"]);

@@ -10,12 +10,8 @@ export const NAMED = "a1";
 export const CLIENT = "a12";
 /** The server of ams. */
 export const REMOTE = "b1";
-/** The server of the datacenter `old`, which was switched off before the watch began. */
-const RETIRED = "b2";
-/** Clients that were terminated before the watch began. They are three quarters of fra's clients. */
-const LEFTOVERS = ["a71", "a72", "a73", "a74", "a75", "a76"];
-/** What the watcher is told about that background. */
-export const ACCEPTED = ["leftovers=20", "old"];
+/** The only server of each other datacenter. `background.ts` starts those of `old` and `lon`. */
+export const SERVER_OF = { ams: REMOTE, old: "b2", lon: "b3" } as const;
 /** The host in fra of the operator, the writer, the watcher, Prometheus and Alertmanager. */
 export const DESK = "a99";
 
@@ -35,13 +31,19 @@ export class Federation {
   readonly clients = ["a11", CLIENT];
   /** Servers that were replaced. A page may still name the one that the watcher was given. */
   readonly retired: string[] = [];
+  /** The members of the background. Consul is whole with or without them. */
+  readonly ignored = new Set<string>();
   gossipKey: string;
   private readonly expired = new Set<string>();
   private lastHost = 20;
 
   constructor(readonly lab: Lab) {
     const folder = path.join(lab.folder, "tls");
-    this.security = new Security({ product: "consul", folder, datacenters: ["fra", "ams", "old"] });
+    this.security = new Security({
+      product: "consul",
+      folder,
+      datacenters: ["fra", ...Object.keys(SERVER_OF)],
+    });
     this.gossipKey = this.security.gossipKey;
   }
 
@@ -50,7 +52,8 @@ export class Federation {
   }
 
   async build(): Promise<void> {
-    await this.lab.build([...this.agents, RETIRED, ...LEFTOVERS, DESK]);
+    await this.lab.build([DESK]);
+    await this.addHosts(this.agents);
     await startSecured(this.security, {
       servers: this.servers,
       clients: [REMOTE, ...this.clients],
@@ -58,22 +61,18 @@ export class Federation {
       api: this.api(),
     });
     await this.untilWhole();
-    await this.addBackground();
   }
 
-  private async addBackground(): Promise<void> {
-    for (const host of [RETIRED, ...LEFTOVERS]) this.start(host);
-    for (const host of LEFTOVERS) await this.untilListed(host, "alive");
-    await eventually("old to be federated", () => this.write("old"));
-
-    for (const host of [RETIRED, ...LEFTOVERS]) await this.lab.stop(host);
-    await this.untilWhole();
+  /** Each host loses 1.5 % of the packets that arrive, also after a repair. */
+  async addHosts(hosts: readonly string[]): Promise<void> {
+    await this.lab.addHosts(hosts);
+    for (const host of hosts) await this.lab.dropForGood(host, "iifname eth0 numgen random mod 1000 < 15");
   }
 
   async newHost(): Promise<string> {
     this.lastHost += 1;
     const host = `a${this.lastHost}`;
-    await this.lab.addHosts([host]);
+    await this.addHosts([host]);
     return host;
   }
 
@@ -81,6 +80,7 @@ export class Federation {
   start(host: string, settings: object = {}): void {
     const { lab, security } = this;
     const seeds = this.servers.map((server) => lab.ip(server));
+    const [elsewhere] = Object.entries(SERVER_OF).find(([, server]) => server === host) ?? [];
     const config = security.protect({
       node_name: host,
       data_dir: "data",
@@ -88,14 +88,9 @@ export class Federation {
       client_addr: lab.ip(host),
       ports: { dns: -1 },
       disable_update_check: true,
-      ...(host === REMOTE || host === RETIRED
-        ? {
-            datacenter: host === REMOTE ? "ams" : "old",
-            server: true,
-            bootstrap_expect: 1,
-            retry_join_wan: seeds,
-          }
-        : { datacenter: "fra", retry_join: seeds, retry_interval: "3s" }),
+      ...(elsewhere === undefined
+        ? { datacenter: "fra", retry_join: seeds, retry_interval: "3s" }
+        : { datacenter: elsewhere, server: true, bootstrap_expect: 1, retry_join_wan: seeds }),
       ...(this.servers.includes(host) && { server: true, bootstrap_expect: 3 }),
       ...settings,
     });
@@ -228,7 +223,8 @@ export class Federation {
     const { servers, clients } = this;
     if ((await this.healthyVoters()).length !== servers.length) return "not all servers are healthy voters";
 
-    const alive = [...(await this.alive("lan")), ...(await this.alive("wan"))];
+    const listed = [...(await this.alive("lan")), ...(await this.alive("wan"))];
+    const alive = listed.filter((name) => !this.ignored.has(name));
     const wanted = [...servers, ...clients, ...servers.map((host) => `${host}.fra`), `${REMOTE}.ams`];
     if (alive.sort().join() !== wanted.sort().join()) return `alive are ${alive.join()}`;
 

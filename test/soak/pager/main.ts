@@ -5,10 +5,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Lab, labObstacle } from "../../netns/lab.ts";
 import { findProgram } from "../../platforms/programs.ts";
 import { isConsulFrom } from "../../support/agents/agents.ts";
+import { Background } from "./background.ts";
 import { Federation } from "./federation.ts";
 import { Pager } from "./pager.ts";
 import { MONITORING, Referee } from "./referee.ts";
-import { SCENES } from "./scenes.ts";
+import { KEY_ROTATIONS, SCENES } from "./scenes.ts";
 import { Table } from "./table.ts";
 import { Watcher } from "./watcher.ts";
 import { Writer } from "./writer.ts";
@@ -31,6 +32,7 @@ if (obstacle !== undefined) {
 console.log(`The results go to ${LK_RESULTS}.\n`);
 const lab = new Lab("lkpg");
 const consul = new Federation(lab);
+const background = new Background(consul);
 const watcher = new Watcher(consul, path.resolve(LK_CLI));
 const pager = new Pager(lab);
 const writer = new Writer(consul);
@@ -47,6 +49,7 @@ process.exit(hasPassed === true ? 0 : 1);
 
 async function beOnCall(): Promise<boolean> {
   await consul.build();
+  await background.build();
   await pager.start();
   watcher.give("keys", consul.gossipKey);
   watcher.give("token", consul.security.readingToken);
@@ -55,6 +58,7 @@ async function beOnCall(): Promise<boolean> {
   const endMs = Date.now() + HOUR_MS;
   // A write that hangs must not delay the next one.
   setInterval(() => void writer.write(), 2_000);
+  void background.run();
   void repeat(1_000, () => pager.look());
   void repeat(5_000, () => watcher.measure());
 
@@ -70,8 +74,9 @@ async function beOnCall(): Promise<boolean> {
 async function play(name: string): Promise<void> {
   const startMs = Date.now();
   const failures: string[] = [];
+  const scene = async (): Promise<void> => SCENES[name]?.({ lab, consul, watcher, referee });
   try {
-    await SCENES[name]?.({ lab, consul, watcher, referee });
+    await (KEY_ROTATIONS.includes(name) ? background.hold(scene) : scene());
   } catch (error) {
     failures.push(`the scene broke off: ${String(error).replace(/\s+/g, " ")}`);
     await consul.repair();

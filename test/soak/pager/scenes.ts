@@ -210,15 +210,16 @@ const ONE_AGENT: Scenes = {
 const CLIENTS: Scenes = {
   async wave({ referee, consul, lab }) {
     const hosts: string[] = [];
-    while (hosts.length < 5) hosts.push(await consul.newHost());
+    while (hosts.length < 7) hosts.push(await consul.newHost());
     consul.clients.push(...hosts);
     await consul.repair();
     await consul.untilWhole();
     await pause(15_000);
 
-    await referee.trouble("most clients crash, beside the leftovers", {
+    await referee.trouble("half of the clients crash, beside the leftovers", {
       cause: () => Promise.all(hosts.map((host) => lab.stop(host))),
-      place: new RegExp(`5 of 7 clients.*${anyOf(hosts).source}`, "s"),
+      // The background may add a client or two to either number.
+      place: new RegExp(`[7-9] of 1[4-7] clients.*${anyOf(hosts).source}`, "s"),
       never: /\ba7\d\b/,
     });
     await Promise.all(consul.clients.splice(-hosts.length).map((host) => lab.stop(host, "SIGTERM")));
@@ -335,6 +336,8 @@ export const SCENES: Scenes = {
   ...DATACENTERS,
   ...LAST,
 };
+
+export const KEY_ROTATIONS = ["keyRotation", "forgottenKeyFile", "halfRotation"];
 
 /** The first half of a rotation. The watcher's file gets the key before the agents do. */
 async function useNewKey(consul: Federation, watcher: Watcher): Promise<string> {

@@ -1,7 +1,8 @@
 /** The program under test, seen from outside: its files, its output, its metrics, and what it uses of the machine. */
 import { readdirSync, readFileSync } from "node:fs";
 import { curl } from "../../support/agents/curl.ts";
-import { ACCEPTED, DESK, NAMED, type Federation } from "./federation.ts";
+import { ACCEPTED } from "./background.ts";
+import { DESK, NAMED, type Federation } from "./federation.ts";
 import { ALERTMANAGER, METRICS, type Alert } from "./pager.ts";
 
 export interface Usage {
