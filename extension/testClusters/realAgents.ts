@@ -8,6 +8,7 @@ import { clusterCommand, entryAgent, type RealAgents } from "../../engine/view/t
 import { t } from "../../webview/l10n.ts";
 import { chooseOne } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
+import { showInformation } from "../showMessage.ts";
 import type { TestCluster } from "./testCluster.ts";
 import { runningAgents } from "../../engine/view/cluster.ts";
 import { loadTools } from "../tools.ts";
@@ -79,7 +80,15 @@ export async function openLog(cluster: TestCluster, member?: string): Promise<vo
 export async function openConsulUi({ status }: TestCluster): Promise<void> {
   const running = status && runningAgents(status);
   if (running === undefined) throw new Error(t`No agent is running. Undo a fault first.`);
-  await vscode.env.openExternal(vscode.Uri.parse(`${entryAgent(running).url}/ui/`));
+
+  const address = `${entryAgent(running).url}/ui/`;
+  const uri = vscode.Uri.parse(address);
+  if ((await vscode.env.asExternalUri(uri)).path === uri.path) return void vscode.env.openExternal(uri);
+
+  // code-server would open it below /proxy/PORT, where the UI finds neither its files nor its API.
+  const text = t`Consul's UI can't load through this editor's proxy. Open ${address} in a browser on the machine that runs the agents.`;
+  if ((await showInformation(text, t`Copy Address`)) !== undefined)
+    await vscode.env.clipboard.writeText(address);
 }
 
 function agentsOf({ status, name, isRunning }: TestCluster): RealAgents {

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, assert, beforeAll, describe, expect, it } from "vitest";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -69,6 +69,18 @@ describe.skipIf(isSkipped)("a test cluster of real Consul", () => {
     await workbench.row(/with real Consul/).click();
     await headline(/healthy/);
     await workbench.screenshot("real-recovered");
+  });
+
+  it("gives the address of Consul's UI, which loads in a browser", async () => {
+    await workbench.row(/with real Consul/).click({ button: "right" });
+    await workbench.page.getByRole("menuitem", { name: /Consul.* UI/ }).click({ delay: 200 });
+    const message = await workbench.page.locator(".notification-toast", { hasText: "/ui/" }).innerText();
+
+    const tab = await workbench.page.context().browser()?.newPage();
+    assert(tab);
+    await tab.goto(/http:\S+/.exec(message)?.[0] ?? "");
+    await tab.getByRole("link", { name: "Key/Value" }).waitFor();
+    await tab.close();
   });
 
   it("opens an agent's log", async () => {

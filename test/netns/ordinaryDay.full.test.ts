@@ -1,5 +1,5 @@
 /** A blocked port, dead clients, a broken link and a retired datacenter on real Consul, mended with only what is printed. */
-import { appendFileSync } from "node:fs";
+import { appendFileSync, cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { chunks } from "../../engine/base/collections.ts";
 import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
@@ -70,9 +70,13 @@ describe.skipIf(isSkipped)("on an ordinary day", { timeout: 600_000 }, () => {
   }, 300_000);
   afterAll(() => consul.remove());
 
-  it("a client's closed UDP port is opened", async () => {
+  it("a client's closed UDP port is opened, but not from beside an open runbook", async () => {
     await consul.lab.drop("a2", "udp dport 8301");
     const rules = await type(await untilReport(OPEN_PORTS));
+
+    cpSync("test/fixtures/stored/v1/short-cure", `${consul.lab.folder}/a3/unmix`, { recursive: true });
+    expect(await untilReport(/^[^]*UDP[^]*/, SOURCES, "a3")).not.toMatch(OPEN_PORTS);
+
     await runOn("a2", printedFor("the clients of fra", rules).apply);
 
     await untilReport(/check from a member/);

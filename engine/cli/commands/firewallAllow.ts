@@ -11,7 +11,7 @@ import { allowSheet, type AllowSheet, type HostRules } from "../../remediate/fir
 import type { AllowedSources, Layout } from "../../remediate/firewall/allow/layout.ts";
 import { liveLayout } from "../../remediate/firewall/allow/liveLayout.ts";
 import { parseSources } from "../../remediate/firewall/allow/sources.ts";
-import { commentText } from "../../remediate/firewall/plainText.ts";
+import { commentText, fingerprint } from "../../remediate/firewall/plainText.ts";
 import { ALLOW_FORMATS } from "../../view/commandSheet.ts";
 import { hasOpenRunbook } from "../input/openRunbook.ts";
 import { readCluster, type ClusterOptions } from "../input/readCluster.ts";
@@ -97,15 +97,19 @@ function documentOf({ summary, table: ports, warnings, groups, notes }: AllowShe
   ];
 }
 
-/** `allow-fra-servers.sh` and `undo-fra-servers.sh`. Their first comment marks them as generated. */
+/**
+ * `allow-fra-servers.sh` and its undo. Their first comment marks them as generated. The undo's name has a fingerprint,
+ * so that new rules don't overwrite the undo of older ones that are still in place.
+ */
 function filesOf({ datacenter, role, where, lines, undo }: HostRules): { name: string; text: string }[] {
   const hosts = datacenter === "" ? role : `${encodeURIComponent(datacenter)}-${role}`;
+  const undoName = `undo-${hosts}-${fingerprint(undo.join())}.sh`;
   const about = `Lanekeeper rule set that opens ports. ${commentText(where)}.`;
   const textOf = (comment: string, commands: readonly string[]): string =>
     `${["#!/bin/sh", `# ${comment}`, "set -e", ...commands].join("\n")}\n`;
 
   return [
-    { name: `allow-${hosts}.sh`, text: textOf(about, lines) },
-    { name: `undo-${hosts}.sh`, text: textOf(`Removes the ${about}`, undo) },
+    { name: `allow-${hosts}.sh`, text: textOf(`${about} To undo it, run ${undoName}.`, lines) },
+    { name: undoName, text: textOf(`Removes the ${about}`, undo) },
   ];
 }

@@ -17,7 +17,7 @@ import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
 import { RUN } from "../../diagnose/model/checks.ts";
 import { RING_WAY } from "../../diagnose/steps/steps.ts";
 import { forceLeaveFiles } from "../../remediate/runbook/forceLeaveScript.ts";
-import { requestForceLeave } from "../../remediate/runbook/leaveRequest.ts";
+import { notForTestCluster, requestForceLeave } from "../../remediate/runbook/leaveRequest.ts";
 import { LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
 import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
@@ -176,10 +176,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
   if (obstacle !== "") return exitWith(1, obstacle);
-  if (roster.testCluster !== undefined)
-    warn(
-      t`note: don't run this script. It can't reach built-in members, and would go to your shell's own agent.`,
-    );
+  if (roster.testCluster !== undefined) warn(notForTestCluster(roster.testCluster));
   if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
 
   const files = sets.map((set) => forceLeaveFiles(plan, set, style));

@@ -254,7 +254,8 @@ export const HEALTH_STEPS = {
 } as const satisfies Readonly<Record<string, StepWords>>;
 
 /** With only gossip open again, a link between two other datacenters would look healthy from here. */
-function wanPorts({ port, program }: Situation): Message {
-  const rpcPort = String(raftProductOf(poolKindOf(program)).raft.port);
+function wanPorts({ port, program, members = [] }: Situation): Message {
+  const own = new Set(members.flatMap(({ agent }) => agent.rpcPort || []));
+  const rpcPort = [...own].join(", ") || String(raftProductOf(poolKindOf(program)).raft.port);
   return msg`${gossipPort(port)} for TCP and UDP, and the RPC port (${rpcPort})`;
 }

@@ -19,7 +19,15 @@ import { rowsNamedBy } from "../../view/report/places.ts";
 import { suspectedMerge, suspectedSplit, type Problem, type Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/role.ts";
 import { isKnownClient } from "../../view/seen.ts";
-import { memberName, stateOf, type MemberId, type MemberState, type PoolView } from "../../view/view.ts";
+import {
+  idsWith,
+  memberName,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+} from "../../view/view.ts";
 import { stateAt, type Place, type WholeCluster } from "../../view/wholeCluster.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView } from "../firewall/roster.ts";
@@ -184,10 +192,12 @@ function aboutUnread({ pools }: WholeCluster, { seen }: Report): string[] {
   const hasAskedClient = (view: PoolView): boolean =>
     view.info.attach !== "api" &&
     view.reporters.some(({ member }) => member !== undefined && !isServer(view, member));
+  const hasLivingClient = (view: PoolView): boolean =>
+    idsWith(view, view.columns.state, stateCode("alive")).some((id) => !isServer(view, id));
   const { withoutClients = [] } = seen;
   const notes: string[] = [];
 
-  if (hasWanPool(seen.kind) && !lans.some(hasAskedClient))
+  if (hasWanPool(seen.kind) && lans.some(hasLivingClient) && !lans.some(hasAskedClient))
     notes.push(
       t`Clients may remember more failed members, because a server forgets them when it restarts. To ask them, add a gossip address with ${CLI.memberRanges}.`,
     );

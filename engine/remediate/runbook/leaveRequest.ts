@@ -16,7 +16,7 @@ import {
   type LeaveSet,
 } from "./forceLeave.ts";
 import { agentLists, reportedLists } from "./observation.ts";
-import { clusterCommand } from "../../view/testClusterInfo.ts";
+import { clusterCommand, type TestClusterInfo } from "../../view/testClusterInfo.ts";
 import { t } from "../../base/message.ts";
 
 export interface LeaveSource {
@@ -59,13 +59,11 @@ export function requestForceLeave(
   const isOne = sides.rest !== undefined && leaving.length === 1;
   // A script for several names checks each one again where it runs, and leaves out those that still answer.
   const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);
-  if (isScript && roster.testCluster?.real !== undefined) {
-    const line = clusterCommand(roster.testCluster, "force-leave", "AGENT", "NAME...");
-    return {
-      plan,
-      sets,
-      obstacle: t`A script would ask your shell's agent. In this test cluster, run \`${line}\`.`,
-    };
+  if (isScript && roster.testCluster !== undefined) {
+    const warning = notForTestCluster(roster.testCluster);
+    // Built-in members still get the script, as an example to read.
+    const obstacle = roster.testCluster.real === undefined ? "" : warning;
+    return { plan: { ...plan, notes: [warning, ...plan.notes] }, sets, obstacle };
   }
 
   const ids = leaving.map(({ id }) => id);
@@ -74,6 +72,11 @@ export function requestForceLeave(
     sets,
     obstacle: view === undefined || isScript ? "" : forceLeaveObstacle(view, ids),
   };
+}
+
+export function notForTestCluster(cluster: TestClusterInfo): string {
+  const line = clusterCommand(cluster, "force-leave", "AGENT", "NAME...");
+  return t`Don't run a script for a test cluster, because it would ask your shell's agent. Use this instead: ${line}`;
 }
 
 /** A guard also minds what the report leaves out, because it is out of date or has a wider cause. */

@@ -60,14 +60,15 @@ it.each([
   expect(await allow(FEDERATION, ...words)).toMatch(answer);
 });
 
-it("writes a script and its undo for each kind of host, also a second time", async () => {
+it("writes a script and its undo for each kind of host, and keeps the undo of earlier rules", async () => {
   const output = folderWith({});
   for (const format of ["ufw", "nftables"])
     expect(await allow(FEDERATION, FRA, AMS, `--format=${format}`, "-o", output)).toMatch(/^exit 0/);
   expect(readdirSync(output).filter((name) => name.includes("fra"))).toEqual([
     "allow-fra-clients.sh",
     "allow-fra-servers.sh",
-    "undo-fra-clients.sh",
-    "undo-fra-servers.sh",
+    ...["clients", "clients", "servers", "servers"].map((role): unknown =>
+      expect.stringContaining(`undo-fra-${role}-`),
+    ),
   ]);
 });
