@@ -1,10 +1,10 @@
 /** The command line: reads argv and picks a command. Data goes to stdout, messages for people to stderr. */
-import { Command, Help, Option } from "commander";
+import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
+import { HELP } from "./help.ts";
 import { exitWith, warn } from "./terminal.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";
-import { addExamples } from "./examples.ts";
 import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
 import { setBundle } from "../base/message.ts";
@@ -27,7 +27,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
     observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
     dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
   },
-  "keep pools from merging": {
+  "check configs and joins": {
     lint: ["check that agents will start and join the right pool", () => import("./commands/lint/index.ts")],
     rules: ["list the lint rules, or explain one", () => import("./commands/rules.ts")],
     rehearse: ["simulate a deployment of agent configs", () => import("./commands/rehearse.ts")],
@@ -36,12 +36,12 @@ const COMMANDS: Readonly<Record<string, Group>> = {
       () => import("./commands/checkJoin.ts"),
     ],
   },
-  "remove members and separate pools": {
+  repair: {
     "force-leave": [
-      "print the command that removes a failed member",
+      "print the commands that remove failed members",
       () => import("./commands/forceLeave.ts"),
     ],
-    firewall: ["write firewall rules that separate two sides", () => import("./commands/firewall.ts")],
+    firewall: ["write rules that open ports, or separate two sides", () => import("./commands/firewall.ts")],
     "peers-json": ["print the recovery from a lost quorum", () => import("./commands/peersJson.ts")],
     unmix: ["separate two merged pools, step by step", () => import("./commands/unmix/index.ts")],
   },
@@ -119,7 +119,7 @@ export async function programFor(called: string): Promise<Command> {
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
     .showHelpAfterError("(--help lists all options)")
-    .configureHelp({ optionTerm, optionDescription });
+    .configureHelp(HELP);
 
   for (const [use, commands] of Object.entries(COMMANDS)) {
     program.commandsGroup(`Commands: ${use}`);
@@ -132,7 +132,6 @@ export async function programFor(called: string): Promise<Command> {
     .helpCommand(true)
     .showHelpAfterError("(`observe` shows a pool, `check-pool` checks it, and --help lists the rest)");
   hintAtOptions(program);
-  addExamples(program);
   refuseLostValues(program);
   return program;
 }
@@ -148,16 +147,3 @@ function exitCodeForError(error: unknown): number {
 
 /** These commands describe all the others. */
 const ABOUT_ALL = ["completion", "manual"];
-
-/** Leaves an option's second long name out of the help: it is a former name, kept as an alias. */
-function optionTerm({ flags }: Option): string {
-  return flags.replace(/^(--[\w-]+), --[\w-]+/, "$1");
-}
-
-/** Commander's description, without "(default: false)" and "(default: [])" on every flag and list. */
-function optionDescription(option: Option): string {
-  const { defaultValue } = option as { defaultValue: unknown };
-  const isEmpty = defaultValue === false || (Array.isArray(defaultValue) && defaultValue.length === 0);
-  const shown = isEmpty ? new Option(option.flags, option.description) : option;
-  return new Help().optionDescription(shown);
-}

@@ -1,5 +1,4 @@
-/** The examples, exit codes and required rights below each command's help. A test checks the examples. */
-import type { Command } from "commander";
+/** The examples, exit codes and required rights in each command's help. A test checks the examples. */
 
 /** Examples by the command's words, one line each. */
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
@@ -42,6 +41,15 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     'lanekeeper replay pool.lkrec --assert "finally state:failed = 0"',
   ],
   redact: ["lanekeeper redact pool.lkrec --output to-give-away.lkrec"],
+  lint: [
+    "lanekeeper lint consul.d nomad.d",
+    "lanekeeper lint . --fix --dry-run",
+    "lanekeeper lint . --since origin/main --format sarif > lanekeeper.sarif",
+    "lanekeeper lint . --write-baseline lanekeeper-baseline.json",
+    "lanekeeper lint - < rendered-chart.yaml",
+    "lanekeeper lint prod=<(terraform show -json prod.plan) staging=<(terraform show -json staging.plan)",
+    "lanekeeper lint consul.d --against 10.1.0.10:8301 --key-file keys.txt",
+  ],
   rehearse: ["lanekeeper rehearse .", "lanekeeper rehearse consul.d --format json"],
   rules: ["lanekeeper rules", "lanekeeper rules lan-join-other-datacenter"],
   firewall: [
@@ -91,12 +99,13 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Exit codes by the command's words; they must agree with the comment in the command's file. */
-const EXIT_CODES: Readonly<Record<string, string>> = {
+export const EXIT_CODES: Readonly<Record<string, string>> = {
   observe:
     "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged; with --alarm-on trouble too, 4 trouble, 5 can't tell or only failed clients",
   "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
   "check-join": "0 already one cluster or an intended join, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
+  lint: "0 nothing found or can't tell, 1 findings, 2 wrong use or something could not be read",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
   rehearse: "0 no merge found or can't tell, 1 a join reaches another pool, 2 wrong use or unreadable input",
   "unmix rehearse": "0 the pools stay apart, 1 they don't or it can't be simulated, 2 wrong use",
@@ -110,7 +119,7 @@ const BY_GOSSIP = "for a gossip address, the pool's gossip key if it has one";
 const BY_API = `${BY_GOSSIP}; for a URL, a token with read access to agent_prefix "", node_prefix "" and operator (Nomad: agent, node and operator); for rpc://, the agent's rpc_auth`;
 
 /** The credentials that each command needs in a cluster with encryption and ACLs. */
-const RIGHTS: Readonly<Record<string, string>> = {
+export const RIGHTS: Readonly<Record<string, string>> = {
   observe: BY_API,
   dashboard: BY_API,
   diagnose:
@@ -123,19 +132,3 @@ const RIGHTS: Readonly<Record<string, string>> = {
   "unmix next": BY_API,
   "unmix verify": BY_GOSSIP,
 };
-
-export function addExamples(program: Command): void {
-  for (const [words, lines] of Object.entries(EXAMPLES)) {
-    const command = words
-      .split(" ")
-      .reduce<Command | undefined>(
-        (parent, word) => parent?.commands.find((each) => each.name() === word),
-        program,
-      );
-    const rights = RIGHTS[words];
-    const codes = EXIT_CODES[words];
-    if (rights !== undefined) command?.addHelpText("after", `\nRights: ${rights}.`);
-    if (codes !== undefined) command?.addHelpText("after", `\nExit codes: ${codes}.`);
-    command?.addHelpText("after", `\nExamples:\n${lines.map((line) => `  ${line}`).join("\n")}`);
-  }
-}

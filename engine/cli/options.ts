@@ -6,7 +6,7 @@ import { parseCondition, type Condition } from "../view/background.ts";
 
 /**
  * `--format`; the first of `formats` is the default. `--output` is an alias kept for scripts: the help hides it
- * (see `cli.ts`), but the value is stored under that name.
+ * (see `help.ts`), but the value is stored under that name.
  */
 export function formatOption(formats: readonly string[] = ["text", "json"]): Option {
   return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);

@@ -119,6 +119,9 @@ export function addCommand(program: Command): void {
       const hasFormat = command.getOptionValueSource("firewallFormat") !== "default";
       process.exitCode = await runFirewall(await withSources(sources, given), hasFormat);
     });
+
+  for (const option of firewallCommand.options)
+    if (ONLY_FOR_SIDES.includes(option.attributeName())) option.helpGroup("Options: separating two sides");
 }
 
 function allowOptions(command: Command): Command {

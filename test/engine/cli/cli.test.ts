@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { EXAMPLES } from "../../../engine/cli/examples.ts";
 import { runInProcess as run } from "../../support/inProcess.ts";
 
-it("every example names options that its command has, and stands below its help", async () => {
+it("every example names options that its command has, and stands in its help", async () => {
   const script = (await run("completion", "bash")).stdout;
   const options = new Map(
     [...script.matchAll(/"([a-z -]+) "\*\) words="(.*)" ;;/g)].map(([, name, words]) => [name, words]),
@@ -19,6 +19,13 @@ it("every example names options that its command has, and stands below its help"
     }
   }
   expect((await run("unmix", "next", "--help")).stdout).toContain(EXAMPLES["unmix next"]?.[0]);
+});
+
+it("begins a command's help with examples and its own options, and ends with the ways to connect", async () => {
+  const [own, connecting] = (await run("firewall", "--help")).stdout.split("Options: connecting");
+  expect(own).toMatch(/Examples:.*\n {2}--allow .*\n {2}--a /s);
+  expect(own).not.toContain("--token-file");
+  expect(connecting).toContain("--token-file");
 });
 
 it("prints its version, and completes the words of each command", async () => {

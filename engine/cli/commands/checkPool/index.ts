@@ -25,7 +25,7 @@ export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("check-pool")))
     .argument("[pool...]", `${POOL_FORMS}; several of one cluster are read together`)
     .description(
-      "find out whether a pool is all right: merges, servers that are down, blocked ports and splits",
+      "find out whether a pool is all right: merges, servers that are down, blocked ports and splits. It doesn't join the pool, sends at most 50 requests a second, and ends within two minutes. Through an API, it reads Raft or the rings. With a gossip address and --cidr, it also pings the members and the WAN links.",
     )
     .addOption(
       cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
@@ -46,10 +46,6 @@ export function addCommand(program: Command): void {
     )
     .option("--verbose", "also print all findings with their evidence, all pings, and the traffic")
     .addOption(formatOption())
-    .addHelpText(
-      "after",
-      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members, and asks the servers who leads.\nThrough an API or --kube it reads Raft or the rings.\nWith --cidr, Consul's servers also ping each other's datacenters.",
-    )
     .action(async (addresses: string[], options: CheckPoolOptions) => {
       const { runCheckPool } = await import("./checkPool.ts");
       process.exitCode = await untilStopped((stopped) => runCheckPool(addresses, options, stopped), {

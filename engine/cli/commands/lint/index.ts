@@ -16,7 +16,7 @@ export function addCommand(program: Command): void {
       "folders and files with agent configs, - for standard input, or ENVIRONMENT=PIPE",
       ["."],
     )
-    .description("check agent configs for mistakes that would merge two gossip pools")
+    .description("check agent configs: will each agent start, and will it join the right pool?")
     .addOption(
       new Option("--format <format>", "output format; text is stylish")
         .choices([...LINT_FORMATS, "text"])
@@ -53,7 +53,6 @@ export function addCommand(program: Command): void {
     .option("--label <label>", "with --against: memberlist label of the pool")
     .option("--via <url>", "with --against: connect through ssh://HOST or socks5://HOST:PORT")
     .option("--stdin-filename <path>", "file name to use for standard input (default: by its content)")
-    .addHelpText("after", EXAMPLES)
     .action(async (places: string[], options: GivenOptions) => {
       const show = options.show ?? (options.format === "json" ? "information" : "warning");
       const format = options.format === "text" ? "stylish" : options.format;
@@ -62,20 +61,3 @@ export function addCommand(program: Command): void {
     });
   repeatable(lint, "--against");
 }
-
-const EXAMPLES = `
-Examples:
-  lanekeeper lint consul.d nomad.d
-  lanekeeper lint . --since origin/main
-  lanekeeper lint . --format sarif > lanekeeper.sarif
-  lanekeeper lint . --write-baseline lanekeeper-baseline.json
-  lanekeeper lint . --baseline lanekeeper-baseline.json
-  lanekeeper lint . --fix --dry-run
-  helm template loki grafana/loki -f values.yaml | lanekeeper lint -
-  lanekeeper lint prod=<(terraform show -json prod.plan) staging=<(terraform show -json staging.plan)
-  lanekeeper lint . - --stdin-filename consul.d/join.hcl < edited.hcl
-
-  lanekeeper lint consul.d --against 10.1.0.10:8301 --key-file keys.txt
-
-Exit codes: 0 nothing found or can't tell, 1 findings, 2 wrong use or something could not be read.
-`;
