@@ -9,7 +9,7 @@
 import { build, transform } from "esbuild";
 import { execFileSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { compile, compileModule } from "svelte/compiler";
 import { checkNotices } from "./test/buildScripts/notices.mjs";
@@ -151,7 +151,9 @@ const BUNDLES = [
 ];
 
 if (process.argv.includes("--if-stale") && newest(["dist/lanekeeper.1"]) > newest(SOURCES)) process.exit(0);
-await rm("dist", { recursive: true, force: true });
+// What `npm run package` has made stays.
+for (const name of await readdir("dist").catch(() => []))
+  if (!/\.(?:vsix|tgz)$/.test(name)) await rm(path.join("dist", name), { recursive: true, force: true });
 const results = await Promise.all(BUNDLES.map((bundle) => build(bundle)));
 await writeFile("dist/lanekeeper.1", execFileSync(process.execPath, ["dist/lanekeeper.cjs", "manual"]));
 if (process.argv.includes("--notices")) await checkNotices(results, process.argv.includes("--write"));
