@@ -8,6 +8,7 @@ import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
+import { cutOff } from "./cutOff.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { isOver } from "./outages.ts";
 import {
@@ -130,8 +131,29 @@ export function serversDown(tally: Tally): Found[] {
     const explained = down.filter(({ name }) => tally.explained.has(name));
     const areAllExplained = explained.length >= size - running.length;
     if (isOutage || areAllExplained) return [];
+    // kv-1 lists kv-2 and kv-3 as failed, but kv-2 leads, and has just answered. Raft recovers sooner than gossip.
+    const alone = aloneBesideLeader(tally, servers);
+    if (alone !== undefined) {
+      const evidence = msg`It lists the other servers as failed, but their leader answers.`;
+      return { ...cutOff(tally, alone.name, evidence), affected: sortedNames(down) };
+    }
+
     return isPlannedRestart(tally, servers) ? restarting(tally, servers) : tooFew(tally, servers);
   });
+}
+
+/** The server that gave the list, if it misses all other servers although a request has reached the leader among them. */
+function aloneBesideLeader(
+  { pool }: Tally,
+  { running, down, raft, attempts }: Servers,
+): HealthMember | undefined {
+  const [only, other] = running;
+  if (other !== undefined || isWanPool(pool.kind, pool.poolType)) return undefined;
+
+  const isReached = attempts.some(
+    ({ member, proof }) => member === only?.name && proof?.outcome === "reached",
+  );
+  return isReached && down.some(({ name }) => name === raft?.leader) ? only : undefined;
 }
 
 /** Whether the only missing server has just left gracefully, while the others have a leader that works. */
@@ -212,7 +234,7 @@ function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
 
 /** What all findings about missing servers have in common. */
 function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sentence"> {
-  const { cluster, down, raft } = servers;
+  const { cluster, down } = servers;
   const areVotersKnown = knownVoters(servers) !== undefined;
   const certainty = areVotersKnown ? "certain" : "likely";
   const { listPeers } = raftProductOf(tally.pool.kind).raft;
@@ -222,8 +244,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
     subject: aboutDatacenter(cluster),
     members: sortedNames(down),
     ...whomToStart(tally, servers),
-    // A server that the WAN pool misses may still run and vote.
-    deadPeer: raft?.leader && !isWanPool(tally.pool.kind, tally.pool.poolType) ? raft.missing[0] : undefined,
+    deadPeer: peerToRemove(tally, servers),
     missing: standingOfMissing(servers),
     host: sortedNames(servers.running)[0] ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
@@ -234,6 +255,12 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
       ? ""
       : msg`Run \`${term(listPeers)} -stale\` on a server of ${placeOf(servers)}.`,
   };
+}
+
+/** None if the list can't be trusted: a server that the WAN pool misses may still vote, and a leader isn't down. */
+function peerToRemove({ pool }: Tally, { raft, down }: Servers): Found["deadPeer"] {
+  if (!raft?.leader || isWanPool(pool.kind, pool.poolType)) return undefined;
+  return down.some(({ name }) => name === raft.leader) ? undefined : raft.missing[0];
 }
 
 /** What Raft makes of the missing servers. The advice depends on it: only a peer's return brings its vote back. */

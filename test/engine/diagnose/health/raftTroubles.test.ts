@@ -27,14 +27,22 @@ function membersOf(script: string): Member[] {
   });
 }
 
-/** `said` has a word for each server that answers: `2:1:123` is s2, with the leader s1 and the peers s1 to s3. */
+/**
+ * `said` has a word for each server that answers: `2:1:123` is s2, with the leader s1 and the peers s1 to s3. With
+ * `:reached` after it, a request has reached that leader.
+ */
 function ask(script: string, said: string, lastContactMs?: number) {
   const members = membersOf(script);
   const addressOf = (digit: string): string => digit && `10.1.0.${digit}:8300`;
   const reports = (said.match(/\S+/g) ?? []).map((word) => {
-    const [own = "", leader = "", peers = ""] = word.split(":");
+    const [own = "", leader = "", peers = "", outcome] = word.split(":");
     const status = { leader: addressOf(leader), peers: Array.from(peers, addressOf), lastContactMs };
-    return { reporter: addressOf(own), self: `s${own}`, status };
+    return {
+      reporter: addressOf(own),
+      self: `s${own}`,
+      status,
+      ...(outcome === "reached" && { proof: { outcome } as const }),
+    };
   });
   const raftAnswers = new RaftAnswers().update(0, reports, () => members);
   const states = { kind: "states", members, isComplete: true, raft: raftAnswers } as const;
@@ -69,6 +77,12 @@ describe("the answers on the RPC port", () => {
     ["a leader after a recovery", "aff", "1:1:1", "serversDown addEmptyServers"],
     ["a follower that is cut off", "aaa", "1:1:123 2:1:123 3::123", "notFollowing reachFollower"],
     ["a leader that has yet to step down", "ffa", "3:3:23", "serversDown startUnlessRecovered"],
+    [
+      "a server that reaches the leader, but lists it as failed",
+      "aff",
+      "1:2:123:reached",
+      "cutOff reconnectMember",
+    ],
     ["a dead peer", "aaa", "1:1:1234", "raftStranger askRaftPeer"],
     ["a peer known by name only", "aan", "1:1:123", "serversDown startUnlessRecovered"],
     ["three that elected themselves", "aaa", "1:1:1 2:2:2 3:3:3", "splitRaft keepOneRaft"],
