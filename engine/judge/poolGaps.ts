@@ -47,6 +47,9 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     yield { kind: "incomplete", sentence, ...row };
   }
 
+  if (view.problems.some(({ cause }) => cause === "noServers") && serversOf(view).length === 0)
+    yield withoutServers(view);
+
   for (const { kind, message: sentence, advice } of view.problems) {
     if (kind === "partial" && !mayLackMembers(view))
       yield { kind: "gap", sentence, effect: effectOfGap(view) };
@@ -62,6 +65,20 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   const { alive, down } = seenIn(view);
   if (!isRaftOnly(view) && alive + down.length === 0)
     yield { kind: "gap", sentence: msg`No member is alive.` };
+}
+
+/** A client that lists no server, not even a failed one, and says itself that it knows none. */
+function withoutServers(view: PoolView): Reason {
+  return {
+    kind: "problem",
+    sentence: msg`This client has joined no server.`,
+    effect: { check: "servers", status: "error" },
+    step: [
+      {
+        text: msg`Check that its \`retry_join\` leads to running servers, and that their \`datacenter\` is ${ownDatacenter(view)} too. Its log says why a join fails.`,
+      },
+    ],
+  };
 }
 
 export const NO_ANSWER = msg`No member answers, so this is the last known state.`;

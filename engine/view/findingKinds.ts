@@ -407,13 +407,19 @@ export const KINDS = {
   },
   certificate: { title: msg`TLS fails`, check: "network", severity: "trouble", step: "checkCertificate" },
   loggedError: {
-    title: msg`Trouble in the log`,
+    title: msg`The agent reports an error`,
     check: "members",
     severity: "trouble",
     when: [{ isEffect: true, step: "checkLive" }],
     step: "readLogLine",
   },
-  connectionCut: { title: msg`Connections cut`, check: "network", severity: "trouble", step: "readOtherLog" },
+  connectionCut: {
+    title: msg`Connections cut`,
+    check: "network",
+    severity: "trouble",
+    when: [{ hasOwnError: true, step: "fixOwnError" }],
+    step: "readOtherLog",
+  },
   joinFailed: {
     title: msg`Not joined`,
     check: "members",

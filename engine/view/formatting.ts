@@ -64,5 +64,7 @@ export function findingTitle({
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
+  // This kind stands for any error in a log, so its title would add nothing.
+  if (kind === "loggedError") return sentence;
   return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }

@@ -28,6 +28,8 @@ export interface Facts {
     | undefined;
   /** One agent saw something fail, and nothing shows why. The step only reads. */
   readonly isEffect?: true;
+  /** An agent has logged the likely reason for that effect, in words that the catalog doesn't know. */
+  readonly hasOwnError?: true;
   /** The list that would say more about that effect was given too. */
   readonly isListed?: boolean;
   /** The port that the step is about. */

@@ -187,9 +187,9 @@ export interface PoolProblem {
   readonly mayNeedVia?: true;
   /**
    * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
-   * `ownKey`: most members refuse our gossip key.
+   * `ownKey`: most members refuse our gossip key. `noServers`: the agent says that it knows no server.
    */
-  readonly cause?: "absent" | "rpc" | "ownKey";
+  readonly cause?: "absent" | "rpc" | "ownKey" | "noServers";
   /** What a TLS connection lacked, so that the editor can ask for just that. */
   readonly needs?: "https" | "ca" | "serverName" | "clientCertificate";
   /** The names in the agent's certificate, if the user's own CA has signed it and only its name was unexpected. */

@@ -33,6 +33,7 @@ import type { Diagnosis } from "./diagnosis.ts";
 import { quotesOutside, wordsOf } from "../steps/effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "../model/finding.ts";
 import { asSentence, findingBlocks } from "../steps/findingText.ts";
+import { aboutPlaceholder } from "../steps/layerSteps.ts";
 import type { Gap } from "./gaps.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 
@@ -118,16 +119,25 @@ function pastFailure({ warnings, isExcerpt }: Diagnosis): readonly Message[] {
 function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Message[] {
   const { evidence, isEffect, loggedIn } = finding;
   const ofOthers = loggedIn === undefined ? [] : quotesOutside(loggedIn, warnings);
-  return [...evidence.slice(0, isEffect ? QUOTES_MAX : 1), ...ofOthers];
+  return withoutRepeats([...evidence.slice(0, isEffect ? QUOTES_MAX : 1), ...ofOthers]);
 }
 
+/** Whoever pastes this few lines has picked them, and knows whether the trouble goes on. */
+const PICKED_LINES_MAX = 50;
+
 /** The lines that make no finding, because they may be old. */
-function openLines({ gaps, warnings, findings }: Diagnosis): readonly Message[] | undefined {
+function openLines({ gaps, warnings, findings, read }: Diagnosis): readonly Message[] | undefined {
   const { quotes, loggedIn } = gaps.find((gap) => gap.quotes !== undefined) ?? {};
   if (quotes === undefined || loggedIn === undefined) return quotes;
 
-  const remark = findings.length === 0 ? msg`The log doesn't show whether that is over.` : "";
-  return [...quotes, ...quotesOutside(loggedIn, warnings), remark];
+  const isPicked = read.lists === 0 && read.lines <= PICKED_LINES_MAX;
+  const remark =
+    findings.length === 0 && !isPicked ? msg`The log doesn't show whether this still happens.` : "";
+  return withoutRepeats([...quotes, ...quotesOutside(loggedIn, warnings), remark]);
+}
+
+function withoutRepeats(lines: readonly Message[]): Message[] {
+  return [...new Map(lines.map((line) => [textOf(line), line])).values()];
 }
 
 function explainedGap({ gaps }: Diagnosis): Gap | undefined {
@@ -291,10 +301,10 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   if (hasProblem(report, "merge", "problem", "doubt") || ask === undefined) return [];
 
   const { where } = ask;
-  return run(
-    where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`,
-    ask.command,
-  );
+  const lead =
+    where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`;
+  const note = aboutPlaceholder(ask.command);
+  return [...run(lead, ask.command), ...(note === "" ? [] : [paragraph(note)])];
 }
 
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */

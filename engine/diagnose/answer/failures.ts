@@ -1,20 +1,19 @@
 /** Decides for each logged failure whether it is over, still goes on, or can't be judged. */
 import { ipOf } from "../../base/hostPort.ts";
 import { groupBy } from "../../base/collections.ts";
-import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import type { Evidence } from "../evidence/evidence.ts";
-import { OF_CONNECTION, OF_TLS, roleOf, type Failure } from "../evidence/failure.ts";
+import { OF_TLS, type Failure } from "../evidence/failure.ts";
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import { ownName } from "../evidence/memberEvents.ts";
-import type { LoggedFailure } from "../input/failures.ts";
 import type { Paste } from "../input/paste.ts";
+import { endingsOf } from "./endings.ts";
 import type { History } from "./history.ts";
 
 /** The failures that this text doesn't show to be over. */
 export function openFailures(text: Paste, history: History, evidence: Evidence): Failure[] {
   const open = text.messages.failures.flatMap((failure) => {
-    const course = history.courseOf(text, failure.key, [...endingsOf(failure), "leave"]);
+    const course = history.courseOf(text, failure.key, endingsOf(failure));
     return course.end === undefined ? [{ failure, course }] : [];
   });
 
@@ -54,30 +53,4 @@ function isContradicted({ error }: Failure, log: AgentLog, { raft, lists }: Evid
     );
 
   return false;
-}
-
-function endingsOf(failure: LoggedFailure): readonly Ending[] {
-  const { error, purpose, to } = failure;
-
-  // A join also succeeds if the only name that resolves is the agent's own.
-  if (error === "noName") return purpose === "join" ? ["member"] : ["member", "quiet"];
-  if (purpose === "discovery") return ["join", "quiet"];
-  if (purpose === "join" || error === "notJoined") return ["join", "return"];
-  if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap", "quiet"];
-
-  const ofRestart = endingsOfRestart(error);
-  if (!OF_CONNECTION.includes(error))
-    return to === "" ? ["quiet", ...ofRestart] : ["return", "quiet", ...ofRestart];
-  if (roleOf(failure) !== "rpc") return CALL_ENDINGS.gossip;
-  return [...CALL_ENDINGS[error === "cut" ? "broken" : "raft"], ...ofRestart];
-}
-
-/** What ends the errors that a server causes by restarting, or until it has a new certificate. */
-export function endingsOfRestart(error: Failure["error"] | undefined): Ending[] {
-  // One that is back within seconds never fails or joins.
-  if (error === "refused" || error === "cut") return ["update"];
-
-  // With `auto_encrypt`, it trusts no client until a leader has sent it Connect's CA.
-  if (error === "untrusted") return ["warmUp", "handshake"];
-  return error !== undefined && OF_TLS.includes(error) ? ["handshake"] : [];
 }

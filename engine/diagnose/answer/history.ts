@@ -1,5 +1,5 @@
 /**
- * A log is a history, and the answer is about its end. Only this file decides whether a logged trouble is over.
+ * A log is a history, and the answer is about its end. This file looks for what ends a trouble (`endings.ts`).
  *
  * Invariant: a trouble must have ended in every run that has it, and for every peer that it names.
  */
@@ -59,6 +59,8 @@ const RETRY_MS = 60_000;
 const SHUTDOWN_MS = 10_000;
 /** A call that still failed would be logged again within this time, ms. */
 const QUIET_MS = 300_000;
+/** Lines that are further apart than this are separate troubles, and not retries, ms. */
+const PERIOD_MAX_MS = 3_600_000;
 /** The longest that Raft waits for a leader, or between two calls to a peer, ms. */
 const ELECTION_MS = 20_000;
 /** How many of the following runs are searched for an ending. */
@@ -198,8 +200,17 @@ export class History {
           silenceAfter(seen) > Math.max(SHUTDOWN_MS, seen.lastedMs)
         );
       case "quiet":
-        return run.hasInfo && !isDown && silenceAfter(seen) >= QUIET_MS;
+        return run.hasInfo && !isDown && silenceAfter(seen) >= quietMsOf(seen);
+      case "quietJoin":
+        return this.hasEnded("quiet", seen) && !this.mayHaveGivenUp(seen);
     }
+  }
+
+  /** Whether the agent may have stopped joining while it was alone. One that joined only itself finds no leader. */
+  private mayHaveGivenUp(seen: Sighting): boolean {
+    const { latest } = seen.run;
+    const hasLeader = latest.has("elected") || latest.has("served");
+    return !latest.has("retrying") && !(hasLeader && this.shows(seen, "joined"));
   }
 
   private describe(ending: Ending, run: AgentRun): Message {
@@ -274,6 +285,7 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   warmUp: msg`the servers were ready`,
   once: msg`the agent went on without repeating it`,
   quiet: msg`the log went on for 5 minutes without it`,
+  quietJoin: msg`the log went on for 5 minutes without it`,
 };
 
 const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
@@ -306,10 +318,18 @@ const sightingsIn = memoize((text: Paste): ReadonlyMap<string, Sighting[]> => {
 
 /** Whether the log ends before the next such line was due. Without times, any line may be the latest. */
 function goesOn(seen: Sighting): boolean {
-  const { run, lastedMs, count } = seen;
-  const intervalMs = lastedMs / Math.max(1, count - 1);
-  const isOverdue = silenceAfter(seen) > Math.max(RETRY_MS, 2 * intervalMs);
-  return run.hasInfo && !isOverdue;
+  const isOverdue = silenceAfter(seen) > Math.max(RETRY_MS, 2 * intervalMsOf(seen));
+  return seen.run.hasInfo && !isOverdue;
+}
+
+/** How long a line must be missing to be over. Five minutes say nothing about one that comes every ten. */
+function quietMsOf(seen: Sighting): number {
+  const isPeriodic = seen.count >= REPEATED_MIN && intervalMsOf(seen) <= PERIOD_MAX_MS;
+  return Math.max(QUIET_MS, isPeriodic ? 2 * intervalMsOf(seen) : 0);
+}
+
+function intervalMsOf({ lastedMs, count }: Sighting): number {
+  return lastedMs / Math.max(1, count - 1);
 }
 
 /** How long the log goes on after the line; NaN without times. */

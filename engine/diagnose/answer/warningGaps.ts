@@ -5,7 +5,7 @@ import { kindRow } from "../../view/findingKinds.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { isHarmless, WARNING_LEVEL } from "../input/messageGroups.ts";
 import { complete } from "../examine/detect.ts";
-import { describeEffect, describeWarning, effectsIn, UNKNOWN_WARNING } from "../steps/effects.ts";
+import { describeEffect, describeWarning, effectsIn, inOwnWords } from "../steps/effects.ts";
 import { quoted, type Detection } from "../model/finding.ts";
 import { chooseStep } from "../steps/firstStep.ts";
 import type { Case, Gap } from "./gaps.ts";
@@ -86,10 +86,15 @@ function shownByExcerpt(given: Case, { ask }: Gap): Gap[] {
 
   // "[WARN] agent: Check is now critical"
   const groups = given.texts.flatMap(({ messages }) => messages.groups);
-  const other = groups.find(({ match, first }) => match === undefined && WARNING_LEVEL.test(first.level));
+  const ended = new Set(warnings.map(({ key }) => key));
+  const other = groups.find(
+    ({ key, match, first }) => match === undefined && !ended.has(key) && WARNING_LEVEL.test(first.level),
+  );
   if (other?.lines[0] !== undefined) {
     const first = { ...other.lines[0], text: errorIn(other) };
-    return [{ kind: "warning", what: UNKNOWN_WARNING, ask, quotes: [quoted({ first, count: other.count })] }];
+    return [
+      { kind: "warning", what: inOwnWords({ first }), ask, quotes: [quoted({ first, count: other.count })] },
+    ];
   }
 
   // Only lines such as "[DEBUG] memberlist: Stream connection from=…".

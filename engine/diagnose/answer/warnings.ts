@@ -1,15 +1,15 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
 import { joinMessages } from "../../base/message.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { CALL_ENDINGS, type Cause, type Ending } from "../catalog/entry.ts";
+import type { Cause } from "../catalog/entry.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
-import { isEffect, OF_CONNECTION } from "../evidence/failure.ts";
+import { isEffect } from "../evidence/failure.ts";
 import { inOneLine, upTo } from "../input/failures.ts";
 import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
-import { endingsOfRestart } from "./failures.ts";
+import { endingsOf } from "./endings.ts";
 import { adviceFor, usuallyOf } from "../steps/fillIn.ts";
 import type { Course, History } from "./history.ts";
 
@@ -86,7 +86,7 @@ function toWarning(
     topic: error ?? reason?.id ?? key,
     severity: end === undefined ? severity : "notice",
     shows,
-    isFailure: error !== undefined && group.hasFailure,
+    isFailure: error !== undefined && group.failure !== undefined,
     level: group.first.level,
     product: group.first.product,
     isOfConsul: match?.of.saidBy === "Consul",
@@ -128,8 +128,8 @@ function causeOrEffect({ match, causes }: MessageGroup): LoggedWarning["shows"] 
 
 /** Whether it names a cause that won't pass by itself. One "failed to sync: ACL not found" is part of a start. */
 function needsFix(group: MessageGroup): boolean {
-  const mayPass =
-    lastingCause(group) === undefined && group.count < REPEATED_MIN && endingsOf(group).length > 0;
+  const canRecover = endingsOf(group).some((ending) => ending !== "quiet");
+  const mayPass = lastingCause(group) === undefined && group.count < REPEATED_MIN && canRecover;
   return causeOrEffect(group) === "cause" && !mayPass;
 }
 
@@ -175,26 +175,6 @@ function severityOf(group: MessageGroup, course: Course): Severity | undefined {
   const count = course.end === undefined ? course.count : group.count;
   if (isMild && count < REPEATED_MIN) return mildest;
   return isAboutPool ? "warning" : "notice";
-}
-
-function endingsOf({ match, causes, isAboutPool }: MessageGroup): Ending[] {
-  const call = match?.of.call;
-  const endings = [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
-
-  // A write shows that this agent has a leader, but not that another server has.
-  if (endings.includes("election") && call !== "raft") endings.push("write");
-
-  // A peer's return ends "connection refused", but fixes no certificate, token or leader.
-  const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
-  if (isOfConnection && call !== undefined) endings.push(...CALL_ENDINGS[call]);
-  if (isOfConnection && match === undefined && causes.length > 0) endings.push("return");
-  if (causes.length === 1 || isOfConnection)
-    endings.push(...causes.flatMap(({ of }) => endingsOfRestart(of.fails)));
-
-  // An unknown error about something else, such as a disk, counts only near the log's end.
-  if (match === undefined && !isAboutPool && !causes.some(({ of }) => isLasting(of)))
-    endings.push("quiet", "once");
-  return endings;
 }
 
 function lastingCause({ causes }: MessageGroup): Cause | undefined {

@@ -64,8 +64,8 @@ export const CAUSES: readonly Cause[] = [
     id: "wrong-datacenter",
     words: /Member '(?<member>[^']+)' part of wrong datacenter '(?<datacenter>[^']*)'(?!; WAN)/,
     example: "Member 'web-3' part of wrong datacenter 'dc2'",
-    means: "{member} is in {datacenter}. Consul doesn't accept members of another datacenter in a LAN pool.",
-    todo: "Correct the join list that brought the two together. To connect datacenters, federate them over the WAN pool.",
+    means: "The datacenter names differ: {member} is in {datacenter}.",
+    todo: "If a new agent should join this cluster, set its `datacenter` to that of the servers. If it belongs to another cluster, correct the join list instead. Datacenters are connected over the WAN pool.",
     source: "consul agent/consul/merge.go, lanMergeDelegate.NotifyMerge",
   },
   {
@@ -453,11 +453,10 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "no-private-address",
-    words: /no private IP(?:v4)?(?: address)? found|multiple private IP(?:s|v4 addresses) found/i,
+    words: /(?<problem>no private IP(?:v4)?(?: address)? found|multiple private IP(?:s|v4 addresses) found)/i,
     example:
       "Failed to get final advertise address: no private IP address found, and explicit IP not provided",
-    means:
-      "This host or pod has no private IP address, or several, so the agent can't choose one and doesn't start.",
+    means: "The agent doesn't start, because it can't choose its own address: “{problem}”.",
     todo: "Set {addressSetting} to the address at which the other members reach it.",
     source: "memberlist net_transport.go, FinalAdvertiseAddr; consul agent/config/builder.go",
   },

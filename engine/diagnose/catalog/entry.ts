@@ -54,7 +54,8 @@ export type Ending =
   | "otherLeader"
   | "warmUp"
   | "once"
-  | "quiet";
+  | "quiet"
+  | "quietJoin";
 
 /** For each kind of failed call, the events that show that the failure is over. */
 export const CALL_ENDINGS = {
@@ -97,6 +98,8 @@ export interface CatalogEntry extends Explanation {
   readonly mayBeHarmless?: true;
   /** It says that something failed, but not why. `call`, `fails` and `endedBy` imply this. */
   readonly isEffect?: true;
+  /** Other programs use the same words, so it is known only behind its library's name. */
+  readonly needsPrefix?: true;
   /** It is about a failed call to another agent. */
   readonly call?: keyof typeof CALL_ENDINGS;
   /** What the message itself says has failed, whatever its cause. */

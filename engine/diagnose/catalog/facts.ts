@@ -61,6 +61,11 @@ const REFUSALS: readonly (readonly [RegExp, Refusal])[] = [
   ],
 ];
 
+/** Whether the settings of two agents keep them apart. An unreachable agent may just start late. */
+export function isMismatch(refusal: Refusal): boolean {
+  return ["wrongDatacenter", "wrongSegment", "addressNotAllowed", "encryption", "label"].includes(refusal);
+}
+
 export function refusalOf(reason: string): Refusal {
   return REFUSALS.find(([words]) => words.test(reason))?.[1] ?? "other";
 }

@@ -23,9 +23,26 @@ export function findEntry(message: string): Match<CatalogEntry> | undefined {
     const match = of.line.exec(message);
     if (match !== null) return { of, names: match.groups ?? {} };
   }
-  // `agent: ` is part of Serf's messages, but the name of Consul's logger. Commands print `==> `.
-  const prefix = /^(?:agent: |==> )/.exec(message)?.[0];
+
+  const prefix = WRITER.exec(message)?.[0];
   return prefix === undefined ? undefined : findEntry(message.slice(prefix.length));
+}
+
+/** In a line without a date, the name of the logger is a part of the message. Commands print `==> `. */
+const WRITER = /^(?:(?:agent|consul|nomad|client|worker|http)(?:\.[\w-]+)*: |==> )/;
+
+/** How the messages of memberlist and Serf begin. It spares most other lines the lookup. */
+const FIRST_WORD = /^(?:[A-Za-z/]+ \S|(?:EventMember|message)\w+: )/;
+
+/** Puts `memberlist: ` or `serf: ` back before a message that was quoted without it. Other texts stay as they are. */
+export function withLibrary(message: string): string {
+  if (!FIRST_WORD.test(message)) return message;
+
+  const whole = [`memberlist: ${message}`, `serf: ${message}`].find((each) => {
+    const entry = findEntry(each)?.of;
+    return entry !== undefined && !entry.needsPrefix;
+  });
+  return whole === undefined || findEntry(message) !== undefined ? message : whole;
 }
 
 const frequentByInitial = memoizeByText(1_000, (initial) =>

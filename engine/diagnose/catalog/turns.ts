@@ -14,6 +14,7 @@ export type TurnKind =
   | "promoted" //     Autopilot has made the peer a voter
   | "removed" //      the peer is out of Raft
   | "joined" //       this agent has found its cluster
+  | "retrying" //     it will try to join for as long as it runs
   | "met" //          a member joined
   | "updated" //      the peer has announced its tags anew, as after a quick restart
   | "reloaded" //     this agent has read its configuration and certificates again
@@ -49,6 +50,9 @@ const OF_WORDS: readonly (readonly [TurnKind, RegExp])[] = [
   ["replicating", /pipelining replication(?:: peer="?| to peer )\{\w+ (\S+) \[?([^\s\]]+)\]?:\d+\}/],
   ["removed", /removed peer,? (?:stopping replication: peer=)?([^\s,]+)/i],
   ["joined", /^(?:retry join completed|node registration complete|discovered following servers)/],
+  // Alertmanager logs no join, but counts its members while it starts.
+  ["met", /^gossip not settled: now=(?![01]$)/],
+  ["retrying", /^will retry joining cluster every/],
   ["reloaded", /Caught:? signal[=:] *hangup|^reloading server connections/],
   ["updated", /EventMemberUpdate: (\S+)/],
   ["refuted", /Refuting a (?:suspect|dead) message \(from: (.+)\)/],

@@ -87,7 +87,7 @@ function tls(of: FailureCase, says: (peer: Message) => Message): Cause {
   return {
     of,
     kind: "certificate",
-    says: ({ to }) => msg`${says(to || msg`the other end`)} This isn't gossip.`,
+    says: ({ to }) => says(to || msg`the other end`),
   };
 }
 

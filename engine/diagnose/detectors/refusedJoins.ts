@@ -1,53 +1,63 @@
-/** A refused join merges nothing, but shows that an agent has another pool in its join list. */
+/** A join that an agent refused. Usually one agent has a wrong setting; otherwise the address is another pool's. */
 import { withoutPort } from "../../base/hostPort.ts";
-import { listed, msg } from "../../base/message.ts";
+import { groupBy, memoize } from "../../base/collections.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { isMismatch, refusalOf } from "../catalog/facts.ts";
+import { matchCauses } from "../catalog/lookup.ts";
+import type { Evidence } from "../evidence/evidence.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { aboutNames } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
 import { grouped } from "../model/pools.ts";
-
-/** Reasons that show another pool. An unreachable agent may be one of this pool that starts late. */
-const OF_ANOTHER_POOL: readonly Refusal[] = [
-  "wrongDatacenter",
-  "wrongSegment",
-  "addressNotAllowed",
-  "encryption",
-  "label",
-];
+import { sentenceOf } from "../steps/fillIn.ts";
 
 /** memberlist says this of every connection that isn't encrypted, HTTP too. Source: net.go, readStream. */
 const ANY_CONNECTION = /remote state is not encrypted/i;
 
 export const refusedJoins: Detector = {
-  *inLog(log) {
-    const isForeign = ({ refusal }: Refused): boolean => OF_ANOTHER_POOL.includes(refusal);
+  *inLog(log, { evidence }) {
+    const past = pastRefusals(evidence);
+    const isOpen = ({ refusal }: Refused): boolean => isMismatch(refusal) && !past.includes(refusal);
+
     // 10.2.0.1 tried to join this agent.
-    const incoming = factsOf(log, "refusedHere").filter((fact) => isForeign(fact) && fact.from !== "");
+    const incoming = factsOf(log, "refusedHere").filter((fact) => isOpen(fact) && fact.from !== "");
     for (const { refused, addresses } of byReason(incoming, ({ from }) => withoutPort(from)))
       yield refusedHere(log, refused, addresses);
 
     // This agent tried to join 10.2.0.1.
-    const outgoing = factsOf(log, "joinFailed").filter((fact) => isForeign(fact) && fact.address !== "");
+    const outgoing = factsOf(log, "joinFailed").filter((fact) => isOpen(fact) && fact.address !== "");
     for (const { refused, addresses: targets } of byReason(outgoing, ({ address }) => address))
       yield {
         ...refusedJoin(log, refused, targets),
-        sentence:
-          refused[0]?.refusal === "encryption"
-            ? msg`This agent can't join ${listed(targets)}: their gossip keys differ, or only one has a key.`
-            : msg`This agent tried to join ${listed(targets)} and was refused: ${targets.length}{the address leads|the addresses lead} to another pool.`,
+        sentence: joinMessages([msg`This agent can't join ${listed(targets)}.`, whyRefused(refused)]),
       };
   },
 };
 
 type Refused = FactOf<"joinFailed" | "refusedHere">;
 
-/** Separates the addresses that were first refused for their keys from all others. */
+/** The reasons whose messages are all over. */
+const pastRefusals = memoize(({ warnings }: Evidence): Refusal[] =>
+  [...groupBy(warnings, ({ first }) => refusalOf(first.text))]
+    .filter(([, alike]) => alike.every(({ end }) => end !== undefined))
+    .map(([refusal]) => refusal),
+);
+
+/** The catalog's sentence for the reason in the first line. */
+function whyRefused([first]: readonly Refused[]): Message {
+  if (first?.refusal === "encryption") return msg`Their gossip keys differ, or only one has a key.`;
+  if (first?.refusal === "label") return msg`Their cluster labels differ.`;
+
+  const [cause] = matchCauses(first?.text ?? "");
+  return cause === undefined ? "" : sentenceOf(cause.of.means, (name) => cause.names[name] ?? "");
+}
+
+/** Groups the addresses by the reason for which each was first refused. */
 function* byReason<Fact extends Refused>(facts: readonly Fact[], addressOf: (fact: Fact) => string) {
   const byAddress = grouped(facts, addressOf);
-  const reasonOf = (fact: Fact): string =>
-    byAddress.get(addressOf(fact))?.[0]?.refusal === "encryption" ? "keys" : "other";
+  const reasonOf = (fact: Fact): string => byAddress.get(addressOf(fact))?.[0]?.refusal ?? "";
   for (const refused of grouped(facts, reasonOf).values())
     yield { refused, addresses: [...new Set(refused.map(addressOf))] };
 }
@@ -69,16 +79,7 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
       sentence: msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its join addresses, or still in its list.`,
     };
 
-  if (refused[0]?.refusal === "encryption")
-    return {
-      ...found,
-      sentence: msg`This agent refuses ${listed(senders)}: their gossip keys differ, or only one has a key.`,
-    };
-
-  const sentence =
-    senders.length === 1
-      ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
-      : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`;
+  const sentence = joinMessages([msg`This agent refuses ${listed(senders)}.`, whyRefused(refused)]);
   return { ...found, sentence };
 }
 
@@ -99,9 +100,10 @@ function refusedJoin(
     checks: [
       isAboutKeys
         ? msg`compare the gossip keys of both`
-        : msg`look at the join addresses of the member that asks, and compare the gossip keys or labels of both`,
+        : msg`look at the join addresses of the member that asks, and compare the settings of both`,
     ],
     mayBe: isAboutKeys ? "otherKey" : undefined,
+    refusedFor: matchCauses(refused[0]?.text ?? "")[0]?.of.id,
     sinceMs: refused[0]?.atMs,
   };
 }

@@ -39,6 +39,9 @@ export interface Failure extends RepeatedLine {
   readonly isBeforeReload?: boolean;
 }
 
+/** A failure without the lines that report it. */
+export type Attempt = Omit<Failure, "first" | "count" | "isCurrent">;
+
 export type PortRole = "gossip" | "rpc" | "api";
 
 /** Alertmanager's gossip port, the gRPC port of ring members, and the CLI's RPC port before Consul 0.8. */

@@ -8,14 +8,13 @@ import {
   OF_TLS,
   roleOf,
   roleOfPort,
+  type Attempt,
   type Failure,
   type FailureError,
 } from "../evidence/failure.ts";
 import type { LogLine } from "./line.ts";
 import { splitMessage } from "./logMessage.ts";
 import type { Place, RunRecorder } from "./runs.ts";
-
-type Attempt = Omit<Failure, "first" | "count" | "isCurrent">;
 
 /** A host and its optional port, as two groups. */
 const ENDPOINT = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?`;
@@ -24,7 +23,7 @@ const SOCKET = new RegExp(
   String.raw`\b(?:dial|read|write) (?:tcp|udp)[46]? (?:(?:<nil>|${ENDPOINT})->)?${ENDPOINT}`,
 );
 const TARGET = new RegExp(String.raw`(?:to join |://|\b(?:to|server|addr|peer)[ =](?=\S+:\d))${ENDPOINT}`);
-const SENDER = new RegExp(`(?:from|remote_addr)=${ENDPOINT}`);
+const SENDER = new RegExp(`(?:from|remote_addr|conn)=(?!from=)${ENDPOINT}`);
 const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
 const DNS_PORT = 53;
 
@@ -51,7 +50,7 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
     return { ...attempt, error: error === "noName" ? error : "noResolver", to: name };
   }
 
-  const peer = to || (isTls ? SENDER.exec(line)?.[1] : "") || "";
+  const peer = to || (isTls ? senderIn(line) : "");
   const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port };
   const role = roleOf(found);
   if (role === undefined) return undefined;
@@ -63,6 +62,11 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   // Nomad keeps looking for a Consul that many hosts don't have.
   const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
   return to === "" || isIncoming || isOptional ? undefined : found;
+}
+
+/** The host that called the agent; "" if the line names none. */
+export function senderIn(line: string): string {
+  return unbracketed(SENDER.exec(line)?.[1] ?? "");
 }
 
 function purposeIn(text: string): Attempt["purpose"] {
@@ -107,18 +111,22 @@ export class FailureCounter {
     private readonly runs: RunRecorder,
   ) {}
 
-  /** Returns whether the message has a failure. */
-  add(message: LogLine, { match, causes }: Meaning, place: Place, hide: (text: string) => string): boolean {
+  /** Returns the message's last failure, which is the reason for the others. */
+  add(
+    message: LogLine,
+    { match, causes }: Meaning,
+    place: Place,
+    hide: (text: string) => string,
+  ): Attempt | undefined {
     const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
     const ofEntry = match?.of.fails?.(match.names);
-    if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return false;
+    if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return undefined;
 
     const { text, more } = splitMessage(message.text);
     // "Error getting peers: …" is the answer of a command, not a line of a log.
     const isOfCommand = message.level === "" && /^(?:Error|Failed to (?:retrieve|query))\b/.test(text);
-    let hasFailure = false;
+    let last: Attempt | undefined;
     const record = (attempt: Attempt, line: string, words: RegExp): void => {
-      hasFailure = true;
       // `join` also prints "Error joining" if it can't reach its own agent, so there only the reason counts.
       const isCurrent = isOfCommand && attempt.error !== "notJoined";
       const key = JSON.stringify([attempt, isCurrent]);
@@ -138,6 +146,7 @@ export class FailureCounter {
         this.errors.add(attempt.error);
       }
 
+      last = this.failures.get(key) ?? last;
       if (this.failures.has(key)) this.runs.note(key, attempt.to, place);
     };
     if (ofEntry !== undefined)
@@ -148,7 +157,7 @@ export class FailureCounter {
       const attempt = cause && attemptIn(line, cause.error, message);
       if (cause !== undefined && attempt !== undefined) record(attempt, line, cause.words);
     }
-    return hasFailure;
+    return last;
   }
 
   end(): LoggedFailure[] {

@@ -8,12 +8,12 @@
 import { formatAddress } from "../../base/address.ts";
 import { asList, asRecord, asText, field, type JsonRecord } from "../../base/foreignJson.ts";
 import { isoMs } from "../../base/time.ts";
-import { fieldOrderOf, findEntry } from "../catalog/lookup.ts";
+import { fieldOrderOf, findEntry, withLibrary } from "../catalog/lookup.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isPlainMessage, openEnvelope } from "./envelope.ts";
 import { findHostColumn, type Opened } from "./exports.ts";
 import type { Line, LogLine } from "./line.ts";
-import { GO_TIME, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "./tokens.ts";
+import { GO_TIME, HEAD_CHARS, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "./tokens.ts";
 
 /** Makes the stage that finds each line's log messages. A CSV header holds for later parts too. */
 export function createClassifier(): (lines: readonly Line[]) => readonly Line[] {
@@ -39,7 +39,11 @@ export function readLogLines(line: string, hostColumn?: number): readonly LogLin
   // Fast path: most lines are exactly as the agent wrote them, so this determines how fast a log is read.
   const plain = readDated(line, "");
   if (plain !== undefined && isPlainMessage(plain.text)) return [plain];
+
+  const quoted = readQuoted(line);
+  if (quoted !== undefined) return [quoted];
   if (!ANY_WORD.test(line)) return [];
+
   const read = openEnvelope(line, hostColumn)
     .map(readOpened)
     .filter((message) => message !== undefined);
@@ -60,9 +64,11 @@ function readOpened({ host, time, text, fields }: Opened): LogLine | undefined {
   return { ...read, host, time: HAS_TIME.test(read.time) ? read.time : time };
 }
 
+const NOMAD_LOGGER = /^(?:nomad|client|worker)\b/;
+
 function logLine(time: string, level: string, logger: string, text: string, host = ""): LogLine {
   const poolType = poolTypeOf(logger);
-  const productOfLogger = logger.startsWith("nomad") ? "nomad" : "consul";
+  const productOfLogger = NOMAD_LOGGER.test(logger) ? "nomad" : "consul";
   const product = logger === "" ? productIn(text) : productOfLogger;
   return { host, time, product, poolType, level: level === "ERR" ? "ERROR" : level, logger, text };
 }
@@ -85,8 +91,10 @@ const HCLOG_START = new RegExp(
   String.raw`^\s*(${ISO_TIME}) \[(${LEVEL_NAME})\] +(?:[\w./@-]+\.go:\d+: )?(?:([\w.@-]+): )?`,
 );
 const GO_START = new RegExp(String.raw`^\s*(${GO_TIME}) \[(${LEVEL_NAME})\] +`);
+/** Nomad passes on the lines of its libraries under its bare name: `nomad: serf: …`. */
+const UNDATED_LOGGER = `${LOGGER}|nomad(?=: (?:serf|memberlist): )`;
 /** Agents that write to syslog leave out the date, and so do people who quote a line. */
-const UNDATED_START = new RegExp(String.raw`^\s*\[(${LEVEL_NAME})\] +(?:(${LOGGER}): )?`);
+const UNDATED_START = new RegExp(String.raw`^\s*\[(${LEVEL_NAME})\] +(?:(${UNDATED_LOGGER}): )?`);
 
 const ANY_START = new RegExp(`${HCLOG_START.source}|${GO_START.source}`, "y");
 
@@ -104,15 +112,27 @@ function readDated(line: string, host: string): LogLine | undefined {
 
 function readUndated(line: string): LogLine | undefined {
   const [start, level = "", logger = ""] = UNDATED_START.exec(line) ?? [];
-  return start === undefined ? undefined : logLine("", level, logger, line.slice(start.length));
+  if (start === undefined) return undefined;
+
+  const text = line.slice(start.length);
+  return logLine("", level, logger, readQuoted(text)?.text ?? text);
+}
+
+/** A message of memberlist or Serf with nothing before it: `Suspect web-3 has failed, no acks received`. */
+function readQuoted(line: string): LogLine | undefined {
+  if (line.length > HEAD_CHARS) return undefined;
+
+  const text = line.trim();
+  const whole = withLibrary(text);
+  return whole === text ? undefined : logLine("", "", "", whole);
 }
 
 /** A logger, or a library's name, behind a level in any spelling or without one. */
 const LOOSE = new RegExp(
   String.raw`^(?<before>.{0,120}?)(?<!\S)` +
     String.raw`(?:\[?(?<level>trace|debug|info|warn(?:ing)?|err(?:or)?)\]?:?\s+|` +
-    String.raw`(?<![a-z] )(?=(?:agent|nomad)\.|memberlist: \w+ |serf: Event))` +
-    String.raw`(?:(?<logger>${LOGGER}): |(?=(?:agent|nomad|consul|serf|raft|memberlist): ))(?<text>\S.*)$`,
+    String.raw`(?<![a-z] )(?=(?:agent|nomad)\.|nomad: (?:serf|memberlist): |memberlist: \w+ |serf: Event))` +
+    String.raw`(?:(?<logger>${UNDATED_LOGGER}): |(?=(?:agent|nomad|consul|serf|raft|memberlist): ))(?<text>\S.*)$`,
   "is",
 );
 
@@ -220,6 +240,7 @@ const MEMBERLIST_CALLER = /^$|\b(?:memberlist_logger|log|stdlib)\.go:/;
 /** The fields that the catalog's patterns expect behind a message. */
 function fieldsAfter(message: string): readonly string[] {
   if (/^(?:Node event(?: - .*)?|Notify\w+)$/i.test(message)) return ["event", "name", "node", "addr"];
+  if (message === "gossip not settled") return ["now"];
   if (message === "unknown state key") return ["key", "logger"];
   return ["instance", "node", "msgType", "remote", "join_members", "reached_nodes", "codec"];
 }

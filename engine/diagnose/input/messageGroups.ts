@@ -6,6 +6,7 @@ import type { ProductId } from "../../base/products.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import { findEntry, type Match, type Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
+import type { Attempt } from "../evidence/failure.ts";
 import { FailureCounter, type LoggedFailure } from "./failures.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { splitMessage, type ParsedMessage } from "./logMessage.ts";
@@ -35,8 +36,8 @@ export interface MessageGroup extends Meaning {
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
   readonly isFrame: boolean;
-  /** Some of its messages were also counted as failures. */
-  readonly hasFailure: boolean;
+  /** The first failed attempt that its messages report, if any. */
+  readonly failure: Attempt | undefined;
   /** The program that wrote the surrounding text, inferred from all of its lines. */
   readonly program?: ProductId | undefined;
 }
@@ -73,7 +74,7 @@ const KEY_CHARS = 200;
 
 interface OpenGroup extends MessageGroup {
   count: number;
-  hasFailure: boolean;
+  failure: Attempt | undefined;
   readonly lines: TextLine[];
   readonly members: string[];
 }
@@ -99,7 +100,7 @@ export class MessageCounter {
     for (const { kind, peer } of parsed.turns) this.runs.note(kind, peer, place);
 
     this.count += 1;
-    const hasFailure = this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
+    const failure = this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
 
     let key =
@@ -109,7 +110,7 @@ export class MessageCounter {
     if (group === undefined) return;
 
     group.count += 1;
-    group.hasFailure ||= hasFailure;
+    group.failure ??= failure;
     this.runs.note(group.key, isHarmless(group) ? "" : parsed.peer, place);
 
     if (this.hasNewAddress(group, message) || group.lines.length < LINES_MAX) {
@@ -186,7 +187,7 @@ export class MessageCounter {
       causes: causes.map(hideNames),
       first,
       count: 0,
-      hasFailure: false,
+      failure: undefined,
       lines: [],
       members: [],
       isAboutPool,

@@ -63,6 +63,8 @@ export interface Situation extends Facts {
   readonly whoCount?: number;
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
+  /** Why a join was refused, as the id of a cause in the catalog. */
+  readonly refusedFor?: string | undefined;
   /** For an effect in a log: its usual causes, and the command that looks at the running cluster. */
   readonly usually?: readonly Message[];
   readonly liveCheck?: string;

@@ -9,6 +9,7 @@ import type { Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { peerName } from "../evidence/raft.ts";
+import { senderIn } from "../input/failures.ts";
 import { failuresByCase, type FailureCase } from "../model/failureCases.ts";
 import { usuallyOfError } from "./fillIn.ts";
 import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "../model/finding.ts";
@@ -20,12 +21,14 @@ interface Effect {
   readonly sentence: Message;
   /** The most frequent of its failures. */
   readonly failure: Failure;
+  /** An error in which an agent gives the likely reason itself. */
+  readonly ownError: LoggedWarning | undefined;
 }
 
 /** A missing leader stops all writes, so it comes first. The others are in the order of their layers. */
 const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) => Message])[] = [
   ["noPeers", "noLeader", () => msg`This server held no election, because Raft didn't have it as a voter.`],
-  ["noLeader", "noLeader", () => msg`This agent knew no leader.`],
+  ["noLeader", "noLeader", () => msg`This agent couldn't find a cluster leader.`],
   ["notSent", "cutOffHost", (targets) => msg`This agent's own host didn't let it send to ${targets}.`],
   ["noAnswer", "noAnswer", (targets) => msg`This agent got no answer from ${targets}.`],
   ["refused", "nothingListens", (targets) => msg`This agent's connections to ${targets} were refused.`],
@@ -40,9 +43,9 @@ const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) 
   ["noPath", "noPath", (targets) => msg`This agent found no way to ${targets}.`],
 ];
 
-/** The effects that are known to go on, or all that aren't known to be over. */
+/** The effects that are known to go on, or all that aren't known to be over. One with a stated reason comes first. */
 export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
-  return EFFECTS.flatMap(([of, kind, says]) => {
+  const effects = EFFECTS.flatMap(([of, kind, says]) => {
     const failures =
       failuresByCase(all)
         .get(of)
@@ -59,7 +62,21 @@ export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
       kind: of === "noAnswer" && reachesNoHost(failures, all) ? "cutOffHost" : kind,
       sentence,
       failure,
+      ownError: of === "cut" ? reasonForCuts(failures, all) : undefined,
     };
+  });
+  return effects.sort((a, b) => Number(b.ownError !== undefined) - Number(a.ownError !== undefined));
+}
+
+/** An unknown error about the same two agents, in the log of either. The end that cuts a connection logs why. */
+function reasonForCuts(cuts: readonly Failure[], { evidence }: Pools): LoggedWarning | undefined {
+  return evidence.warnings.find(({ shows, level, end, first }) => {
+    if (shows !== undefined || level !== "ERROR" || end !== undefined) return false;
+
+    const caller = senderIn(first.text);
+    return (
+      caller !== "" && cuts.some((cut) => caller === (cut.first.from === first.from ? cut.to : cut.from))
+    );
   });
 }
 
@@ -70,7 +87,17 @@ function reachesNoHost(failures: readonly Failure[], { evidence: { lists, logs }
 }
 
 export function describeEffect(effect: Effect, all: Pools): Detection {
-  const { kind, sentence, failure } = effect;
+  const { kind, sentence, failure, ownError } = effect;
+  if (ownError !== undefined)
+    return {
+      ...aboutFailure(kind, failure),
+      isEffect: true,
+      hasOwnError: true,
+      sentence: msg`An agent reports "${wordsOf(ownError)}". That is probably why connections to ${failure.to} were cut.`,
+      evidence: [ownError, failure].map(quoted),
+      liveCheck: checkOfRequests(all),
+    };
+
   const others = warningsBeside(failure, failure.error, all);
   const inLists = shownByLists(effect, all);
   return {
@@ -91,14 +118,17 @@ export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
   return {
     ...aboutWarning(warning),
     isEffect: true,
-    sentence: shows === undefined ? UNKNOWN_WARNING : means,
+    sentence: shows === undefined ? inOwnWords(warning) : means,
     evidence: [warning, ...others].sort(effectsLast).map(quoted),
     usually: withNextClue(usually, others),
     liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
   };
 }
 
-export const UNKNOWN_WARNING = msg`Lanekeeper doesn't know this warning.`;
+/** The headline for a line that the catalog doesn't know. */
+export function inOwnWords(line: Pick<RepeatedLine, "first">): Message {
+  return msg`The agent reports "${wordsOf(line)}". Lanekeeper doesn't know this message.`;
+}
 
 /** What the list that an effect's step asks for says about it; undefined if that list wasn't given. */
 function shownByLists({ kind, failure }: Effect, { pools, program, evidence }: Pools): Message | undefined {
@@ -172,6 +202,6 @@ function effectsLast(a: LoggedWarning, b: LoggedWarning): number {
 }
 
 /** A message without its fields: "failed to heartbeat to". */
-export function wordsOf({ first }: LoggedWarning): string {
+export function wordsOf({ first }: Pick<RepeatedLine, "first">): string {
   return first.text.replace(/:? [\w-]+=.*/, "");
 }

@@ -43,14 +43,14 @@ export function adviceFor(group: MessageGroup): {
 
 /** What usually leads to these messages. The reason inside a line says more than its entry. */
 export function usuallyOf(group: MessageGroup): Message {
-  const { match, causes, hasFailure, first } = group;
+  const { match, causes, failure, first } = group;
   const kind = writerOf(group);
   const reason = causes[0]?.of;
   // "==> EOF" at the end of a start.
   const isBareError = match === undefined && first.text.startsWith("==> ");
 
   if (reason?.usually !== undefined) return inWordsOf(kind, reason.usually);
-  if (reason !== undefined && (hasFailure || isBareError || !isEffect(reason.fails)))
+  if (reason !== undefined && (failure !== undefined || isBareError || !isEffect(reason.fails)))
     return usuallyOfError(reason.fails, kind);
 
   // An error of the network is no failure if the other end called. The entry then knows more about it.

@@ -103,6 +103,21 @@ function checkService(situation: Situation): Parts {
   ];
 }
 
+function checkJoinAddress({ program, purpose, host = "" }: Situation): Parts {
+  return purpose === "join" ? [say(msg`Check that ${setting(program, "join")} should lead to ${host}.`)] : [];
+}
+
+/** Explains the placeholder in a command that reads a member's page. */
+export function aboutPlaceholder(command: string): Message {
+  if (command.includes("//MEMBER:")) return msg`Replace MEMBER with the member's host.`;
+  return command.includes("//MEMBER/") ? msg`Replace MEMBER with the member's host and HTTP port.` : "";
+}
+
+function readPage(text: Message, ...commands: readonly string[]): Parts {
+  const note = aboutPlaceholder(commands.join());
+  return [say(text, ...commands), ...(note === "" ? [] : [say(note)])];
+}
+
 function readPeers(situation: Situation): Part {
   const { program } = situation;
   return hasRaft(program)
@@ -136,18 +151,28 @@ export const LAYER_STEPS = {
       : msg`Use port ${gossipPort} in ${setting(program, "join")}.`;
   },
   exposePorts: msg`That looks like a pod's address. Set \`server.exposeGossipAndRPCPorts: true\` in the chart, or route the pods' network to this host.`,
-  findPods: ({ host = "" }) => [
+  findPods: (situation) => [
+    ...checkJoinAddress(situation),
     say(
       msg`In Kubernetes, see whether a pod has that address now:`,
-      `kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(host)}`,
+      `kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(situation.host ?? "")}`,
     ),
   ],
-  testPort: ({ host = "", port = 0 }) => [
-    say(
-      msg`See whether the port answers now, from where this agent runs:`,
-      `nc -vz -w 3 ${quoteIfNeeded(host)} ${port}`,
-    ),
-  ],
+  testPort: (situation) => {
+    const { kind, host = "", port = 0 } = situation;
+    return [
+      ...checkJoinAddress(situation),
+      kind === "cutOffHost"
+        ? say(
+            msg`On this agent's host, check the firewall and the route:`,
+            `ip route get ${quoteIfNeeded(host)}`,
+          )
+        : say(
+            msg`On ${host}, see whether an agent listens, and at which address:`,
+            `ss -ltnp 'sport = :${port}'`,
+          ),
+    ];
+  },
   correctJoin: ({ program, host = "" }) => [
     say(
       msg`Check ${setting(program, "join")}. If ${host} is meant, start the agent there or forward the port.`,
@@ -176,19 +201,27 @@ export const LAYER_STEPS = {
     say(msg`That shows whether the others have a leader, and who votes.`),
     caution(msg`Don't delete any data.`),
   ],
-  readRing: ({ program, ringPage = PRODUCTS[program].ingestersPage }) => [
-    say(
-      ringPage === undefined
-        ? msg`See which instances this member lists, and which are healthy (Loki: /ring):`
-        : msg`See which instances this member lists, and which are healthy:`,
-      `curl http://MEMBER${ringPage ?? "/ingester/ring"}`,
-    ),
-  ],
+  readRing: ({ program, ringPage = PRODUCTS[program].ingestersPage }) =>
+    ringPage === undefined
+      ? readPage(
+          msg`See which instances are healthy. Use the first command for Loki, otherwise the second:`,
+          "curl http://MEMBER/ring",
+          "curl http://MEMBER/ingester/ring",
+        )
+      : readPage(
+          msg`See which instances this member lists, and which are healthy:`,
+          `curl http://MEMBER${ringPage}`,
+        ),
   compareReplicas: msg`Compare the healthy instances with \`replication_factor\`: a write needs more than half of that number.`,
   checkLive: ({ liveCheck = "" }) => [say(msg`See what fails now, from where this agent runs:`, liveCheck)],
-  readMembers: ({ program }) => [
-    say(msg`See which members this agent lists now:`, askFor(program).members.command),
+  fixOwnError: ({ liveCheck = "" }) => [
+    say(
+      msg`Fix that error first, on the agent that logs it. Then see whether anything still fails:`,
+      liveCheck,
+    ),
   ],
+  readMembers: ({ program }) =>
+    readPage(msg`See which members this agent lists now:`, askFor(program).members.command),
   findCaller: ({ program }) => [
     say(
       msg`See whether the name that a client asks for has servers:`,

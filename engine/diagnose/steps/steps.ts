@@ -103,6 +103,13 @@ function removeJoins(program: ProductId): Part {
   return say(msg`Remove the other side's addresses from ${setting(program, "join")} and from scripts.`);
 }
 
+/** The everyday fix for a refused join, by its cause in the catalog. */
+const TO_BE_ADMITTED: Readonly<Partial<Record<string, Message>>> = {
+  "wrong-datacenter": msg`set the new agent's \`datacenter\` to that of the servers, and restart it`,
+  "wrong-segment": msg`join the port of the agent's own \`segment\``,
+  "address-not-allowed": msg`add the address to the allowed IP ranges`,
+};
+
 /** The advice for users who request a Serf-only remedy for a ring. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. Follow ${CLI.runbook} with the same pool and sides: it has the steps and checks each one.`;
 
@@ -159,18 +166,19 @@ export const FIRST = {
       msg`Point a health check or scraper to the HTTP port, and correct the join list of another pool's agent.`,
     ),
   ],
-  removeJoin: ({ program }) => [
+  removeJoin: ({ program, refusedFor = "" }) => [
     say(
-      msg`If the two agents belong to different pools, remove the address from ${setting(program, "join")} of the agent that asks.`,
+      msg`If both belong to one cluster, ${TO_BE_ADMITTED[refusedFor] ?? msg`correct the setting that differs`}.`,
     ),
-    detail(msg`If not, give them one gossip key and one datacenter name.`),
+    say(msg`Otherwise remove the address from ${setting(program, "join")}.`),
+    caution(msg`Don't let in an agent of another cluster: the two clusters would merge.`),
     NO_RULES,
   ],
   removeRingJoin: ({ program }) => [
+    caution(msg`If both are one system, give them the same ${setting(program, "label")}.`),
     say(
-      msg`Remove the names that lead to this pool from ${setting(program, "join")} of the member that asks.`,
+      msg`Otherwise remove the names that lead to this pool from ${setting(program, "join")} of the member that asks.`,
     ),
-    caution(msg`If both are one system, give them the same ${setting(program, "label")} instead.`),
     ...(program === "alertmanager"
       ? []
       : [

@@ -90,6 +90,7 @@ export const ADMISSION = family("memberlist", [
   },
   {
     id: "message-unencoded",
+    needsPrefix: true,
     line: /^memberlist: (?:Failed to (?:(?:encode|encrypt|compress) .+|parse (?:address|local|remote).*)|Encryption of message failed): (?<reason>.+)$/,
     example: "memberlist: Failed to encode message for broadcast: EOF",
     weight: "watch",

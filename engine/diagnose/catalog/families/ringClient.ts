@@ -153,7 +153,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
   },
   {
     id: "ring-service",
-    line: /^(?:module stopped|starting|server stopped|server listening on addresses|(?:Starting )?(?:Loki|Tempo|Mimir)(?: started| stopped)?|Starting Alertmanager|gossip not settled|gossip settled; proceeding|Waiting for gossip to settle\.\.\.|Loading configuration file|Completed loading of configuration file|Listening on|TLS is disabled\.)$/,
+    line: /^(?:module stopped|starting|server stopped|server listening on addresses|(?:Starting )?(?:Loki|Tempo|Mimir)(?: started| stopped)?|Starting Alertmanager|gossip not settled(?:: now=\d+)?|gossip settled; proceeding|Waiting for gossip to settle\.\.\.|Loading configuration file|Completed loading of configuration file|Listening on|TLS is disabled\.)$/,
     example: "gossip settled; proceeding",
     weight: "routine",
     means: "A part of the program starts or stops.",

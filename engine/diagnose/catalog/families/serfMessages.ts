@@ -92,6 +92,7 @@ export const SERF_MESSAGES = family("Serf", [
   },
   {
     id: "message-unreadable",
+    needsPrefix: true,
     line: /^serf: (?:Error decoding (?<what>.+?)(?: message)?|Failed to decode (?<other>.+?)): (?<reason>.+)$/,
     example: "serf: Error decoding leave message: EOF",
     weight: "act",

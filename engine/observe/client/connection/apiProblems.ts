@@ -171,6 +171,7 @@ export function httpRefusal(
     return {
       ...problem("stalled", message, msg`See the agent's log.`),
       ...(isAbsent && { cause: "absent" }),
+      ...(text.includes("No known Consul servers") && { cause: "noServers" }),
     };
   }
 
@@ -272,10 +273,13 @@ export function wholenessUnknown(url: string, count: number, why: PoolProblem): 
 }
 
 /** `cluster` is another datacenter or region, or "" for the agent's own. */
-export function leaderUnknown(cluster: string, { message, advice }: PoolProblem): PoolProblem {
+export function leaderUnknown(cluster: string, { message, advice, cause }: PoolProblem): PoolProblem {
   const unknown =
     cluster === "" ? msg`Raft's leader and peers are unknown` : msg`The leader of ${cluster} is unknown`;
-  return problem("partial", msg`${unknown}: ${message}`, advice);
+  return {
+    ...problem("partial", msg`${unknown}: ${message}`, advice),
+    ...(cause === "noServers" && { cause }),
+  };
 }
 
 export function serversUnreached(url: string): PoolProblem {
