@@ -47,8 +47,8 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     yield { kind: "incomplete", sentence, ...row };
   }
 
-  if (view.problems.some(({ cause }) => cause === "noServers") && serversOf(view).length === 0)
-    yield withoutServers(view);
+  const knowsNoServer = view.problems.some(({ cause }) => cause === "noServers");
+  if (knowsNoServer && serversOf(view).length === 0 && !mayLackMembers(view)) yield withoutServers(view);
 
   for (const { kind, message: sentence, advice } of view.problems) {
     if (kind === "partial" && !mayLackMembers(view))

@@ -447,6 +447,7 @@ export const KINDS = {
     check: "members",
     severity: "information",
     when: [
+      { isCut: true, step: "checkApiLimit" },
       { program: "nomad", port: 8500, step: "startConsul" },
       { program: "nomad", port: 8501, step: "startConsul" },
       { program: "ring", step: "chooseStore" },

@@ -32,6 +32,8 @@ export interface Facts {
   readonly hasOwnError?: true;
   /** The list that would say more about that effect was given too. */
   readonly isListed?: boolean;
+  /** The other end accepted the connection, so something listens there. */
+  readonly isCut?: boolean;
   /** The port that the step is about. */
   readonly port?: number;
   /** Where the trouble is, unless it is at the members that the finding names. */

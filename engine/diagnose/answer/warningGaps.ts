@@ -13,6 +13,13 @@ import { inReport } from "../steps/stepParts.ts";
 import { errorIn, explainedMessages } from "./warnings.ts";
 
 export function openWarnings(given: Case): Gap[] {
+  // A line that names its cause and its fix comes before the effects, even if it was quoted without its level.
+  const cause = given.evidence.warnings.find(
+    ({ severity, todo, isFailure, level }) =>
+      severity === "warning" && level === "" && todo !== "" && !isFailure,
+  );
+  if (cause !== undefined) return [aboutWarning(cause, given)];
+
   // One "No cluster leader", or any number of them after `grep ERROR`.
   const [effect, next] = effectsIn(given, "open");
   if (effect !== undefined) {

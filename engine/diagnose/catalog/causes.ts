@@ -382,8 +382,8 @@ export const CAUSES: readonly Cause[] = [
     words: /Permission denied/,
     example: "Permission denied",
     isPassing: true,
-    means: "The ACL token that was used doesn't allow this. Without a token, the anonymous token applies.",
-    todo: "Use a token with that permission.",
+    means: "The request was denied. {whyDenied}",
+    todo: "If the request was made with a token, use one with that permission.",
     source: "consul acl/errors.go, ErrPermissionDenied",
   },
   {

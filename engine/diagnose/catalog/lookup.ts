@@ -32,17 +32,18 @@ export function findEntry(message: string): Match<CatalogEntry> | undefined {
 const WRITER = /^(?:(?:agent|consul|nomad|client|worker|http)(?:\.[\w-]+)*: |==> )/;
 
 /** How the messages of memberlist and Serf begin. It spares most other lines the lookup. */
-const FIRST_WORD = /^(?:[A-Za-z/]+ \S|(?:EventMember|message)\w+: )/;
+const FIRST_WORD = /^(?:[A-Za-z/-]+ \S|(?:EventMember|message)\w+: )/;
 
 /** Puts `memberlist: ` or `serf: ` back before a message that was quoted without it. Other texts stay as they are. */
 export function withLibrary(message: string): string {
   if (!FIRST_WORD.test(message)) return message;
 
-  const whole = [`memberlist: ${message}`, `serf: ${message}`].find((each) => {
-    const entry = findEntry(each)?.of;
-    return entry !== undefined && !entry.needsPrefix;
-  });
-  return whole === undefined || findEntry(message) !== undefined ? message : whole;
+  for (const whole of [`memberlist: ${message}`, `serf: ${message}`]) {
+    const entry = findEntry(whole)?.of;
+    // Commands print "Failed to join" without a prefix, so that entry matches as it is.
+    if (entry !== undefined && !entry.needsPrefix && !entry.line.test(message)) return whole;
+  }
+  return message;
 }
 
 const frequentByInitial = memoizeByText(1_000, (initial) =>

@@ -81,6 +81,11 @@ const CAUSES: readonly Cause[] = [
     says: ({ to, port }) =>
       msg`No agent answers on port ${port} of ${to}, so this says nothing about the pool.`,
   },
+  {
+    of: "apiCut",
+    kind: "apiUnreachable",
+    says: ({ to, port }) => msg`The API on port ${port} of ${to} accepted a connection, and then closed it.`,
+  },
 ];
 
 function tls(of: FailureCase, says: (peer: Message) => Message): Cause {

@@ -16,8 +16,8 @@ import type { LogLine } from "./line.ts";
 import { splitMessage } from "./logMessage.ts";
 import type { Place, RunRecorder } from "./runs.ts";
 
-/** A host and its optional port, as two groups. */
-const ENDPOINT = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?`;
+/** A host and its optional port, as two groups. People mask hosts, as in `<ip>:4647`. */
+const ENDPOINT = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*|<(?!nil>)[\w-]+>)(?::(\d{1,5}))?`;
 /** As Go writes them: `read tcp 10.0.0.1:51234->10.0.0.2:8300`. An address that wasn't chosen yet is `<nil>`. */
 const SOCKET = new RegExp(
   String.raw`\b(?:dial|read|write) (?:tcp|udp)[46]? (?:(?:<nil>|${ENDPOINT})->)?${ENDPOINT}`,
@@ -25,6 +25,7 @@ const SOCKET = new RegExp(
 const TARGET = new RegExp(String.raw`(?:to join |://|\b(?:to|server|addr|peer)[ =](?=\S+:\d))${ENDPOINT}`);
 const SENDER = new RegExp(`(?:from|remote_addr|conn)=(?!from=)${ENDPOINT}`);
 const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
+const UNRESOLVED = /[Ff]ailed to resolve ([\w.-]+)(?::\d+)?: /;
 const DNS_PORT = 53;
 
 const PURPOSES = [
@@ -47,7 +48,11 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   const name = LOOKUP.exec(line)?.[1] ?? "";
   if (name !== "" || error === "noName" || port === DNS_PORT) {
     if (purpose === undefined) return undefined;
-    return { ...attempt, error: error === "noName" ? error : "noResolver", to: name };
+    return {
+      ...attempt,
+      error: error === "noName" ? error : "noResolver",
+      to: name || (UNRESOLVED.exec(line)?.[1] ?? ""),
+    };
   }
 
   const peer = to || (isTls ? senderIn(line) : "");

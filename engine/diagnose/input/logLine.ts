@@ -159,10 +159,13 @@ export function readUnknownFormat(whole: string): LogLine {
   return logLine(opened?.time || line, "", ANY_LOGGER.exec(line)?.[0] ?? "", text, opened?.host);
 }
 
+/** Agents print these errors before they have a logger. */
+const START_ERROR = /^==> (?:Error|Failed)\b|^(?:failed|error) (?:parsing|loading|validating) config\b/;
+
 /** A line without time and level: a message as people quote it, or a line of a banner. */
 export function readBareLine({ host, time, text }: Opened): LogLine {
   if (/^(?:panic|fatal error): /.test(text)) return logLine(time, "PANIC", "", text, host);
-  return logLine(time, /^==> (?:Error|Failed)\b/.test(text) ? "ERROR" : "", "", text, host);
+  return logLine(time, START_ERROR.test(text) ? "ERROR" : "", "", text, host);
 }
 
 function readJsonFields(record: JsonRecord): LogLine | undefined {

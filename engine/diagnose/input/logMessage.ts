@@ -196,10 +196,12 @@ const ALSO_IN_PROSE: readonly BareFact["kind"][] = ["quorumLost", "ringMember"];
 export function readUnknownLine(line: string): { message: LogLine; parsed: ParsedMessage } | undefined {
   if (!/[a-z]{4}/.test(line)) return undefined;
   const message = readUnknownFormat(line);
+  if (JOIN_RESULT.test(line))
+    return { message: { ...message, product: "serf" }, parsed: readMessage(message.text) };
+
   // The quotes and brackets of the format may follow the message.
   const trimmed = readMessage(message.text.replace(/(?<!["',;}])["',;}]+$/, ""));
   const parsed = trimmed.facts.length > 0 ? trimmed : readMessage(message.text);
-  if (JOIN_RESULT.test(line)) return { message: { ...message, product: "serf" }, parsed };
   const { facts, isStart, mentioned } = parsed;
   if (facts.some(({ kind }) => ALSO_IN_PROSE.includes(kind))) return undefined;
   const isUnread = parsed.isUnread || hasMoreEvents(line, 1);

@@ -20,6 +20,7 @@ export type FailureCase =
   | "publicSeed" //    Failed to join 203.0.113.45, in a pool of 10.0.7.0/24
   | "noConsul" //      error discovering nomad servers: dial tcp 127.0.0.1:8500
   | "noApi" //         Error querying jobs: dial tcp 127.0.0.1:4646
+  | "apiCut" //        write tcp 127.0.0.1:37000->127.0.0.1:8501: broken pipe
   | "strayCall"; //    one "non-TLS connection attempted", as from a port scan
 
 /** In each case, the most frequent failure comes first. */
@@ -39,7 +40,7 @@ function caseOf(failure: Failure, all: Pools): FailureCase {
   if (isLoopback(from) && isRemote(to)) return "fromLoopback";
   if (isWrongPort(failure)) return "wrongPort";
   if (purpose === "discovery" && port in CONSUL.services) return "noConsul";
-  if (roleOf(failure) === "api" && purpose !== "rpc") return "noApi";
+  if (roleOf(failure) === "api" && purpose !== "rpc") return error === "cut" ? "apiCut" : "noApi";
 
   // A join goes to a configured address. All other calls go to one that a member advertises.
   if (purpose === "join") return error === "refused" && hasOnlyPublicSeeds ? "publicSeed" : error;

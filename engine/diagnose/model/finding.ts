@@ -132,7 +132,7 @@ export function quoted({ first: { from, line, text }, count, lastTime }: Repeate
 }
 
 export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detection, "sentence" | "evidence"> {
-  const { to: host, port, purpose, ringPage, first } = failure;
+  const { to: host, port, purpose, ringPage, first, error } = failure;
   return {
     id: `${kind}/${host}`,
     kind,
@@ -141,6 +141,7 @@ export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detectio
     host,
     port,
     purpose,
+    isCut: error === "cut",
     ringPage,
     loggedIn: first.from,
   };

@@ -93,7 +93,7 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
       ...aboutFailure(kind, failure),
       isEffect: true,
       hasOwnError: true,
-      sentence: msg`An agent reports "${wordsOf(ownError)}". That is probably why connections to ${failure.to} were cut.`,
+      sentence: msg`An agent reports "${wordsOf(ownError)}". That is probably why connections were cut.`,
       evidence: [ownError, failure].map(quoted),
       liveCheck: checkOfRequests(all),
     };
@@ -113,21 +113,22 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
 
 /** For a line that isn't one of the failures above. */
 export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
-  const { shows, means, usually, topic, poolType, member } = warning;
+  const { usually, topic, poolType, member } = warning;
   const others = warningsBeside(warning, topic, all);
   return {
     ...aboutWarning(warning),
     isEffect: true,
-    sentence: shows === undefined ? inOwnWords(warning) : means,
+    sentence: warning.id === "" ? inOwnWords(warning, warning.means) : warning.means,
     evidence: [warning, ...others].sort(effectsLast).map(quoted),
-    usually: withNextClue(usually, others),
+    // Beside a line with its own fix, the usual causes of other lines would only distract.
+    usually: warning.todo === "" ? withNextClue(usually, others) : [usually],
     liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
   };
 }
 
-/** The headline for a line that the catalog doesn't know. */
-export function inOwnWords(line: Pick<RepeatedLine, "first">): Message {
-  return msg`The agent reports "${wordsOf(line)}". Lanekeeper doesn't know this message.`;
+/** The headline for a line that the catalog doesn't know. It may still know the `reason` at the line's end. */
+export function inOwnWords(line: Pick<RepeatedLine, "first">, reason: Message = ""): Message {
+  return msg`The agent reports "${wordsOf(line)}". ${reason || msg`Lanekeeper doesn't know this message.`}`;
 }
 
 /** What the list that an effect's step asks for says about it; undefined if that list wasn't given. */

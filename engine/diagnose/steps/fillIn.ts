@@ -86,6 +86,10 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
     PRODUCTS[kind].isTcpOnly
       ? msg`Usually this member advertises an address that the other can't reach, one is overloaded, or a proxy is between them.`
       : msg`Usually a firewall, a security group, or Docker opens the gossip port only for TCP, or one of the two advertises a wrong address. If it rarely happens, packets were lost or late.`,
+  whyDenied: (kind) =>
+    kind === "nomad"
+      ? msg`A user's request needs an ACL token. A client's own requests use its node's secret, which may fail once during a start or between versions.`
+      : msg`Its ACL token doesn't allow this. Without a token, the anonymous token applies.`,
   pings: (kind) => (PRODUCTS[kind].isTcpOnly ? msg`Pings` : msg`UDP pings`),
   transports: (kind) => (PRODUCTS[kind].isTcpOnly ? "TCP" : msg`UDP or TCP`),
   replaceData: (kind) =>

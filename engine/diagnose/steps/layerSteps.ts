@@ -103,14 +103,22 @@ function checkService(situation: Situation): Parts {
   ];
 }
 
-function checkJoinAddress({ program, purpose, host = "" }: Situation): Parts {
-  return purpose === "join" ? [say(msg`Check that ${setting(program, "join")} should lead to ${host}.`)] : [];
+function checkJoinAddress({ program, purpose, host = "", port }: Situation): Parts {
+  if (purpose !== "join") return [];
+
+  const list = port === PRODUCTS[program].wanPort ? term("`retry_join_wan`") : setting(program, "join");
+  return [say(msg`Check that ${host} belongs in ${list}.`)];
 }
 
 /** Explains the placeholder in a command that reads a member's page. */
 export function aboutPlaceholder(command: string): Message {
   if (command.includes("//MEMBER:")) return msg`Replace MEMBER with the member's host.`;
   return command.includes("//MEMBER/") ? msg`Replace MEMBER with the member's host and HTTP port.` : "";
+}
+
+function curlPage(path: string): string {
+  // Stays English: it is a command.
+  return `curl http://MEMBER${path}`;
 }
 
 function readPage(text: Message, ...commands: readonly string[]): Parts {
@@ -160,6 +168,7 @@ export const LAYER_STEPS = {
   ],
   testPort: (situation) => {
     const { kind, host = "", port = 0 } = situation;
+    // Stays English: it is a command.
     return [
       ...checkJoinAddress(situation),
       kind === "cutOffHost"
@@ -205,13 +214,9 @@ export const LAYER_STEPS = {
     ringPage === undefined
       ? readPage(
           msg`See which instances are healthy. Use the first command for Loki, otherwise the second:`,
-          "curl http://MEMBER/ring",
-          "curl http://MEMBER/ingester/ring",
+          ...["/ring", "/ingester/ring"].map(curlPage),
         )
-      : readPage(
-          msg`See which instances this member lists, and which are healthy:`,
-          `curl http://MEMBER${ringPage}`,
-        ),
+      : readPage(msg`See which instances this member lists, and which are healthy:`, curlPage(ringPage)),
   compareReplicas: msg`Compare the healthy instances with \`replication_factor\`: a write needs more than half of that number.`,
   checkLive: ({ liveCheck = "" }) => [say(msg`See what fails now, from where this agent runs:`, liveCheck)],
   fixOwnError: ({ liveCheck = "" }) => [
@@ -231,6 +236,7 @@ export const LAYER_STEPS = {
   chooseStore: msg`This member looks for a ring in Consul. Set \`kvstore.store: memberlist\` for each ring, or correct Consul's address.`,
   startConsul: ({ host = "", port = 0 }) =>
     msg`Start Consul's agent on ${host}, port ${port}, or correct \`consul { address }\` in Nomad's config. Without Consul, list Nomad's servers in \`server_join\`.`,
+  checkApiLimit: msg`Check whether that agent has restarted, whether it expects HTTPS, and whether this host has more connections than its \`limits.http_max_conns_per_client\` allows.`,
   findApi: ({ program, port = 0 }) => {
     const option = hasRaft(program)
       ? `\`${raftProductOf(program).api.addressVariable}\``

@@ -157,6 +157,7 @@ export const FIRST = {
   checkAgents: msg`Check that its agents run, and the network between them and the machine that observes them.`,
   compareKeys: ({ program }) => [
     say(msg`If the two belong to one cluster, give both the current key. If not, correct the join address.`),
+    caution(msg`An agent's saved keyring overrides the key in its configuration.`),
     detail(replaceKey(program)),
   ],
   findSender: [

@@ -252,6 +252,6 @@ it("gives each refused address its own reason", () => {
   const said = diagnose([{ name: "paste", text }])
     .findings.map(({ sentence }) => textOf(sentence))
     .join("\n");
-  expect(said).toContain("join 10.77.2.12: their gossip keys differ");
-  expect(said).toContain("join 10.77.2.11 and was refused");
+  expect(said).toContain("join 10.77.2.12. Their gossip keys differ");
+  expect(said).toContain("join 10.77.2.11. The datacenter names differ");
 });

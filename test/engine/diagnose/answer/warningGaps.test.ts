@@ -24,7 +24,7 @@ const joined = (member: string): string =>
 
 it("a warning is quoted once, below its meaning and above its usual causes", () => {
   const text = answer(tcpOnly("oak", "lan"));
-  expect(text).toMatch(/^\[WARN\] UDP pings .*\n\n.*Was able.*\n.*is over\.\n\nUsually a firewall/);
+  expect(text).toMatch(/^\[WARN\] UDP pings .*\n\n.*Was able.*\n\nUsually a firewall/);
   expect(text.split("Was able")).toHaveLength(2);
 });
 

@@ -113,7 +113,7 @@ it("says what is wrong, why, and what to do in five lines, and the rest only whe
   const diagnosis = diagnosed(repeating(timeout(2)));
   const text = diagnosisText(diagnosis);
   expect(text).toMatch(
-    /^\[FAIL\] No answer \(likely\): .*10\.1\.0\.2.*\n\n {2}log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n\n.* usually .*\n.*\n {4}nc .*8301\n$/,
+    /^\[FAIL\] No answer \(likely\): .*10\.1\.0\.2.*\n\n {2}log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n\n.* usually .*\n.*\n {4}ss .*8301'\n$/,
   );
   expect(diagnosisText(diagnosis, [], undefined, true).split(text)).toEqual([
     "",
@@ -205,7 +205,7 @@ it.each([
 it.each([
   ["Starting Loki", /(?:page |MEMBER)\/ring\b/, `msg=push ${TOO_FEW}`],
   ["Starting Tempo", /\/ingester\/ring`?\./, `msg=push ${TOO_FEW}`],
-  ["starting", /^(?=.*\/ingester\/ring).*\(Loki: \/ring\)/, `msg=push ${TOO_FEW}`],
+  ["starting", /^(?=.*\/ingester\/ring).*Loki.*(?: |MEMBER)\/ring/, `msg=push ${TOO_FEW}`],
   ["Starting Loki", "/compactor/ring", `msg="who should run the compactor" ${TOO_FEW}`],
   ["Starting Loki", "`memberlist.advertise_addr`", NO_PRIVATE_IP],
   ["Starting Alertmanager", "`--cluster.advertise-address`", NO_PRIVATE_IP],
@@ -335,7 +335,7 @@ it.each([
     /ACL token/,
   ],
   ['[WARN]  agent: Sanity check failed: error="no such bucket"', /no such bucket/],
-  ["[ERROR] agent: The disk cache is broken", /doesn't know this warning.*\n\n.*disk cache/],
+  ["[ERROR] agent: The disk cache is broken", /disk cache.*doesn't know this message.*\n\n.*disk cache/],
 ])("without a finding, the answer to `%s` is about that line", (line, words) => {
   expect(diagnosisText(diagnosed([at(1, line)]))).toMatch(words);
 });
