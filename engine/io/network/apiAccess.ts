@@ -6,7 +6,6 @@ import { withoutPort } from "../../base/hostPort.ts";
 import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import { rootCertificates } from "node:tls";
 import { pathToFileURL } from "node:url";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../base/products.ts";
@@ -306,19 +305,9 @@ async function tlsIdentity(
   }
 
   const folder = environment[`${prefix}_CAPATH`] ?? "";
-  if (identity["ca"] !== undefined) return ok(identity);
-  if (folder === "") return ok({ ...identity, ...(await systemCa(environment)) });
+  if (identity["ca"] !== undefined || folder === "") return ok(identity);
   const ca = await certificatesIn(folder);
   return ca.ok ? ok({ ...identity, ca: ca.value }) : fail(`${prefix}_CAPATH: ${ca.error}`);
-}
-
-/** Go trusts SSL_CERT_FILE besides the system's folders, and skips it if it is missing. Source: crypto/x509 root_unix.go. */
-async function systemCa({ SSL_CERT_FILE = "", NODE_EXTRA_CA_CERTS = "" }: Environment): Promise<TlsIdentity> {
-  const named = await certificatesOf([SSL_CERT_FILE]);
-  if (named.length === 0) return {};
-
-  // Any `ca` replaces what Node trusts by itself.
-  return { ca: [...rootCertificates, ...(await certificatesOf([NODE_EXTRA_CA_CERTS])), ...named].join("\n") };
 }
 
 async function certificatesOf(files: readonly string[]): Promise<string[]> {

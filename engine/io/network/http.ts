@@ -21,6 +21,7 @@ import { apiFailure, throughProxy, type HostFailure } from "../../observe/client
 import { proxyDown } from "../../observe/client/connection/tunnels.ts";
 import type { TlsIdentity } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
+import { trusting } from "./machineCas.ts";
 import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
 import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "./tunnel.ts";
 
@@ -231,15 +232,14 @@ export class HttpClient {
 function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): RequestOptions {
   return {
     ...VERIFIED,
-    // Like Go, trust every certificate of the file, an intermediate one too. Since Node 20.18.
-    ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
+    ...trusting(ca),
     ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),
     ...(clientKey === undefined ? {} : { key: clientKey }),
     ...(serverName === undefined ? {} : { servername: serverName }),
   };
 }
 
-const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
+export const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
   ECONNREFUSED: "refused",
   ENOENT: "refused",
   EHOSTUNREACH: "unreachable",

@@ -6,6 +6,8 @@ import { jsonText } from "../../base/json.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readStream } from "../files/decodeText.ts";
 import type { Environment } from "./apiAccess.ts";
+import { KIND_OF_CODE } from "./http.ts";
+import { trusting } from "./machineCas.ts";
 import { agentFor, VERIFIED } from "./proxy.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -18,6 +20,8 @@ export interface Webhook {
 
 export interface WebhookFailure {
   readonly reason: string;
+  /** What to do, if the reason shows that. */
+  readonly advice?: string;
   /** How long the receiver asks to be left alone, ms; 0 if it doesn't say. */
   readonly retryAfterMs: number;
 }
@@ -58,7 +62,8 @@ async function ask<Value>(
     "content-type": "application/json",
     ...(hasLogin && { authorization: `Basic ${login}` }),
   };
-  const options = { method: body === undefined ? "GET" : "POST", agent: await agent, headers, ...VERIFIED };
+  const tls = url.protocol === "https:" && { ...VERIFIED, ...trusting() };
+  const options = { method: body === undefined ? "GET" : "POST", agent: await agent, headers, ...tls };
   const target = `${url.origin}${url.pathname}${url.search}`;
 
   return new Promise((resolve) => {
@@ -70,7 +75,7 @@ async function ask<Value>(
     const failed = (reason: string): void => end(fail({ reason, retryAfterMs: 0 }));
     const timer = setTimeout(() => failed(`no answer in ${TIMEOUT_MS / 1_000} s`), TIMEOUT_MS);
 
-    const request = (url.protocol === "https:" ? tlsRequest : plainRequest)(target, options, (answer) => {
+    const request = (tls ? tlsRequest : plainRequest)(target, options, (answer) => {
       const status = resultOf(answer);
       if (!status.ok) return end(status);
       read(answer).then(
@@ -78,9 +83,18 @@ async function ask<Value>(
         () => failed("its answer can't be read"),
       );
     });
-    request.on("error", ({ code }: NodeJS.ErrnoException) => failed(code ?? "the request failed"));
+    request.on("error", ({ code }: NodeJS.ErrnoException) => end(fail(failureOf(code))));
     request.end(body);
   });
+}
+
+function failureOf(code = "the request failed"): WebhookFailure {
+  if (KIND_OF_CODE[code] !== "untrusted") return { reason: code, retryAfterMs: 0 };
+  return {
+    reason: `its certificate isn't trusted (${code})`,
+    advice: "Add its CA to this machine's store, or name the CA's file in SSL_CERT_FILE.",
+    retryAfterMs: 0,
+  };
 }
 
 /** `Retry-After` is a number of seconds or a date. Source: RFC 9110, 10.2.3. */

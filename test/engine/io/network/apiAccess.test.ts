@@ -2,7 +2,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { rootCertificates } from "node:tls";
 import { afterAll, expect, it } from "vitest";
 import { resolveApiTarget } from "../../../../engine/io/network/apiAccess.ts";
 
@@ -165,13 +164,6 @@ it("finds certificates in subfolders of CONSUL_CAPATH", async () => {
   mkdirSync(path.join(folder, "nested", "fra"), { recursive: true });
   file(path.join("nested", "fra", "ca.pem"), PEM);
   expect(await caWith({ CONSUL_CAPATH: path.join(folder, "nested") })).toBe(PEM);
-});
-
-it("trusts SSL_CERT_FILE besides the usual authorities, unless a CA is named", async () => {
-  const SSL_CERT_FILE = file("system.pem", PEM);
-  expect(await caWith({ SSL_CERT_FILE })).toBe([...rootCertificates, PEM].join("\n"));
-  expect(await caWith({ SSL_CERT_FILE, CONSUL_CACERT: file("named.pem", "named") })).toBe("named");
-  expect(await caWith({ SSL_CERT_FILE: path.join(folder, "missing.pem") })).toBeUndefined();
 });
 
 it("takes an address without a host for this machine", async () => {

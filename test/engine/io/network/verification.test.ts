@@ -65,6 +65,6 @@ it.each(["HTTP", "HTTPS"])("verifies the proxy in %s_PROXY", async (scheme) => {
 it("verifies a webhook", async () => {
   const webhook = parseWebhook(`https://127.0.0.1:${await serveStranger()}`);
   expect(webhook.ok && (await postJson(webhook.value, {}))).toMatchObject({
-    error: { reason: "UNABLE_TO_VERIFY_LEAF_SIGNATURE" },
+    error: { reason: expect.stringContaining("its certificate isn't trusted") as string },
   });
 });
