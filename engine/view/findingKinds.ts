@@ -18,6 +18,11 @@ const RAFT_AT_RISK = [
 
 const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
 const WRITES_FAIL = { ...HEALTH, check: "leader", isOutage: true, endsAtOnce: true } as const;
+const BROKEN_PATH = {
+  ...WRITES_FAIL,
+  when: [{ fault: "tls", step: "checkRpcCertificates" }],
+  step: "checkRpcPath",
+} as const;
 /** Restarting a server with its old data is safe only while it is still a Raft peer. */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
@@ -253,8 +258,8 @@ export const KINDS = {
     ],
     step: "readPeers",
   },
-  leaderUnreachable: { ...WRITES_FAIL, title: msg`Leader not reached`, step: "checkRpcPath" },
-  forwardingFails: { ...WRITES_FAIL, title: msg`Forwarding fails`, check: "wan", step: "checkRpcPath" },
+  leaderUnreachable: { ...BROKEN_PATH, title: msg`Leader not reached` },
+  forwardingFails: { ...BROKEN_PATH, title: msg`Forwarding fails`, check: "wan" },
   commitsStalled: { ...WRITES_FAIL, title: msg`Writes stalled`, step: "freeFollowers" },
   repeatedElections: { ...WRITES_FAIL, title: msg`Repeated elections`, step: "steadyServers" },
   notFollowing: {

@@ -2,6 +2,7 @@
 import type { Sentence } from "../base/message.ts";
 import type { ProductId } from "../base/products.ts";
 import type { Check } from "./report/parts.ts";
+import type { PathFault } from "./servers.ts";
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
@@ -44,6 +45,8 @@ export interface Facts {
     | undefined;
   /** Why the servers have no leader. `ownEntry`: Raft lacks a server's entry, or has a wrong ID or port in it. */
   readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
+  /** Why requests don't reach a leader. */
+  readonly fault?: PathFault;
   /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */

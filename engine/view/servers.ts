@@ -51,10 +51,14 @@ export interface RaftAnswer {
 /** `unchecked`: refused or absent. `broken`: it keeps failing on the way from the agent to the leader. */
 export const PROOF_OUTCOMES = ["broken", "failed", "reached", "unchecked"] as const;
 
+/** What an agent blames for a failed connection to a server. `unstated`: it only says that there is none. */
+export type PathFault = "network" | "tls" | "unstated";
+
 /** What became of a request that only the leader can answer. */
 export interface LeaderProof {
   readonly outcome: (typeof PROOF_OUTCOMES)[number];
   readonly reason?: Message;
+  readonly fault?: PathFault;
   /** When a broken path first failed, ms on the reader's clock. Absent if its datacenter was gone at the first reading. */
   readonly since?: number;
 }

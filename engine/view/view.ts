@@ -8,7 +8,7 @@ import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
-import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
+import type { LinkCount, PathFault, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
 import type { Brief } from "./report/parts.ts";
@@ -187,9 +187,11 @@ export interface PoolProblem {
   readonly mayNeedVia?: true;
   /**
    * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
-   * `ownKey`: most members refuse our gossip key.
+   * `ownKey`: most members refuse our gossip key. `disabled`: the agent's configuration turns this route off.
    */
-  readonly cause?: "absent" | "rpc" | "ownKey";
+  readonly cause?: "absent" | "rpc" | "ownKey" | "disabled";
+  /** Set with the cause `rpc`. */
+  readonly fault?: PathFault;
   /** What a TLS connection lacked, so that the editor can ask for just that. */
   readonly needs?: "https" | "ca" | "serverName" | "clientCertificate";
   /** The names in the agent's certificate, if the user's own CA has signed it and only its name was unexpected. */

@@ -1,7 +1,7 @@
 /** Why writes fail although a leader is named: requests don't reach it, it commits nothing, or it keeps changing. */
 import { portIn } from "../../base/hostPort.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
+import type { PathFault, RaftAnswer } from "../../view/servers.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import { rpcPort } from "./down.ts";
@@ -74,16 +74,23 @@ function toOthers(tally: Tally, home: Servers, first: Path, all: readonly Path[]
   };
 }
 
+const WHY_BROKEN: Readonly<Record<PathFault, (port: string) => Message>> = {
+  network: (port) => msg`TCP port ${port} is blocked, or servers are down or overloaded`,
+  tls: () => msg`a certificate is rejected, or their TLS settings differ`,
+  unstated: (port) => msg`TCP port ${port} is blocked, servers are down, or a certificate is rejected`,
+};
+
 function between(tally: Tally, { servers, answer }: Path, who: Message, others: Message) {
   // A LAN pool doesn't list another datacenter's servers, which usually have the port of its own.
   const listedServers = [servers, ...allServers(tally.pool)].find(({ running }) => running.length > 0);
   const port = portIn(answer.leader ?? "") ?? rpcPort(tally, listedServers ?? servers);
-  const reason = answer.proof?.reason ?? "";
+  const { reason = "", fault = "network" } = answer.proof ?? {};
   return {
     who,
     others,
     port,
-    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: TCP port ${String(port)} is blocked, or servers are down or overloaded. ${reason}`,
+    fault,
+    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: ${WHY_BROKEN[fault](String(port))}. ${reason}`,
     evidence: [reason],
     toBeCertain: msg`Ask another agent: if it fails too, the trouble is at the far end.`,
   };

@@ -156,8 +156,16 @@ export const HEALTH_STEPS = {
     ),
     KEEP_SERVERS,
   ],
-  checkRpcPath: ({ who = "", others = "", port = 0 }) => [
-    say(msg`Check TCP port ${port} from ${who} to ${others}, then whether the servers run, and their load.`),
+  checkRpcPath: ({ who = "", others = "", port = 0, fault }) => [
+    say(
+      fault === "unstated"
+        ? msg`Check TCP port ${port} from ${who} to ${others}. The servers' logs have the first error.`
+        : msg`Check TCP port ${port} from ${who} to ${others}, then whether the servers run, and their load.`,
+    ),
+    KEEP_SERVERS,
+  ],
+  checkRpcCertificates: ({ who = "", others = "" }) => [
+    say(msg`On ${who} and ${others}, check each certificate's CA, names, and expiry date.`),
     KEEP_SERVERS,
   ],
   freeFollowers: ({ who = "", port = 0 }) => [

@@ -147,7 +147,7 @@ export function inherit(tracking: Tracking, incidents: readonly Incident[]): Tra
   return { ...tracking, open: [...tracking.open, ...inherited] };
 }
 
-/** Every error does, any merge that is at least likely, and a source that doesn't answer. */
+/** Every error does, any merge that is at least likely, and a source or another datacenter that doesn't answer. */
 export function opensIncident(
   { kind, subkind, status, check, finding }: Problem,
   rowsRead: readonly Check[] = [],
@@ -157,6 +157,7 @@ export function opensIncident(
       kind === "silent" ||
       kind === "unheard" ||
       subkind === "unreached" ||
+      (subkind === "requestFailed" && check === "wan") ||
       (kind !== "waiting" && rowsRead.includes(check))
     );
   return status === "error" || (kind === "merge" && finding?.certainty !== "possible");

@@ -3,6 +3,7 @@
 import { portIn } from "../../../base/hostPort.ts";
 import { joinMessages, listed, msg, term, type Message } from "../../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
+import type { PathFault } from "../../../view/servers.ts";
 import type { PoolProblem } from "../../../view/view.ts";
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
 
@@ -143,6 +144,9 @@ export function httpRefusal(
     );
   }
 
+  if (/Coordinate support disabled|must be enabled (?:in order )?to use this endpoint/.test(text))
+    return { ...problem("refused", msg`${url} has ${path} turned off.`, ""), cause: "disabled" };
+
   if (status === 403 && /ACL not found/i.test(text)) {
     return problem("forbidden", msg`${url} does not know the token (ACL not found).`, NEW_TOKEN);
   }
@@ -161,11 +165,15 @@ export function httpRefusal(
   if (status === 429) {
     return problem("stalled", msg`${url} gets too many requests to answer ${path} (429).`, FEWER_REQUESTS);
   }
+
+  // The reason comes last, after a prefix for each agent that passed the request on.
+  const rpcError = body.trim().slice(0, 400);
+  if (status === 500 && RPC_FAILURE.test(rpcError)) {
+    const message = msg`${url} could not answer ${path} (${status}: ${rpcError}).`;
+    return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc", fault: faultIn(rpcError) };
+  }
   if (status >= 500) {
     const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
-    if (status === 500 && RPC_FAILURE.test(text))
-      return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc" };
-
     // Stays English: these are the agent's words.
     const isAbsent = status === 501 || text.includes("raft_protocol set to 3");
     return {
@@ -180,7 +188,12 @@ export function httpRefusal(
 
 /** A server's own errors, such as "No cluster leader", begin with "rpc error" too. A proxy's never do. */
 const RPC_FAILURE =
-  /^rpc error.*(?:(?:dial|read|write) tcp|i\/o (?:timeout|deadline)|EOF|session shutdown|(?:keepalive|write) timeout|didn't get connection)|Remote DC has no server currently reachable/;
+  /^rpc error.*(?:failed to get conn|tls: |(?:dial|read|write) tcp|i\/o (?:timeout|deadline)|EOF|session shutdown|(?:keepalive|write) timeout|didn't get connection)|Remote DC has no server currently reachable/;
+
+function faultIn(rpcError: string): PathFault {
+  if (/\b(?:x509|tls): /.test(rpcError)) return "tls";
+  return /no server currently reachable|didn't get connection/.test(rpcError) ? "unstated" : "network";
+}
 
 /** A fact that wasn't read is refused, absent, or failed. Only the last says that something may be wrong. */
 export function isFailure(why: PoolProblem): boolean {

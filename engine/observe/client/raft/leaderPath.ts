@@ -50,19 +50,32 @@ export class LeaderPath {
     };
   }
 
-  private miss(now: Instant, { kind, message }: PoolProblem, leader: string | undefined): void {
+  private miss(now: Instant, problem: PoolProblem, leader: string | undefined): void {
     const misses = (this.misses ??= { since: now, timeouts: 0, isLeaderNamed: false });
-    misses.timeouts += Number(kind === "timeout");
+    misses.timeouts += Number(problem.kind === "timeout");
     misses.isLeaderNamed = leader !== undefined;
 
     const isBroken = misses.timeouts >= 2 || now - misses.since >= LASTING_MS;
-    const reason =
-      kind === "timeout" ? msg`The agent answers for itself, but what it passes on times out.` : message;
     this.proof = {
       outcome: isBroken ? "broken" : "failed",
-      reason,
+      ...this.reasonFor(problem),
       ...(isBroken && misses.since > -Infinity && { since: misses.since }),
     };
+  }
+
+  /** After a few minutes, Consul only says that no server is reachable. What it said before still explains that. */
+  private reasonFor({
+    kind,
+    message,
+    fault = "network",
+  }: PoolProblem): Pick<LeaderProof, "reason" | "fault"> {
+    const last = this.proof;
+    if (fault === "unstated" && last?.fault !== undefined)
+      return { reason: last.reason ?? message, fault: last.fault };
+
+    const reason =
+      kind === "timeout" ? msg`The agent answers for itself, but what it passes on times out.` : message;
+    return { reason, fault };
   }
 
   private conclude(proof: LeaderProof | undefined): void {
