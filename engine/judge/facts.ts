@@ -7,6 +7,7 @@ import type { Hints } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
 import { leadershipOf, namesIn, ownServers, type Seen } from "../view/seen.ts";
 import { isLeaderRead, type Leadership } from "../view/servers.ts";
+import { arePeeringsRead, peeringFacts } from "./peerings.ts";
 import { leaderStatus } from "./severity.ts";
 
 export interface Facts {
@@ -132,7 +133,8 @@ function isOnlyNamed({ proof }: Leadership): boolean {
 }
 
 function wan(seen: Seen, how: Hints): Facts {
-  const { status, facts } = wanServers(seen, how);
+  const { status, facts: ofServers } = wanServers(seen, how);
+  const facts = clauses(ofServers, peeringFacts(seen));
   const { all = 0, passing = 0, failing = 0 } = seen.links ?? {};
 
   if (passing + failing === 0) {
@@ -177,7 +179,10 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
       facts: msg`${listed(acceptedDatacenters)} can't be reached, which you have accepted`,
     };
   if (remote.length === 0 && clusters.length <= 1)
-    return { status: "ok", facts: msg`no other datacenter; peerings aren't checked` };
+    return {
+      status: "ok",
+      facts: clauses(msg`no other datacenter`, arePeeringsRead(seen) ? "" : msg`peerings aren't checked`),
+    };
 
   const facts = remote.length > 0 ? others.facts : msg`${listed(clusters)} are federated`;
   // A server that is down here is missing from the WAN pool too.

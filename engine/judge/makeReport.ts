@@ -26,6 +26,7 @@ import { joinStates } from "./memberStates.ts";
 import { nextStep } from "./nextStep.ts";
 import { withoutBlame } from "./offWan.ts";
 import { withPastedHeadline } from "./pastedHeadline.ts";
+import { peeringProblems } from "./peerings.ts";
 import { NO_ANSWER } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
 import { hidesMembers, rowsOf } from "./rows.ts";
@@ -84,7 +85,10 @@ function gather(readings: Readings): Gathered {
   const { reasons, seen } = withLinks(gatherMembers(readings), links);
   const home = (cluster === undefined ? seen : seenIn(cluster.own)).clusters;
 
-  const current = withServers({ reasons: [...reasons, ...gaps], seen: { ...seen, home } }, home);
+  const current = withServers(
+    { reasons: [...reasons, ...gaps, ...peeringProblems(seen)], seen: { ...seen, home } },
+    home,
+  );
   return pings === undefined ? current : withEarlierPings(current, pings);
 }
 

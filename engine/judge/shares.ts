@@ -28,6 +28,8 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
 
   const isWan = view.info.poolType === "wan";
   if (kind === "offWan" || finding?.kind === "wanUnreachable") return isWan;
+  if (reason.subkind === "peering")
+    return seenIn(view).servers.some(({ peerings }) => peerings !== undefined);
 
   // A pool has what an API says about the leaders of all datacenters, and a LAN pool all about its own.
   const { clusters, servers } = seenIn(view);

@@ -46,6 +46,19 @@ export interface RaftAnswer {
   readonly autopilot?: { readonly mayFail?: number | undefined; readonly failure?: Message } | undefined;
   /** How many elections followed each other closely, if a rolling restart can't explain them. */
   readonly elections?: number | undefined;
+  /** Absent if they weren't read. */
+  readonly peerings?: readonly Peering[] | undefined;
+  /** The ID of Consul's service mesh. It is stored in Raft, and federated datacenters share it. */
+  readonly clusterId?: string | undefined;
+}
+
+/** `pending`: its token hasn't been used yet. `ended`: one side has deleted it. */
+export const PEERING_STATES = ["active", "failing", "connecting", "pending", "ended"] as const;
+
+/** A connection to another Consul cluster over gRPC, without gossip. */
+export interface Peering {
+  readonly name: string;
+  readonly state: (typeof PEERING_STATES)[number];
 }
 
 /** `unchecked`: refused or absent. `broken`: it keeps failing on the way from the agent to the leader. */
@@ -112,6 +125,8 @@ export interface ServerSummary {
   readonly isAutopilotRead?: boolean;
   /** Why the request to the leader failed, or else that to Autopilot. */
   readonly failure?: string;
+  /** Absent if they weren't read. */
+  readonly peerings?: readonly Peering[];
 }
 
 export const UNREADY_REASONS = ["leaving", "noVote", "behind"] as const;

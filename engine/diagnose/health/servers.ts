@@ -71,6 +71,7 @@ export function summaryOf(servers: Servers): ServerSummary {
   const { cluster, size, running, gone, down, tolerance, raft } = servers;
   const [server] = whyNoLeader(servers) === "portBlocked" ? running : [];
   const unready = unreadyServers(running, servers.expected, raft);
+  const peerings = servers.attempts.find((answer) => answer.peerings)?.peerings;
 
   return {
     cluster,
@@ -89,6 +90,7 @@ export function summaryOf(servers: Servers): ServerSummary {
       raft?.notFollowing.length === 0 &&
       raft.unheard.every((server) => healthOf(server, raft.answers).includes(true)),
     ...(unready.length > 0 && { unready }),
+    ...(peerings && { peerings }),
     ...proofOf(servers),
   };
 }

@@ -194,13 +194,15 @@ function brokenAgent(cause: unknown): Result<never, PoolProblem> {
 
 /** A refused request isn't repeated for this long, because each refusal leaves an error in the agent's log. */
 const AGAIN_MS = 60_000;
+/** The same for a route that is turned off. It takes a restart to turn it on. */
+const DISABLED_MS = 3_600_000;
 
 export class FailedRequests {
   private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
 
   /**
-   * Sends the request, unless `what` was refused within the last minute. In that case it returns the same
-   * problem.
+   * Sends the request, unless `what` was refused within the last minute, or is turned off. In that case it returns the
+   * same problem.
    */
   async ask<T>(
     what: string,
@@ -211,6 +213,8 @@ export class FailedRequests {
     if (failed !== undefined && now < failed.at) return fail(failed.problem);
     const answer = await ask();
     if (answer.ok) this.failedUntil.delete(what);
+    else if (answer.error.cause === "disabled")
+      this.failedUntil.set(what, { at: now + DISABLED_MS, problem: answer.error });
     else if (isRefusal(answer.error))
       this.failedUntil.set(what, { at: now + AGAIN_MS, problem: answer.error });
     return answer;

@@ -1,5 +1,5 @@
 /**
- * One round of requests to a Consul agent: its member list, whether that list is complete, and Raft's peers.
+ * One round of requests to a Consul agent: its member list, whether that list is complete, Raft's peers, and the mesh.
  */
 import { groupBy } from "../../base/collections.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -24,6 +24,7 @@ import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolProblem, PoolType, RaftPeer } from "../../view/view.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
+import { MeshReader } from "./meshReader.ts";
 import type { OtherServers } from "./otherServers.ts";
 import { RaftReader } from "./raftReader.ts";
 
@@ -35,6 +36,7 @@ const METRICS_EVERY_MS = 10_000;
 export class ConsulAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
   private readonly raft: RaftReader;
+  private readonly mesh: MeshReader;
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
@@ -49,6 +51,7 @@ export class ConsulAgent implements ApiAgent {
     private readonly scope?: OtherServers | "listOnly",
   ) {
     this.raft = new RaftReader(http, this.failed, "consul", scope === "listOnly" ? undefined : scope);
+    this.mesh = new MeshReader(http, this.failed);
   }
 
   get reporter(): string {
@@ -63,10 +66,8 @@ export class ConsulAgent implements ApiAgent {
     const { status, list: first } = await this.raft.begin(now, () => this.list());
     if (!first.ok) return this.raft.readWithoutList(now, status, first.error);
 
-    const [self, coordinates] = await Promise.all([
-      this.failed.ask("self", now, () => this.http.self()),
-      this.coordinates(now),
-    ]);
+    const self = await this.failed.ask("self", now, () => this.http.self());
+    const coordinates = self.ok && self.value.disabled.coordinates ? [] : await this.coordinates(now);
     const counted = this.counted(self);
     // A member may have joined between the two requests, in which case a second list includes it.
     const list = first.value.members.length < (counted ?? 0) ? await this.list() : first;
@@ -77,10 +78,14 @@ export class ConsulAgent implements ApiAgent {
     const federated = () => this.otherDatacenters(now, self, members);
     const lost = () => this.lostDatacenters(now);
     const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
+    this.mesh.learn(self.ok ? self.value : undefined, members);
     const raft =
       this.scope === "listOnly"
         ? { problems: [] }
-        : await this.raft.read({ now, status, members, ownPeers, federated, lost });
+        : await this.mesh.addTo(
+            await this.raft.read({ now, status, members, ownPeers, federated, lost }),
+            now,
+          );
 
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
@@ -110,7 +115,10 @@ export class ConsulAgent implements ApiAgent {
 
     const self = this.lastRound?.self;
     this.lastRound = { at: now, self };
-    return [{ reporter: this.http.url, self, ...raft }, ...(raft.otherReports ?? [])];
+    return [
+      { reporter: this.http.url, self, ...(await this.mesh.addTo(raft, now)) },
+      ...(raft.otherReports ?? []),
+    ];
   }
 
   /** The agent updates its metrics every ten seconds; until then we return the last answer. */

@@ -31,11 +31,13 @@ import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
 import { httpRefusal, isFailure, notConsul } from "../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../observe/client/connection/keyringJson.ts";
+import { readClusterId, readPeerings } from "../../observe/client/raft/meshJson.ts";
 import { isWellFormed, type RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
+import type { Peering } from "../../view/servers.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
 import { wallMs } from "../clock.ts";
 import { readAgain, secretFiles } from "../files/secretFiles.ts";
@@ -265,6 +267,16 @@ export class ConsulHttp {
   /** What the leader knows of each server. */
   autopilot(): Promise<Result<ClusterHealth, PoolProblem>> {
     return this.read(this.inRegion(`${HEALTH_PATH}?`), readClusterHealth, ASIDE_TIMEOUT_MS);
+  }
+
+  /** All peerings, or the one with this name. Only the leader answers. */
+  peerings(name?: string): Promise<Result<readonly Peering[], PoolProblem>> {
+    const path = name === undefined ? "/v1/peerings?" : `/v1/peering/${name}?`;
+    return this.read(this.inPartition(path), readPeerings, ASIDE_TIMEOUT_MS);
+  }
+
+  clusterId(): Promise<Result<string, PoolProblem>> {
+    return this.read("/v1/connect/ca/roots?stale", readClusterId, ASIDE_TIMEOUT_MS);
   }
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {

@@ -3,7 +3,7 @@
  * are untrusted input, so every line is validated, and the types are derived from the schemas.
  */
 import * as v from "valibot";
-import { PROOF_OUTCOMES, UNREADY_REASONS } from "../../view/servers.ts";
+import { PEERING_STATES, PROOF_OUTCOMES, UNREADY_REASONS } from "../../view/servers.ts";
 import { POOL_KINDS } from "../../base/products.ts";
 import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
 import { MEMBER_STATES } from "../../view/view.ts";
@@ -145,6 +145,7 @@ const serverSummary = v.object({
   proof: v.exactOptional(v.picklist(PROOF_OUTCOMES)),
   isAutopilotRead: v.exactOptional(v.boolean()),
   failure: v.exactOptional(text),
+  peerings: v.exactOptional(v.array(v.object({ name: text, state: v.picklist(PEERING_STATES) }))),
 });
 
 const lists = {

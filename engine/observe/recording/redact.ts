@@ -137,7 +137,15 @@ export class Redactor {
     };
   }
 
-  private servers({ cluster, leader, gone, unready, failure, ...counts }: ServerSummary): ServerSummary {
+  private servers({
+    cluster,
+    leader,
+    gone,
+    unready,
+    failure,
+    peerings,
+    ...counts
+  }: ServerSummary): ServerSummary {
     return {
       ...counts,
       cluster: this.datacenter(cluster),
@@ -145,6 +153,9 @@ export class Redactor {
       ...(gone && { gone: gone.map(this.member) }),
       ...(unready && { unready: unready.map(({ name, why }) => ({ name: this.member(name), why })) }),
       ...(failure !== undefined && { failure: "" }),
+      ...(peerings && {
+        peerings: peerings.map(({ name, state }) => ({ name: this.datacenter(name), state })),
+      }),
     };
   }
 

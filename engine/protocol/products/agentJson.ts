@@ -32,6 +32,8 @@ export interface ConsulSelf {
   readonly wan: SerfStats | undefined;
   /** Raft's configuration as Go prints it; "" on a client. */
   readonly printedPeers: string;
+  /** What its configuration turns off. Only a server's says so for Connect and peering. */
+  readonly disabled: Readonly<Record<"coordinates" | "connect" | "peering", boolean>>;
 }
 
 /** Serf's own count of one pool. */
@@ -112,6 +114,8 @@ export function readSelf(text: string): Result<ConsulSelf, string> {
   const nodeName = asText(field(config, "NodeName"));
   if (nodeName === undefined) return fail(t`the body does not describe an agent of Consul`);
   const stats = asRecord(field(self, "Stats"));
+  const settings = asRecord(field(self, "DebugConfig"));
+  const isServer = field(config, "Server") === true;
   return ok({
     nodeName,
     datacenter: asText(field(config, "Datacenter")) ?? "",
@@ -119,6 +123,11 @@ export function readSelf(text: string): Result<ConsulSelf, string> {
     lan: readStats(asRecord(field(stats, "serf_lan"))),
     wan: readStats(asRecord(field(stats, "serf_wan"))),
     printedPeers: asText(field(asRecord(field(stats, "raft")), "latest_configuration")) ?? "",
+    disabled: {
+      coordinates: field(settings, "DisableCoordinates") === true,
+      connect: isServer && field(settings, "ConnectEnabled") === false,
+      peering: isServer && field(settings, "PeeringEnabled") === false,
+    },
   });
 }
 

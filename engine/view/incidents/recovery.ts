@@ -26,6 +26,7 @@ export const FACTS = [
   "leader",
   "followers",
   "requests",
+  "peerings",
 ] as const;
 type Fact = (typeof FACTS)[number];
 
@@ -44,10 +45,11 @@ const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
 
 /** What must be read again to end the problem: all that bears on it, and is being read while it shows. */
 export function readingsBehind(
-  { finding, check, subject, status, live }: Problem,
+  { finding, subkind, check, subject, status, live }: Problem,
   { seen }: Report,
 ): Reading[] {
   if (status === "unchecked" && subject.kind === "source") return [];
+  if (subkind === "peering") return [["peerings", ""]];
 
   const facts = [...NEEDED[kindRow(finding?.kind ?? "")?.check ?? check], live?.view.info.poolType];
   const places = placesOf(subject);
@@ -107,6 +109,7 @@ function readingsIn(seen: Seen): Reading[] {
     wan: lists.some(({ poolType }) => poolType === "wan"),
     links: links !== undefined && links.passing + links.failing > 0,
     rings: rings === "read",
+    peerings: servers.some(({ peerings }) => peerings !== undefined),
   };
   return [
     ...readAt("", ofAll),

@@ -31,8 +31,9 @@ const WAVE_NAMES_MAX = 5_000;
 const CUTS = ["wanUnreachable", "forwardingFails", "offWan", "split"];
 
 export function symptomOf(problem: Problem): Symptom {
-  const { subject } = problem;
-  const kind = problem.subkind === "leftovers" ? "leftovers" : (problem.finding?.kind ?? problem.kind);
+  const { subject, subkind } = problem;
+  const kind =
+    subkind === "leftovers" || subkind === "peering" ? subkind : (problem.finding?.kind ?? problem.kind);
   const names = problem.names
     .slice(0, isWaveKind(kind) ? WAVE_NAMES_MAX : NAMES_MAX)
     .map((name) => withoutDatacenter(name, placesOf(subject)));
@@ -125,6 +126,7 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   const isOfMembers = ({ topic }: Symptom): boolean => topic === "servers" || topic === "members";
   if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
   if ((known.kind === "leftovers") !== (next.kind === "leftovers")) return false;
+  if (known.kind === "peering" || next.kind === "peering") return isSame(known, next);
   if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
   if (known.topic === "merge") return isOneMerge(known, next);
 

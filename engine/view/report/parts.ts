@@ -54,6 +54,8 @@ export type Subkind =
   | "disagreement"
   /** Failed clients that are no news: we didn't see them fail lately, and they belong to no open wave. */
   | "leftovers"
+  /** A peering of Consul isn't connected. The far end of its link is the peering's name, and no datacenter. */
+  | "peering"
   /** A source is being asked for the first time. */
   | "awaited"
   /** A source was asked, and has never answered. */

@@ -5,7 +5,7 @@ import { isMerge, type FindingKind } from "../../../view/findingKinds.ts";
 import type { Incident } from "../../../view/incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
 import { fromPublicKind } from "../../../view/publicNames.ts";
-import type { ProblemKind } from "../../../view/report/parts.ts";
+import type { ProblemKind, Subkind } from "../../../view/report/parts.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
@@ -97,9 +97,10 @@ export function labelsOf(pool: string, { id, kind }: NamedFinding): Alarm["label
 }
 
 /** The released kinds of finding that stand for the problems without one. */
-const STAND_INS: Readonly<Partial<Record<ProblemKind, FindingKind>>> = {
+const STAND_INS: Readonly<Partial<Record<ProblemKind | Subkind, FindingKind>>> = {
   election: "noLeader",
   offWan: "wanUnreachable",
+  peering: "wanUnreachable",
   failed: "clientsDown",
 };
 
@@ -108,7 +109,8 @@ export function alarmFinding(problem: Problem, report: Report, sinceMs: number):
   const { live, status, subject, names } = problem;
   if (live !== undefined) return namedFinding(live.view, live.finding);
 
-  const kind = status === "unchecked" ? "silent" : (STAND_INS[problem.kind] ?? problem.kind);
+  const standIn = (problem.subkind && STAND_INS[problem.subkind]) ?? STAND_INS[problem.kind];
+  const kind = status === "unchecked" ? "silent" : (standIn ?? problem.kind);
   return {
     id: kind === "silent" ? kind : [kind, ...placesOf(subject)].join("/"),
     kind,

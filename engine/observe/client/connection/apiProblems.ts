@@ -303,6 +303,10 @@ export function datacentersUnknown({ message, advice }: PoolProblem): PoolProble
   return problem("partial", msg`The list of datacenters wasn't read: ${message}`, advice);
 }
 
+export function peeringsUnknown({ message, advice }: PoolProblem): PoolProblem {
+  return problem("partial", msg`The peerings weren't read: ${message}`, advice);
+}
+
 /** Leader and peers were read, but not Raft's configuration. `leader` is "" if there is none. */
 export function votersUnknown({ kind, message, advice }: PoolProblem, leader: string): PoolProblem {
   const unknown = msg`The IDs and votes of Raft's peers are unknown: ${message}`;

@@ -42,6 +42,8 @@ const SILENT_PINGS_MAX = 4;
 const LOST_PINGS_MAX = 20;
 /** While UDP is blocked, pings are this much rarer. They go on, to notice when it passes again. */
 const BLOCKED_SLOWDOWN = 10;
+/** In a WAN pool that has never answered a ping, the pauses double up to this. */
+const WAN_PAUSE_MS_MAX = 3_600_000;
 /** How many of the latest requests are remembered, to recognize late answers. */
 const ASKED_LATELY_MAX = 256;
 
@@ -53,6 +55,7 @@ export class GuestPings {
   private nextAt: Instant = 0;
   private silentPings = 0;
   private hasUdpWorked = false;
+  private hasEverAnswered = false;
 
   constructor(
     private readonly context: GuestContext,
@@ -70,11 +73,10 @@ export class GuestPings {
     if (now < this.nextAt) return;
 
     // Members of a ring gossip over TCP, and a tunnel carries nothing else.
-    const { options, poolProblems, reach, rounds, transport } = this.context;
+    const { reach, rounds, transport } = this.context;
     if (transport.isRing || !reach.mayPing) return this.stop();
 
-    const slowdown = poolProblems.isUdpBlocked ? BLOCKED_SLOWDOWN : 1;
-    this.nextAt = now + options.budget.pingIntervalMs * slowdown;
+    this.nextAt = now + this.pauseMs();
     if (this.context.reads.isKeyOutdated) return;
 
     const linkPing = this.context.links?.next(now, out);
@@ -87,6 +89,17 @@ export class GuestPings {
     const seqNo = this.nextSeqNo();
     this.open.set(seqNo, { target, sentAt: now });
     transport.send({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
+  }
+
+  private pauseMs(): number {
+    const { options, poolProblems } = this.context;
+    if (!poolProblems.isUdpBlocked) return options.budget.pingIntervalMs;
+
+    const slowMs = options.budget.pingIntervalMs * BLOCKED_SLOWDOWN;
+    if (options.isWan !== true || this.hasEverAnswered) return slowMs;
+
+    // A server behind mesh gateways logs an error for each ping, and no tag tells it from one with a closed port.
+    return Math.min(WAN_PAUSE_MS_MAX, slowMs * 2 ** (this.silentPings - SILENT_PINGS_MAX));
   }
 
   private sendOnLink(now: Instant, ping: LinkPing, out: Outbox<PingEvent>): void {
@@ -210,7 +223,9 @@ export class GuestPings {
     if (!this.hasUdpWorked && this.silentPings > 0) reads.hint(now);
     this.silentPings = 0;
     this.hasUdpWorked = true;
+    this.hasEverAnswered = true;
     poolProblems.udpPasses(out);
+    this.nextAt = earliest(this.nextAt, now + this.pauseMs());
 
     reads.pinged(now, target.endpoint, true);
     this.context.links?.servers.pinged(target.name, true);

@@ -16,7 +16,7 @@ import { Elections } from "./elections.ts";
 /** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
 export interface RaftReport extends Pick<
   RaftAnswer,
-  "health" | "apiHost" | "forwardedTo" | "isOfSeveral" | "proof" | "autopilot"
+  "health" | "apiHost" | "forwardedTo" | "isOfSeveral" | "proof" | "autopilot" | "peerings" | "clusterId"
 > {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
@@ -66,6 +66,8 @@ export class RaftAnswers {
         leader: status && leaderIn(status),
         health,
         autopilot: report.autopilot,
+        peerings: report.peerings,
+        clusterId: report.clusterId,
         elections: this.countElections(nowMs, report),
         hasOnlyAddresses: raft === undefined,
       };

@@ -1,0 +1,49 @@
+/** Reads what Consul's API says about its service mesh. Source: consul api/peering.go, api/connect_ca.go. */
+import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
+import { t } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import type { Peering } from "../../../view/servers.ts";
+
+/** `/v1/peerings`, or `/v1/peering/NAME`. */
+export function readPeerings(text: string): Result<readonly Peering[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+
+  const peerings = (asList(json.value ?? []) ?? [json.value]).map(asRecord).map((peering) => {
+    const remote = asText(field(asRecord(field(peering, "Remote")), "Datacenter")) ?? "";
+    return {
+      name: asText(field(peering, "Name")) ?? "",
+      state: stateOf(asText(field(peering, "State")) ?? "", remote !== ""),
+    };
+  });
+  // Consul allows only such names, so they are safe in a path and in a command.
+  return peerings.every(({ name }) => /^\w[\w-]{0,63}$/.test(name))
+    ? ok(peerings)
+    : fail(t`the body is no list of peerings`);
+}
+
+function stateOf(state: string, isRemoteKnown: boolean): Peering["state"] {
+  switch (state) {
+    case "ACTIVE":
+      return "active";
+    case "FAILING":
+      return "failing";
+    // Only the leader's memory has failures. A new leader calls a lost peer pending, as if it had never connected.
+    case "PENDING":
+      return isRemoteKnown ? "failing" : "pending";
+    case "DELETING":
+    case "TERMINATED":
+      return "ended";
+    default:
+      return "connecting";
+  }
+}
+
+/** `/v1/connect/ca/roots`: the UUID in the trust domain. */
+export function readClusterId(text: string): Result<string, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+
+  const [id] = /^[\da-f-]{36}/.exec(asText(field(asRecord(json.value), "TrustDomain")) ?? "") ?? [];
+  return id === undefined ? fail(t`the body has no trust domain`) : ok(id);
+}
