@@ -44,3 +44,8 @@ export function wildcardPattern(word: string): RegExp {
   const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
   return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
 }
+
+/** The URLs in one variable, with blanks or commas between them. A URL may have commas of its own. */
+export function splitUrls(text: string): string[] {
+  return text.trim().split(/[\s,]+(?=https?:\/\/)/i);
+}

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { unescape } from "node:querystring";
 import { hideValues } from "../base/hideSecrets.ts";
+import { splitUrls } from "../base/shell.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
 
 const SECRET_VARIABLES = ["CONSUL_HTTP_TOKEN", "NOMAD_TOKEN", "SERF_RPC_AUTH"];
@@ -49,7 +50,7 @@ export async function guardSecrets<T>(words: readonly string[], run: () => Promi
 /** Each `name:password`, as it was written. A word with spaces is a log line, not an address. */
 function loginsIn(words: readonly string[]): string[] {
   const urls = Object.entries(process.env).flatMap(([name, url = ""]) =>
-    URL_VARIABLE.test(name) ? url : [],
+    URL_VARIABLE.test(name) ? splitUrls(url) : [],
   );
   const addresses = [...words, ...urls].filter((word) => /^\S*(?::\/\/|$)/.test(word));
   return [

@@ -129,11 +129,11 @@ async function alarms(report: Report): Promise<Outputs["alarms"]> {
     const sent: Alarm[] = [];
     const send = (alarm: Alarm) => Promise.resolve(ok(void sent.push(alarm)));
     const pager = new Pager(
-      { ends: "posted", wantsTrouble, send },
+      { name: "", ends: "posted", wantsTrouble, send },
       () => undefined,
       () => 0,
     );
-    for (const event of events) pager.handle(event, report, "pool");
+    for (const event of events) pager.handle(event, report, { pool: "pool", label: "", marks: [], atMs: 0 });
     await pager.flush();
     return sent;
   };

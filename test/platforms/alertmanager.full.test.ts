@@ -1,6 +1,6 @@
 /** A real Alertmanager gets the alarm for two Serf pools that merge, although it was down at that moment. */
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { alarmReceiver } from "../../engine/cli/commands/observe/alarmReceiver.ts";
+import { alarmReceivers } from "../../engine/cli/commands/observe/alarmReceiver.ts";
 import type { NamedFinding } from "../../engine/cli/poolOutput.ts";
 import { printed, User } from "../promises/user.ts";
 import {
@@ -67,7 +67,7 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
   });
 
   it("keeps one alert for repeats, and resolves it at its end", async () => {
-    const receiver = alarmReceiver({ webhook: URL, webhookFormat: "alertmanager" });
+    const receivers = alarmReceivers({ webhook: [URL], webhookFormat: ["alertmanager"] });
     const startsAtMs = Date.now();
     const send = async (certainty: string, endsAtMs: number): Promise<void> => {
       const alarm = {
@@ -78,7 +78,7 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
         startsAtMs,
         endsAtMs,
       };
-      expect(receiver?.ok === true && (await receiver.value.send(alarm))).toMatchObject({ ok: true });
+      expect(receivers.ok && (await receivers.value[0]?.send(alarm))).toMatchObject({ ok: true });
     };
     for (const certainty of ["likely", "certain"]) await send(certainty, Date.now() + 86_400_000);
     expect(await firing('pool="ends"')).toMatchObject([{ annotations: { certainty: "certain" } }]);

@@ -74,6 +74,23 @@ describe.skipIf(isMissing("promtool"))("a row that fails", () => {
     },
   );
 
+  it("pages once in each of several clusters that only a label of the target tells apart", () => {
+    const inNamespace = (namespace: string, input: object[]): object[] =>
+      JSON.parse(
+        JSON.stringify(input).replaceAll("{instance", `{namespace='${namespace}',instance`),
+      ) as object[];
+    const input = [
+      ...Object.entries(KINDS).map(([kind, { check }]) =>
+        inNamespace(kind, [found(kind), ...failing(check)]),
+      ),
+      ...CHECKS.map((check) => inNamespace(`only-${check}`, failing(check))),
+    ];
+    expectFired(input, PAGES, "namespace", [
+      ...Object.keys(KINDS),
+      ...CHECKS.map((check) => `only-${check}`),
+    ]);
+  });
+
   it.each([
     { when: "it has no finding", input: [failing("leader")], pages: ["GossipCheckFails"] },
     { when: "it is good after two minutes", input: [failing("leader", { values: "1x4 0x25" })], pages: [] },

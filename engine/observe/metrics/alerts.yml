@@ -1,11 +1,13 @@
 # Alerts on the metrics of `lanekeeper observe … --metrics`, for Prometheus and compatible tools. Adjust the thresholds.
 # Whether `observe` itself still runs is for your own alert on `up`.
+# Alerts keep the labels of your targets, such as `namespace`. To keep clusters apart, the rules name only Lanekeeper's own
+# labels, with `without` and `ignoring`.
 # Tested: promtool fires these rules on made-up series, and Prometheus 2.42 ran them on a secured Consul federation.
 groups:
   - name: lanekeeper
     rules:
       - alert: GossipPoolsMixed
-        expr: max by (pool) (lanekeeper_findings{kind=~"[PRWMHB]", certainty=~"certain|likely"}) > 0
+        expr: max without (kind, certainty) (lanekeeper_findings{kind=~"[PRWMHB]", certainty=~"certain|likely"}) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.pool }} is mixed with another gossip pool."
@@ -14,7 +16,9 @@ groups:
             count. Stop deployments that write join addresses, and don't force-leave any member yet. `lanekeeper observe` names the members, the
             evidence and the first safe step; `lanekeeper unmix plan` the whole way.
       - alert: GossipPoolsPerhapsMixed
-        expr: lanekeeper_mixed == 1 unless on (pool) ALERTS{alertname="GossipPoolsMixed", alertstate="firing"}
+        expr: >-
+          lanekeeper_mixed == 1
+          unless ignoring (alertname, alertstate, severity) ALERTS{alertname="GossipPoolsMixed", alertstate="firing"}
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -22,13 +26,13 @@ groups:
           description: The finding says what would make it certain.
       - alert: GossipPoolsMayMerge
         # No `for`: the pools may merge within a minute.
-        expr: max by (pool, kind) (lanekeeper_findings{kind=~"reusedAddress|foreignEndpoint", certainty=~"certain|likely"}) > 0
+        expr: max without (certainty) (lanekeeper_findings{kind=~"reusedAddress|foreignEndpoint", certainty=~"certain|likely"}) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.pool }} may merge with the pool of another release at any moment ({{ $labels.kind }})."
           description: Its gossip or its Service leads to a pod of that release. `lanekeeper observe --kube` names the pod and what to do.
       - alert: GossipQuorumLost
-        expr: max by (pool) (lanekeeper_findings{kind=~"quorumLost|noLeader", certainty=~"certain|likely"}) > 0
+        expr: max without (kind, certainty) (lanekeeper_findings{kind=~"quorumLost|noLeader", certainty=~"certain|likely"}) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -37,14 +41,14 @@ groups:
             Run `lanekeeper check-pool`: it names the missing servers, and says when they may start with their data. Don't
             force-leave a server or delete its data.
       - alert: GossipWritesFail
-        expr: max by (pool) (lanekeeper_findings{kind=~"leaderUnreachable|forwardingFails|commitsStalled|repeatedElections", certainty=~"certain|likely"}) > 0
+        expr: max without (kind, certainty) (lanekeeper_findings{kind=~"leaderUnreachable|forwardingFails|commitsStalled|repeatedElections", certainty=~"certain|likely"}) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "Writes through {{ $labels.pool }} probably fail, although a leader is named."
           description: The output of `lanekeeper observe` names the path or the servers. Don't force-leave a server or delete its data.
       - alert: GossipServerDown
-        expr: max by (pool) (lanekeeper_findings{kind=~"serversDown|notFollowing", certainty=~"certain|likely"}) > 0
+        expr: max without (kind, certainty) (lanekeeper_findings{kind=~"serversDown|notFollowing", certainty=~"certain|likely"}) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -52,7 +56,7 @@ groups:
           description: Don't restart another server until it is back. `lanekeeper observe` names it.
       - alert: GossipPoolSplit
         expr: >-
-          max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
+          max without (certainty) (lanekeeper_findings{certainty=~"certain|likely",
           kind=~"split|cutOff|networkDown|wanUnreachable|notJoined|viewsDiffer"}) > 0
         for: 1m
         labels: { severity: critical }
@@ -60,14 +64,14 @@ groups:
           summary: "Parts of {{ $labels.pool }} can't reach each other ({{ $labels.kind }})."
           description: Don't force-leave the failed members, which may be running. `lanekeeper observe` names them.
       - alert: GossipRingUnusable
-        expr: max by (pool) (lanekeeper_findings{kind="ringUnusable"}) > 0
+        expr: max without (kind, certainty) (lanekeeper_findings{kind="ringUnusable"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Writes to {{ $labels.pool }} fail for lack of replicas."
           description: Start the ingesters again, with their data. `lanekeeper observe --kube` names them.
       - alert: GossipRingUnhealthy
-        expr: max by (pool, kind) (lanekeeper_findings{kind=~"strayInstance|goneInstance|wrongEndpoints"}) > 0
+        expr: max without (certainty) (lanekeeper_findings{kind=~"strayInstance|goneInstance|wrongEndpoints"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -75,7 +79,7 @@ groups:
           description: The output of `lanekeeper observe` names the instance or the pod, and what to do.
       - alert: GossipMemberSick
         expr: >-
-          max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
+          max without (certainty) (lanekeeper_findings{certainty=~"certain|likely",
           kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|vanished|flapping|missingKey|unreachableAddress"}) > 0
         for: 5m
         labels: { severity: warning }
@@ -85,9 +89,11 @@ groups:
       - alert: GossipMembersFailed
         # The report says when so many have failed that it is an error. For Serf, it does so without a finding.
         expr: |
-          max by (pool, dc) (lanekeeper_problem{check="members", status="error", subject="members"}) and on (pool) (
+          max without (check, status, subject) (lanekeeper_problem{check="members", status="error", subject="members"})
+          and ignoring (dc, kind, certainty) (
             lanekeeper_findings{kind="clientsDown"}
-            or lanekeeper_up unless on (pool) (lanekeeper_check{check="servers"} or lanekeeper_findings{certainty=~"certain|likely"})
+            or lanekeeper_up unless ignoring (kind, certainty, check, status)
+              (lanekeeper_check{check="servers"} or lanekeeper_findings{certainty=~"certain|likely"})
           )
         for: 2m
         labels: { severity: critical }
@@ -121,37 +127,42 @@ groups:
       - record: lanekeeper:check:alerted
         expr: |
           lanekeeper_check{status="error"} == 1 and (
-            lanekeeper_check{check="merges"} and on (pool)
+            lanekeeper_check{check="merges"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname=~"GossipPoolsMixed|GossipPoolsMayMerge"}
-            or lanekeeper_check{check="members"} and on (pool) (
+            or lanekeeper_check{check="members"} and ignoring (alertname, alertstate, severity, kind, check, status, dc) (
               ALERTS{alertstate="firing", alertname="GossipMembersFailed"}
               or ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"notJoined|viewsDiffer"})
-            or lanekeeper_check{check="servers"} and on (pool)
+            or lanekeeper_check{check="servers"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipServerDown"}
-              and on (pool) lanekeeper_findings{kind=~"quorumLost|serversDown|notFollowing"}
-            or lanekeeper_check{check="leader"} and on (pool)
+              and ignoring (kind, certainty, check, status)
+                lanekeeper_findings{kind=~"quorumLost|serversDown|notFollowing"}
+            or lanekeeper_check{check="leader"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipWritesFail"}
-              and on (pool) lanekeeper_findings{kind=~"quorumLost|noLeader|leaderUnreachable|commitsStalled|repeatedElections"}
-            or lanekeeper_check{check="wan"} and on (pool) (
+              and ignoring (kind, certainty, check, status)
+                lanekeeper_findings{kind=~"quorumLost|noLeader|leaderUnreachable|commitsStalled|repeatedElections"}
+            or lanekeeper_check{check="wan"} and ignoring (alertname, alertstate, severity, kind, check, status) (
               ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind="wanUnreachable"}
-              or ALERTS{alertstate="firing", alertname="GossipPoolSplit"} and on (pool) lanekeeper_pool_info{plane="wan"}
+              or ALERTS{alertstate="firing", alertname="GossipPoolSplit"}
+                and ignoring (alertname, alertstate, severity, kind, plane, attach, environment, exported_environment)
+                  lanekeeper_pool_info{plane="wan"}
               or ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipWritesFail|GossipServerDown"}
-                unless on (pool) lanekeeper_check{check=~"servers|leader", status="error"} == 1)
-            or lanekeeper_check{check="rings"} and on (pool)
+                unless ignoring (alertname, alertstate, severity, kind, check, status)
+                  lanekeeper_check{check=~"servers|leader", status="error"} == 1)
+            or lanekeeper_check{check="rings"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname="GossipRingUnusable"}
-            or lanekeeper_check{check="network"} and on (pool)
+            or lanekeeper_check{check="network"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"split|cutOff|networkDown"}
           )
       - alert: GossipCheckFails
         # Every other error. The last part leaves out a pool that has found nothing itself, and only repeats the problem of
         # an alerted row, as a WAN pool does for a server.
         expr: |
-          max by (pool, check) (lanekeeper_check{status="error"} == 1)
-          unless on (pool, check) lanekeeper:check:alerted
-          unless on (pool, check) (
+          max without (status) (lanekeeper_check{status="error"} == 1)
+          unless ignoring (status) lanekeeper:check:alerted
+          unless ignoring (status, subject, dc) (
             lanekeeper_problem{status="error", dc!=""}
-            and on (instance, check, subject, dc) (lanekeeper_problem and on (pool, check, status) lanekeeper:check:alerted)
-            unless on (pool) lanekeeper_findings{certainty=~"certain|likely"}
+            and ignoring (pool) (lanekeeper_problem and ignoring (subject, dc) lanekeeper:check:alerted)
+            unless ignoring (kind, certainty, check, status, subject, dc) lanekeeper_findings{certainty=~"certain|likely"}
           )
         # Longer than any critical alert above waits.
         for: 3m

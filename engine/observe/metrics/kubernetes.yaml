@@ -56,6 +56,7 @@ spec:
             # - --webhook
             # - --webhook-format=slack
             # - --alarm-on=trouble
+            # - --cluster-name=NAME_OF_THIS_CLUSTER
             - --metrics=[$(POD_IP)]:9461
           env:
             - name: POD_IP

@@ -6,7 +6,6 @@ import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf, type Seen } from "../seen.ts";
 import { isLeaderRead, type Leadership } from "../servers.ts";
 import {
-  ANY_KIND,
   arePlacedAlike,
   isOneTrouble,
   isOutage,
@@ -79,7 +78,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (problem.subkind === "leftovers" && problem.status !== "error") return false;
 
   const other = symptomOf(problem);
-  if (isSame(symptom, other) || (symptom.kind === ANY_KIND && problem.status !== "warning")) return true;
+  if (isSame(symptom, other)) return true;
   if (problem.kind === "merge") return isOneTrouble(symptom, other);
   if (problem.status === "error" || symptom.topic === "blind") return false;
 

@@ -22,9 +22,6 @@ export interface Symptom {
   readonly harms: readonly string[];
 }
 
-/** The kind of a symptom of which nothing is known. It ends when the report has neither an error nor a gap. */
-export const ANY_KIND = "any";
-
 const NAMES_MAX = 20;
 /** A restarted watch knows a wave only by these names. */
 const WAVE_NAMES_MAX = 5_000;

@@ -18,6 +18,8 @@ export interface Alarm {
   readonly incident?: Incident;
   /** They identify an alert in Alertmanager, so they never change. */
   readonly labels: Readonly<Record<string, string>>;
+  /** Those of its `Owner`. */
+  readonly marks?: readonly string[];
   readonly startsAtMs: number;
   /** When a receiver that keeps alarms should end this one, unless it is sent again. */
   readonly endsAtMs: number;
@@ -37,21 +39,23 @@ export interface AlarmFormat {
 export const ALARM_FORMATS = {
   json: {
     ends: "untold",
-    body: ({ text, pool, finding }) =>
-      finding === undefined ? { version: 1, text, test: true } : { version: 1, text, pool, finding },
+    body: ({ text, pool, labels, finding }) =>
+      finding === undefined
+        ? { version: 1, text, test: true }
+        : { version: 1, text, pool, cluster: labels["cluster"], finding },
   },
   // Source: Alertmanager's api/v2/openapi.yaml.
   alertmanager: {
     ends: "resolved",
     path: "/api/v2/alerts",
-    body: ({ text, labels, finding, incident, startsAtMs, endsAtMs }) => [
+    body: ({ text, labels, finding, incident, marks, startsAtMs, endsAtMs }) => [
       {
         labels,
         annotations: {
           summary: text,
           certainty: finding?.certainty,
           incident: incident?.id,
-          lanekeeper: incident && storedText(incident),
+          lanekeeper: incident && storedText(incident, marks),
         },
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
@@ -85,15 +89,15 @@ export const ALARM_FORMATS = {
 } as const satisfies Readonly<Record<string, AlarmFormat>>;
 
 /** `earlierAlerts.ts` reads it back. */
-function storedText(incident: Incident): string {
-  return jsonText({ version: 1, ...incident });
+function storedText(incident: Incident, marks: Alarm["marks"]): string {
+  return jsonText({ version: 1, ...incident, marks });
 }
 
 export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;
 
-export function labelsOf(pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
+export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
   const alertname = isMerge({ kind: fromPublicKind(kind) }) ? ALERT_NAMES.merge : ALERT_NAMES.trouble;
-  return { alertname, severity: "critical", pool, finding: id };
+  return { alertname, severity: "critical", cluster, pool, finding: id };
 }
 
 /** The released kinds of finding that stand for the problems without one. */

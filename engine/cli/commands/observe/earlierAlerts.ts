@@ -1,13 +1,16 @@
 /** The watcher keeps nothing on disk. What it needs after a restart is in the annotation `lanekeeper` of its alerts. */
 import * as v from "valibot";
+import { asList } from "../../../base/foreignJson.ts";
 import { subject } from "../../../observe/recording/lineSchemas.ts";
 import type { Incident } from "../../../view/incidents/incident.ts";
 import { FACTS } from "../../../view/incidents/recovery.ts";
-import { ANY_KIND, TOPICS } from "../../../view/incidents/symptom.ts";
+import { TOPICS } from "../../../view/incidents/symptom.ts";
 import { ALERT_NAMES, type Alarm } from "./alarmFormats.ts";
+import type { Owner } from "./clusterIdentity.ts";
 
 export interface EarlierAlert extends Alarm {
   readonly incident: Incident;
+  readonly owner: Owner;
 }
 
 const texts = v.array(v.string());
@@ -30,53 +33,49 @@ const stored = v.object({
   startedAtMs: v.number(),
   pagedClients: v.optional(v.number()),
   symptoms: v.pipe(v.array(symptom), v.nonEmpty()),
+  marks: texts,
 });
 
-/** Source: Alertmanager's api/v2/openapi.yaml, gettableAlert. An alert with other labels is Prometheus's. */
+/** All labels of releases 0.1 and 0.2. An alert with labels that we never set is Prometheus's. */
+const releasedLabels = {
+  alertname: v.picklist(Object.values(ALERT_NAMES)),
+  severity: v.string(),
+  pool: v.string(),
+  finding: v.string(),
+};
+
+/** Source: Alertmanager's api/v2/openapi.yaml, gettableAlert. */
 const alert = v.object({
-  labels: v.strictObject({
-    alertname: v.picklist(Object.values(ALERT_NAMES)),
-    severity: v.string(),
-    pool: v.string(),
-    finding: v.string(),
-  }),
-  annotations: v.object({
-    summary: v.string(),
-    lanekeeper: v.optional(v.pipe(v.string(), v.parseJson(), stored)),
-  }),
+  labels: v.strictObject({ ...releasedLabels, cluster: v.string() }),
+  annotations: v.object({ summary: v.string(), lanekeeper: v.pipe(v.string(), v.parseJson(), stored) }),
   startsAt: v.pipe(v.string(), v.transform(Date.parse), v.finite()),
 });
 
-/** Lanekeeper's alerts among Alertmanager's. Those of a newer release are left alone. */
+const alertWithoutCluster = v.object({ labels: v.strictObject(releasedLabels) });
+
+/** The alerts among Alertmanager's that a watcher can take over. Those of a newer release are left alone. */
 export function parseEarlierAlerts(answer: unknown): EarlierAlert[] {
-  return (Array.isArray(answer) ? answer : []).flatMap((each) => {
+  return (asList(answer) ?? []).flatMap((each) => {
     const parsed = v.safeParse(alert, each);
     if (!parsed.success) return [];
 
     const { labels, annotations, startsAt } = parsed.output;
+    const { marks, ...incident } = annotations.lanekeeper;
     return {
       labels,
+      marks,
+      owner: { label: labels.cluster, marks },
       pool: labels.pool,
       text: annotations.summary,
       finding: undefined,
-      incident: annotations.lanekeeper ?? withoutSubject(parsed.output),
+      incident,
       startsAtMs: startsAt,
       endsAtMs: 0,
     };
   });
 }
 
-/** Release 0.1 didn't say what an alert is about. */
-function withoutSubject({ labels, startsAt }: v.InferOutput<typeof alert>): Incident {
-  const { pool, finding, alertname } = labels;
-  const topic = alertname === ALERT_NAMES.merge ? "merge" : "members";
-  const anywhere = { kind: "datacenter", name: "" } as const;
-  return {
-    id: `${pool} ${finding}`,
-    watch: pool,
-    topic,
-    label: finding,
-    startedAtMs: startsAt,
-    symptoms: [{ topic, kind: ANY_KIND, subject: anywhere, names: [], harms: [], needs: [] }],
-  };
+/** The pools that have alerts of release 0.1 or 0.2. Nothing shows whose those are, so no watcher may end them. */
+export function poolsWithOldAlerts(answer: unknown): string[] {
+  return (asList(answer) ?? []).flatMap((each) => (v.is(alertWithoutCluster, each) ? each.labels.pool : []));
 }

@@ -1,5 +1,5 @@
 /** The options of `lanekeeper observe`. */
-import { Option, type Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 import {
   acceptOption,
   federationOption,
@@ -14,7 +14,7 @@ import { ALARM_FORMATS } from "./alarmFormats.ts";
 import type { GivenOptions } from "./observe.ts";
 
 export function addCommand(program: Command): void {
-  repeatable(poolOptions(program.command("observe")), "--http", "--rpc", "--kube")
+  const command = poolOptions(program.command("observe"))
     .argument("[pool...]", `one address for each pool: ${POOL_FORMS}`)
     .description("show the members of one or more pools without joining them")
     .addOption(
@@ -48,10 +48,10 @@ export function addCommand(program: Command): void {
       "--webhook [url]",
       "send an alarm to this address when a pool has merged with another one (default: LANEKEEPER_WEBHOOK)",
     )
-    .addOption(
-      new Option("--webhook-format <format>", "kind of receiver at that address (default: json)").choices(
-        Object.keys(ALARM_FORMATS),
-      ),
+    .addOption(webhookFormatOption())
+    .option(
+      "--cluster-name <name>",
+      "name of the cluster in alarms, such as prod-eu (default: an ID read from the cluster)",
     )
     .option("--webhook-test", "send a test message to the webhook and exit (exit code 1: not accepted)")
     .option("--verbose", "also print all findings with their evidence, and the groups of members")
@@ -61,5 +61,20 @@ export function addCommand(program: Command): void {
       process.exitCode = await untilStopped((stopped) => runObserve(addresses, options, stopped), {
         ignoresClosedOutput: options.once === true,
       });
+    });
+  repeatable(command, "--http", "--rpc", "--kube", "--webhook");
+}
+
+function webhookFormatOption(): Option {
+  const formats = Object.keys(ALARM_FORMATS);
+  return new Option(
+    "--webhook-format <format>",
+    "kind of receiver, once for all addresses or once for each (default: json)",
+  )
+    .choices(formats)
+    .argParser((format: string, before: readonly string[] | undefined) => {
+      if (!formats.includes(format))
+        throw new InvalidArgumentError(`Allowed choices are ${formats.join(", ")}.`);
+      return [...(before ?? []), format];
     });
 }

@@ -50,7 +50,7 @@ export interface NamedPool {
 
 export interface Receivers {
   readonly metrics: PoolMetrics | undefined;
-  readonly webhook: AlarmReceiver | undefined;
+  readonly webhooks: readonly AlarmReceiver[];
 }
 
 /** 2 is wrong use. */
@@ -82,7 +82,7 @@ export class Observation {
     this.reports = new ClusterReports(cluster);
     this.comparisons = new ComparisonPrinter(options);
     if (options.once !== true)
-      this.incidents = new WatchedIncidents(cluster, this.reports, this, options, receivers.webhook);
+      this.incidents = new WatchedIncidents(cluster, this.reports, this, options, receivers.webhooks);
   }
 
   /** Whether any pool is being printed, or may still answer. */

@@ -10,7 +10,7 @@ import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
-import { alarmReceiver, sendTestAlarm } from "./alarmReceiver.ts";
+import { alarmReceivers, sendTestAlarm } from "./alarmReceiver.ts";
 import { joinPool } from "./joining.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
 import { Observation, type NamedPool, type ObserveOptions, type Receivers } from "./observation.ts";
@@ -43,8 +43,8 @@ export async function runObserve(
   if (misuse !== undefined) return exitWith(2, misuse);
   if (options.webhookTest === true) return sendTestAlarm(options);
 
-  const webhook = alarmReceiver(options);
-  if (webhook?.ok === false) return exitWith(2, webhook.error);
+  const webhooks = alarmReceivers(options);
+  if (!webhooks.ok) return exitWith(2, webhooks.error);
   const metrics =
     options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
   const problem = await serve(metrics, options.metrics);
@@ -52,7 +52,7 @@ export async function runObserve(
 
   for (const { name } of given) metrics?.add(name);
   try {
-    return await observe(given, options, { metrics, webhook: webhook?.value }, stopped);
+    return await observe(given, options, { metrics, webhooks: webhooks.value }, stopped);
   } finally {
     await metrics?.end();
   }
@@ -77,7 +77,7 @@ async function observe(
     accepted: options.accept,
     requiresWan: options.federation === true,
     isOnePool: options.onePool === true,
-    keepsTrying: !isJoining && (options.metrics ?? receivers.webhook) !== undefined,
+    keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
     ...(isJoining && { attach: (request) => joinPool(request, options) }),
   });
 
@@ -118,6 +118,9 @@ function wrongUse(given: readonly NamedPool[], options: ObserveOptions): string 
     return "--webhook is called while a pool is observed; with --once, use the exit code";
   if (options.alarmOn !== undefined && options.once !== true && options.webhook === undefined)
     return "--alarm-on needs --once or --webhook";
+  if (options.clusterName?.trim() === "") return "--cluster-name is empty";
+  if (options.clusterName !== undefined && (options.webhook ?? options.webhookTest) === undefined)
+    return "--cluster-name needs --webhook; for --metrics, give the target a label in Prometheus";
 
   if (given.length < 2) return undefined;
   if (options.record !== undefined) return "--record saves one pool; run the command once for each pool";

@@ -1,11 +1,13 @@
-/** Delivers incidents to the webhook. An alarm counts as sent only when the receiver has accepted it. */
-import { t } from "../../../base/message.ts";
+/** Delivers incidents to one webhook. An alarm counts as sent only when the receiver has accepted it. */
+import { t, type Message } from "../../../base/message.ts";
+import type { WebhookFailure } from "../../../io/network/webhook.ts";
 import type { Incident, IncidentEvent } from "../../../view/incidents/incident.ts";
 import { problemOf } from "../../../view/incidents/track.ts";
 import { endSentence, unreadSentence, withStep } from "../../../view/incidents/words.ts";
-import type { Problem, Report } from "../../../view/report/report.ts";
+import type { Report } from "../../../view/report/report.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
+import type { Owner } from "./clusterIdentity.ts";
 import type { EarlierAlert } from "./earlierAlerts.ts";
 
 /** Pauses after the first failures in a row. */
@@ -19,6 +21,17 @@ const RETRY_AFTER_MAX_MS = 3_600_000;
 const LASTS_MS = 24 * 3_600_000;
 /** While the receiver is down, older ends are given up. */
 const ENDS_MAX = 1_000;
+/** An end is repeated for five minutes, so that it reaches every replica. Source: Alertmanager's docs/alerts_api.md. */
+const END_REPEATS = { count: 10, everyMs: 30_000 };
+/** An inherited alert may be over, and other receivers may know that. By this time we do too. */
+const INHERITED_WAIT_MS = 120_000;
+
+/** Where and when an event happened. All pagers get the same, so that their alerts have the same labels. */
+export interface Origin extends Owner {
+  /** The name of the pool that shows the event's problem. */
+  readonly pool: string;
+  readonly atMs: number;
+}
 
 interface Page {
   alarm: Alarm;
@@ -26,10 +39,16 @@ interface Page {
   isAccepted: boolean;
 }
 
+interface End {
+  readonly alarm: Alarm;
+  dueAtMs: number;
+  repeatsLeft: number;
+}
+
 export class Pager {
   /** By the id of their incident: one for its start, and one for each worsening. */
   private readonly pages = new Map<string, Page[]>();
-  private ends: Alarm[] = [];
+  private ends: End[] = [];
   private isSending = false;
   private failures = { count: 0, reason: "", untilMs: 0 };
 
@@ -37,30 +56,31 @@ export class Pager {
     private readonly receiver: Omit<AlarmReceiver, "list">,
     private readonly warn: (message: string) => void,
     private readonly clock: () => number,
+    private readonly clusterName?: string,
   ) {}
 
-  /** `pool` is the name of the pool that shows the event's problem. */
-  handle(event: IncidentEvent, report: Report, pool: string): void {
+  handle(event: IncidentEvent, report: Report, { label, marks, pool, atMs }: Origin): void {
     const { incident } = event;
     if (event.kind === "ended") return this.end(event);
     if (event.kind !== "opened" && event.kind !== "worsened") return;
     if (incident.topic !== "merge" && !this.receiver.wantsTrouble) return;
 
     const finding = alarmFinding(event.problem, report, incident.startedAtMs);
-    const labels = this.unusedLabels(labelsOf(pool, finding), incident);
-    const text = pageText(pool, event.problem, report);
-    const alarm = { pool, text, finding, labels, incident, startsAtMs: this.clock(), endsAtMs: 0 };
+    const labels = this.unusedLabels(labelsOf(label, pool, finding), incident, atMs);
+    const text = this.textAbout(pool, withStep(event.problem, report));
+    const alarm = { pool, text, finding, labels, marks, incident, startsAtMs: atMs, endsAtMs: 0 };
 
     const others = this.pagesOf(incident).filter((page) => !isSameAlert(page.alarm.labels, labels));
     this.pages.set(incident.id, [...others, { alarm, dueAtMs: 0, isAccepted: false }]);
     // An earlier incident's end, sent late, would resolve this one.
-    this.ends = this.ends.filter((end) => !isSameAlert(end.labels, labels));
+    this.ends = this.ends.filter((end) => !isSameAlert(end.alarm.labels, labels));
   }
 
-  /** Takes over an alert that an earlier process has left with the receiver. */
+  /** Takes over an alert that an earlier process has left with any of the receivers. */
   inherit(alarm: EarlierAlert): void {
     const { incident } = alarm;
-    this.pages.set(incident.id, [...this.pagesOf(incident), { alarm, dueAtMs: 0, isAccepted: true }]);
+    const dueAtMs = this.receiver.ends === "resolved" ? this.clock() + INHERITED_WAIT_MS : Infinity;
+    this.pages.set(incident.id, [...this.pagesOf(incident), { alarm, dueAtMs, isAccepted: true }]);
   }
 
   /** Whether an open incident has this alert. */
@@ -68,16 +88,17 @@ export class Pager {
     return [...this.pages.values()].flat().some(({ alarm }) => isSameAlert(alarm.labels, labels));
   }
 
-  /** Gives an open incident's alerts their current words. */
-  reword(incident: Incident, report: Report): void {
+  /** Gives an open incident's alerts their current words, and the current marks of their cluster. */
+  reword(incident: Incident, report: Report, { marks }: Owner): void {
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
       const problem = problemOf(incident, report);
-      const last = problem === undefined ? page.alarm.text : pageText(pool, problem, report);
-      const text = incident.unreadSinceMs === undefined ? last : t`${pool}: ${unreadSentence(incident)}`;
+      const last = problem === undefined ? page.alarm.text : this.textAbout(pool, withStep(problem, report));
+      const text =
+        incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unreadSentence(incident));
       if (text !== page.alarm.text && this.receiver.ends === "resolved")
         page.dueAtMs = Math.min(page.dueAtMs, this.clock() + REWORD_MS);
-      page.alarm = { ...page.alarm, text, incident };
+      page.alarm = { ...page.alarm, text, incident, ...(marks.length > 0 && { marks }) };
     }
   }
 
@@ -89,15 +110,19 @@ export class Pager {
     this.isSending = false;
   }
 
+  private textAbout(pool: string, words: Message): string {
+    return this.clusterName === undefined ? t`${pool}: ${words}` : t`${this.clusterName} (${pool}): ${words}`;
+  }
+
   private pagesOf({ id }: Incident): Page[] {
     return this.pages.get(id) ?? [];
   }
 
   /** Alertmanager notifies only for new labels. A merge that becomes certain stays one alert, as it was released. */
-  private unusedLabels(labels: Alarm["labels"], incident: Incident): Alarm["labels"] {
+  private unusedLabels(labels: Alarm["labels"], incident: Incident, atMs: number): Alarm["labels"] {
     const isOwn = this.pagesOf(incident).some(({ alarm }) => isSameAlert(alarm.labels, labels));
     if (!this.has(labels) || (isOwn && incident.topic === "merge")) return labels;
-    return { ...labels, finding: `${labels["finding"]}@${this.clock()}` };
+    return { ...labels, finding: `${labels["finding"]}@${atMs}` };
   }
 
   private end(event: IncidentEvent & { kind: "ended" }): void {
@@ -106,13 +131,15 @@ export class Pager {
     this.pages.delete(incident.id);
 
     for (const { alarm } of pages.filter(({ isAccepted }) => !isAccepted))
-      this.warn(`an alarm was never delivered, and its cause is over: ${alarm.text}`);
+      this.warn(
+        `an alarm was never delivered to ${this.receiver.name}, and its cause is over: ${alarm.text}`,
+      );
 
     const told = { resolved: pages, posted: pages.slice(0, 1), untold: [] }[this.receiver.ends];
     const ends = told.map(({ alarm }) => ({
-      ...alarm,
-      text: t`${alarm.pool}: ${endSentence(event)}`,
-      endsAtMs: this.clock(),
+      alarm: { ...alarm, text: this.textAbout(alarm.pool, endSentence(event)), endsAtMs: this.clock() },
+      dueAtMs: 0,
+      repeatsLeft: this.receiver.ends === "resolved" ? END_REPEATS.count : 0,
     }));
     this.ends = [...this.ends, ...ends].slice(-ENDS_MAX);
   }
@@ -122,38 +149,53 @@ export class Pager {
     const nowMs = this.clock();
     const due = [...this.pages.values()].flat().filter(({ dueAtMs }) => dueAtMs <= nowMs);
     const page = due.find(({ alarm }) => alarm.incident?.topic === "merge") ?? due[0];
-    const alarm = page === undefined ? this.ends[0] : { ...page.alarm, endsAtMs: nowMs + LASTS_MS };
-    if (alarm === undefined) return false;
+    if (page !== undefined) return this.sendPage(page, nowMs);
 
-    const sent = await this.receiver.send(alarm);
-    if (!sent.ok) {
-      this.pause(alarm.pool, sent.error.reason, sent.error.retryAfterMs);
-      return false;
-    }
+    const end = this.ends.find(({ dueAtMs }) => dueAtMs <= nowMs);
+    return end !== undefined && this.sendEnd(end, nowMs);
+  }
 
-    if (this.failures.count > 0) this.warn(`the webhook has now accepted the alarm for ${alarm.pool}`);
-    this.failures = { count: 0, reason: "", untilMs: 0 };
-    this.ends = this.ends.filter((end) => end !== alarm);
-    if (page !== undefined) {
-      page.isAccepted = true;
-      page.dueAtMs = this.receiver.ends === "resolved" ? nowMs + REPEAT_MS : Infinity;
-    }
+  private async sendPage(page: Page, nowMs: number): Promise<boolean> {
+    if (!(await this.send({ ...page.alarm, endsAtMs: nowMs + LASTS_MS }))) return false;
+
+    page.isAccepted = true;
+    page.dueAtMs = this.receiver.ends === "resolved" ? nowMs + REPEAT_MS : Infinity;
     return true;
   }
 
-  private pause(pool: string, reason: string, retryAfterMs: number): void {
+  private async sendEnd(end: End, nowMs: number): Promise<boolean> {
+    if (!(await this.send(end.alarm))) return false;
+
+    if (end.repeatsLeft === 0) this.ends = this.ends.filter((other) => other !== end);
+    end.repeatsLeft -= 1;
+    end.dueAtMs = nowMs + END_REPEATS.everyMs;
+    return true;
+  }
+
+  private async send(alarm: Alarm): Promise<boolean> {
+    const sent = await this.receiver.send(alarm);
+    if (!sent.ok) {
+      this.pause(alarm.pool, sent.error);
+      return false;
+    }
+
+    if (this.failures.count > 0)
+      this.warn(`${this.receiver.name} has now accepted the alarm for ${alarm.pool}`);
+    this.failures = { count: 0, reason: "", untilMs: 0 };
+    return true;
+  }
+
+  private pause(pool: string, { reason, advice = "", retryAfterMs }: WebhookFailure): void {
     const { count, reason: before } = this.failures;
     const pauseMs = Math.max(PAUSES_MS[count] ?? REPEAT_MS, Math.min(retryAfterMs, RETRY_AFTER_MAX_MS));
     this.failures = { count: count + 1, reason, untilMs: this.clock() + pauseMs };
-    if (reason !== before)
-      this.warn(`the webhook didn't accept the alarm for ${pool}: ${reason}. Lanekeeper keeps trying.`);
+    if (reason === before) return;
+
+    const refusal = `${this.receiver.name} didn't accept the alarm for ${pool}: ${reason}.`;
+    this.warn(`${refusal} Lanekeeper keeps trying. ${advice}`.trimEnd());
   }
 }
 
-function pageText(pool: string, problem: Problem, report: Report): string {
-  return t`${pool}: ${withStep(problem, report)}`;
-}
-
-function isSameAlert(a: Alarm["labels"], b: Alarm["labels"]): boolean {
-  return a["pool"] === b["pool"] && a["finding"] === b["finding"];
+export function isSameAlert(a: Alarm["labels"], b: Alarm["labels"]): boolean {
+  return ["cluster", "pool", "finding"].every((name) => a[name] === b[name]);
 }

@@ -1,4 +1,5 @@
-/** Tracks the incidents of each cluster that `observe` watches, for the terminal and the webhook. */
+/** Tracks the incidents of each cluster that `observe` watches, for the terminal and the webhooks. */
+import { hostname } from "node:os";
 import type { Incident } from "../../../view/incidents/incident.ts";
 import { inherit, track, type Tracking } from "../../../view/incidents/track.ts";
 import { isActive } from "../../../view/memberStates.ts";
@@ -9,15 +10,13 @@ import { stateAt } from "../../../view/wholeCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { warn } from "../../terminal.ts";
-import type { AlarmReceiver } from "./alarmReceiver.ts";
+import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
+import { ClusterIdentity } from "./clusterIdentity.ts";
 import type { ClusterReports } from "./clusterReports.ts";
-import { parseEarlierAlerts, type EarlierAlert } from "./earlierAlerts.ts";
-import { Pager } from "./pager.ts";
 import { printIncident, type PrintOptions } from "./poolPrinter.ts";
+import { Webhooks } from "./webhooks.ts";
 
 const LOOK_MS = 1_000;
-/** Between two attempts to read the earlier alerts. */
-const LIST_AGAIN_MS = 60_000;
 
 interface Naming {
   /** A pool's name in alarms, and in front of its lines. */
@@ -27,18 +26,18 @@ interface Naming {
 
 export class WatchedIncidents {
   private readonly timer = setInterval(() => this.renew(), LOOK_MS).unref();
-  private readonly pager: Pager | undefined;
-  private earlier: readonly EarlierAlert[] = [];
+  private readonly webhooks: Webhooks;
+  private readonly identities = new Map<string, ClusterIdentity>();
 
   constructor(
     private readonly cluster: WatchedCluster,
     private readonly reports: ClusterReports,
     private readonly naming: Naming,
-    private readonly options: PrintOptions,
-    receiver: AlarmReceiver | undefined,
+    private readonly options: PrintOptions & WebhookOptions,
+    receivers: readonly AlarmReceiver[],
   ) {
-    this.pager = receiver && new Pager(receiver, warn, Date.now);
-    if (receiver?.ends === "resolved") void this.readEarlier(receiver, true);
+    const pools = cluster.named.map((session) => naming.nameOf(session));
+    this.webhooks = new Webhooks(receivers, pools, options.clusterName);
   }
 
   renew(): void {
@@ -47,7 +46,7 @@ export class WatchedIncidents {
       if (main === session) this.follow(main);
       else this.handOver(session, main);
     }
-    void this.pager?.flush();
+    this.webhooks.flush();
   }
 
   end(): void {
@@ -55,12 +54,14 @@ export class WatchedIncidents {
   }
 
   private follow(main: LocalSession): void {
-    const { cluster, reports, naming, pager } = this;
+    const { cluster, reports, naming, webhooks } = this;
     const report = reports.toTrack(main);
     const sessions = cluster.list().filter((each) => reports.mainOf(each) === main);
-    this.adoptEarlier(main, sessions, report);
+    const identity = this.identify(main, report);
+    this.adoptEarlier(main, sessions, report, identity);
 
-    const { tracking, events } = track(this.trackingOf(main), report, Date.now());
+    const atMs = Date.now();
+    const { tracking, events } = track(this.trackingOf(main), report, atMs);
     this.cluster.trackings.set(main, tracking);
 
     for (const event of events) {
@@ -69,9 +70,9 @@ export class WatchedIncidents {
       const session =
         sessions.find((each) => !cluster.named.includes(each) && each.view?.info.id === shownBy) ?? main;
       printIncident(event, report, naming.titleOf(session), this.options);
-      pager?.handle(event, report, naming.nameOf(session));
+      webhooks.handle(event, report, { ...identity.owner, pool: naming.nameOf(session), atMs });
     }
-    for (const incident of tracking.open) pager?.reword(incident, report);
+    for (const incident of tracking.open) webhooks.reword(incident, report, identity.owner);
   }
 
   private trackingOf(main: LocalSession): Tracking {
@@ -85,31 +86,34 @@ export class WatchedIncidents {
       this.cluster.trackings.set(guest, inherit(this.trackingOf(guest), open));
   }
 
-  private async readEarlier(receiver: AlarmReceiver, isFirstTry: boolean): Promise<void> {
-    const answer = await receiver.list();
-    if (answer.ok) {
-      this.earlier = parseEarlierAlerts(answer.value);
-      return;
-    }
+  private identify(main: LocalSession, report: Report): ClusterIdentity {
+    const { clusterName, webhook } = this.options;
+    const pool = this.naming.nameOf(main);
+    const known = this.identities.get(pool);
+    const identity = known ?? new ClusterIdentity(clusterName, hostname());
+    this.identities.set(pool, identity);
+    if (webhook === undefined) return identity;
 
-    if (isFirstTry)
+    if (main.view !== undefined) identity.update(main.view, report);
+    if (known === undefined && !identity.isLasting)
       warn(
-        `alerts from before this start can't be ended until the webhook lists them: ${answer.error.reason}`,
+        `${pool} shows no lasting ID, so its alarms call the cluster ${identity.owner.label}. That may change when Lanekeeper restarts. Add --cluster-name NAME.`,
       );
-    setTimeout(() => void this.readEarlier(receiver, false), LIST_AGAIN_MS).unref();
+    return identity;
   }
 
-  private adoptEarlier(main: LocalSession, sessions: readonly LocalSession[], report: Report): void {
+  private adoptEarlier(
+    main: LocalSession,
+    sessions: readonly LocalSession[],
+    report: Report,
+    identity: ClusterIdentity,
+  ): void {
     const names = sessions.map((session) => this.naming.nameOf(session));
-    const own = this.earlier.filter(
-      ({ incident }) => names.includes(incident.watch) && !mayBeHidden(incident, main.view, report),
+    const incidents = this.webhooks.takeOver(
+      ({ incident, owner }) =>
+        identity.owns(owner) && names.includes(incident.watch) && !mayBeHidden(incident, main.view, report),
     );
-    this.earlier = this.earlier.filter((alert) => !own.includes(alert));
-
-    for (const alert of own.filter(({ labels }) => this.pager?.has(labels) === false)) {
-      this.cluster.trackings.set(main, inherit(this.trackingOf(main), [alert.incident]));
-      this.pager?.inherit(alert);
-    }
+    this.cluster.trackings.set(main, inherit(this.trackingOf(main), incidents));
   }
 }
 

@@ -2,7 +2,10 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fail, ok } from "../../../../../engine/base/result.ts";
 import { ALARM_FORMATS, type Alarm } from "../../../../../engine/cli/commands/observe/alarmFormats.ts";
-import { parseEarlierAlerts } from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
+import {
+  parseEarlierAlerts,
+  poolsWithOldAlerts,
+} from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
 import { Pager } from "../../../../../engine/cli/commands/observe/pager.ts";
 import { inherit } from "../../../../../engine/view/incidents/track.ts";
 import { Playback } from "../../../view/incidents/playback.ts";
@@ -23,6 +26,7 @@ const MERGE: FindingRow = {
   sinceMs: 0,
 };
 const CERTAIN = { ...MERGE, certainty: "certain" } as const;
+const OWNER = { label: "prod", marks: ["a1"] };
 const view = samplePool(20);
 
 const DOWN = { ...MERGE, id: "down", kind: "serversDown", sentence: "s3 is down.", firstStep: "Start it." };
@@ -46,7 +50,7 @@ function alarmWith(
   };
   const { ends } = ALARM_FORMATS[format];
   const pager = new Pager(
-    { ends, wantsTrouble, send },
+    { name: "the webhook", ends, wantsTrouble, send },
     (warning) => warnings.push(warning),
     () => nowMs,
   );
@@ -55,8 +59,9 @@ function alarmWith(
     const report = reportOn({ ...view, findings, ...more });
     for (let second = 0; second < seconds; second += 1) {
       nowMs = playback.nowMs;
-      for (const event of playback.see(report, 1)) pager.handle(event, report, "dc1");
-      for (const incident of playback.tracking.open) pager.reword(incident, report);
+      for (const event of playback.see(report, 1))
+        pager.handle(event, report, { ...OWNER, pool: "dc1", atMs: nowMs });
+      for (const incident of playback.tracking.open) pager.reword(incident, report, OWNER);
       await pager.flush();
     }
   };
@@ -153,7 +158,7 @@ describe("a receiver that shows each message", () => {
 });
 
 describe("a receiver that keeps alarms", () => {
-  it("gets the alarm every minute, and its end until it accepts that", async () => {
+  it("gets the alarm every minute, and its end for five minutes after it has accepted that", async () => {
     const failures: WebhookFailure[] = [];
     const { see, sent } = alarmWith("alertmanager", failures);
     await see([MERGE], 130);
@@ -166,14 +171,22 @@ describe("a receiver that keeps alarms", () => {
       120,
       180,
       "end 190",
-      "end 191",
+      ...Array.from({ length: 11 }, (_, repeat) => `end ${191 + 30 * repeat}`),
     ]);
+  });
+
+  it("gets no more repeats of an end once the alert fires again", async () => {
+    const { see, sent } = alarmWith("alertmanager");
+    await see([MERGE], 10);
+    await see([], 100);
+    await see([MERGE], 400);
+    expect(sent.filter(({ isEnd }) => isEnd).map(({ atS }) => atS)).toEqual([70, 100]);
   });
 
   it("gets one more alert for each worsening, and the end of all", async () => {
     const { see, sent } = alarmWith("alertmanager", [], true);
     for (const findings of [[DOWN], [OUTAGE], [DOWN], [OUTAGE], []]) await see(findings, 50);
-    const released = { alertname: "GossipPoolTrouble", severity: "critical", pool: "dc1" };
+    const released = { alertname: "GossipPoolTrouble", severity: "critical", cluster: "prod", pool: "dc1" };
     expect(sent.filter(({ isEnd }) => isEnd).map(({ labels }) => labels)).toEqual(
       ["down", "outage", "outage@155000"].map((finding) => ({ ...released, finding })),
     );
@@ -194,19 +207,23 @@ describe("a receiver that keeps alarms", () => {
     ]);
   });
 
-  it("gets the end of stored alerts once all is read as good, but not of Prometheus's", async () => {
-    const stored = JSON.parse(readFileSync("test/fixtures/stored/v1/alerts.json", "utf8")) as object[];
+  it("gets the end of a stored alert once all is read as good, but not of Prometheus's or of older releases", async () => {
+    const read = (file: string) =>
+      JSON.parse(readFileSync(`test/fixtures/stored/v1/${file}`, "utf8")) as object[];
+    const [old, stored] = [read("alerts.json"), read("clusterAlerts.json")];
     const ofPrometheus = {
       ...stored[0],
-      labels: { alertname: "GossipPoolsMixed", severity: "critical", pool: "dc1" },
+      labels: { alertname: "GossipPoolsMixed", severity: "critical", cluster: "prod", pool: "dc1" },
     };
+    const all = [...old, ...stored, ofPrometheus, null];
+    expect(poolsWithOldAlerts(all)).toHaveLength(old.length);
+
     const { see, takeOver, sent } = alarmWith("alertmanager");
-    takeOver([...stored, ofPrometheus, null]);
+    takeOver(all);
     await see([], 300, { isSilent: true });
     await see([], 100);
-    expect(sent.flatMap(({ labels, isEnd, atS }) => (isEnd ? `${labels["finding"]} ${atS}` : []))).toEqual([
-      "silent 390",
-      "down 390",
+    expect(sent.flatMap(({ labels, isEnd, atS }) => (isEnd ? `${labels["cluster"]} ${atS}` : []))).toEqual([
+      "prod 390",
     ]);
   });
 

@@ -1,0 +1,77 @@
+/** All webhooks of one run. Each has a pager of its own, so one that is down delays no other. */
+import type { Incident, IncidentEvent } from "../../../view/incidents/incident.ts";
+import type { Report } from "../../../view/report/report.ts";
+import { warn } from "../../terminal.ts";
+import type { AlarmReceiver } from "./alarmReceiver.ts";
+import type { Owner } from "./clusterIdentity.ts";
+import { parseEarlierAlerts, poolsWithOldAlerts, type EarlierAlert } from "./earlierAlerts.ts";
+import { isSameAlert, Pager, type Origin } from "./pager.ts";
+
+/** Between two attempts to read the earlier alerts. */
+const LIST_AGAIN_MS = 60_000;
+
+export class Webhooks {
+  private readonly startedAtMs = Date.now();
+  private readonly pagers: readonly Pager[];
+  /** All earlier alerts that any receiver has listed, and those of them that no cluster has taken over. */
+  private readonly listed: EarlierAlert[] = [];
+  private unclaimed: readonly EarlierAlert[] = [];
+
+  /** `pools` are the names of the pools that the user gave. */
+  constructor(
+    receivers: readonly AlarmReceiver[],
+    private readonly pools: readonly string[],
+    clusterName: string | undefined,
+  ) {
+    this.pagers = receivers.map((receiver) => new Pager(receiver, warn, Date.now, clusterName));
+    for (const receiver of receivers) if (receiver.ends === "resolved") void this.readEarlier(receiver, true);
+  }
+
+  handle(event: IncidentEvent, report: Report, origin: Origin): void {
+    for (const pager of this.pagers) pager.handle(event, report, origin);
+  }
+
+  reword(incident: Incident, report: Report, owner: Owner): void {
+    for (const pager of this.pagers) pager.reword(incident, report, owner);
+  }
+
+  flush(): void {
+    for (const pager of this.pagers) void pager.flush();
+  }
+
+  /** Takes over the alerts that an earlier process has left for a cluster, and returns their incidents. */
+  takeOver(isOwn: (alert: EarlierAlert) => boolean): Incident[] {
+    const own = this.unclaimed.filter(isOwn);
+    this.unclaimed = this.unclaimed.filter((alert) => !own.includes(alert));
+
+    const unknown = own.filter(({ labels }) => !this.pagers.some((pager) => pager.has(labels)));
+    for (const pager of this.pagers) for (const alert of unknown) pager.inherit(alert);
+    return [...new Map(unknown.map(({ incident }) => [incident.id, incident])).values()];
+  }
+
+  private async readEarlier(receiver: AlarmReceiver, isFirstTry: boolean): Promise<void> {
+    const answer = await receiver.list();
+    if (answer.ok) return this.addEarlier(receiver, answer.value);
+
+    if (isFirstTry)
+      warn(
+        `alerts from before this start can't be ended until ${receiver.name} lists them: ${answer.error.reason}`,
+      );
+    setTimeout(() => void this.readEarlier(receiver, false), LIST_AGAIN_MS).unref();
+  }
+
+  private addEarlier({ name }: AlarmReceiver, answer: unknown): void {
+    // A receiver that answers late may still have alerts that this process has ended.
+    const news = parseEarlierAlerts(answer).filter(
+      ({ labels, startsAtMs }) =>
+        startsAtMs < this.startedAtMs && !this.listed.some((known) => isSameAlert(known.labels, labels)),
+    );
+    this.listed.push(...news);
+    this.unclaimed = [...this.unclaimed, ...news];
+
+    if (poolsWithOldAlerts(answer).some((pool) => this.pools.includes(pool)))
+      warn(
+        `${name} has alerts of an older Lanekeeper for this address. They name no cluster, so this watcher won't end them. They expire 24 hours after their own watcher has stopped.`,
+      );
+  }
+}
