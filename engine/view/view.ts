@@ -263,6 +263,14 @@ export interface PoolView {
   readonly lastElected?: MemberId;
   /** Only for a guest in a WAN pool. Absent in recordings. */
   readonly links?: LinkCount;
+  /** Only for a pool that is read through `kubectl`. Absent in recordings. */
+  readonly kube?: KubePlace;
+}
+
+/** Where `kubectl` finds a pool's pods. `context` is "" if there is none. */
+export interface KubePlace {
+  readonly context: string;
+  readonly namespace: string;
 }
 
 /** What the observer itself has sent and received, and its limits. */

@@ -8,13 +8,13 @@ import { recoverySteps, serversToRecover, withLeadersOf } from "../../remediate/
 import type { PoolView } from "../../view/view.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
-import { apiOptions, cidrOption, keyFileOption, viaOption } from "../options.ts";
+import { apiOptions, cidrOption, keyFileOption, kubeOptions, viaOption } from "../options.ts";
 import { exitWith, problemText, streams, terminalOf, warn } from "../terminal.ts";
 import { statusOfCluster } from "../../io/clusterControl.ts";
 import { runningAgents } from "../../view/cluster.ts";
 
 export function addCommand(program: Command): void {
-  apiOptions(program.command("peers-json"))
+  kubeOptions(apiOptions(program.command("peers-json")))
     .argument(
       "[source...]",
       "the URL of a server, a gossip address, or both; or files with the member list and each server's Raft peers",

@@ -127,7 +127,7 @@ export class PoolWords {
       network: isInKubernetes
         ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
         : view && this.howToPing(view),
-      source: isInKubernetes ? "URL" : source,
+      source,
       leaveAll: isInKubernetes ? undefined : `lanekeeper force-leave --failed ${this.wholeCluster()}`,
       openPorts: isInKubernetes
         ? undefined

@@ -1,5 +1,7 @@
 /** The pods of a Kubernetes cluster, as far as they matter for gossip pools. */
 import { productNamed, PRODUCTS } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import type { KubePlace } from "../../view/view.ts";
 import type { Member } from "./member.ts";
 
 export interface Pod {
@@ -19,6 +21,8 @@ export interface Pod {
   readonly isFinished?: boolean;
   /** Such as `Pending` or `CrashLoopBackOff`, where a table shows why it doesn't run. */
   readonly stuckIn?: string;
+  /** As `kubectl get pods` shows it: `Running`, `Pending`, `CrashLoopBackOff`. Only from JSON. */
+  readonly status?: string;
   /** Undefined if nothing shows that it gossips. */
   readonly agent: PodAgent | undefined;
 }
@@ -41,6 +45,7 @@ export interface PodList {
   /** It has the pods of all namespaces. */
   readonly isWhole: boolean;
   /** Only where the cluster itself was asked. */
+  readonly kube?: KubePlace;
   readonly rings?: readonly RingPage[];
   readonly services?: readonly JoinService[];
 }
@@ -96,6 +101,12 @@ export function installationOf({ namespace, release, agent }: Pod): string {
 /** `prod/loki-0`. */
 export function podName({ namespace, name }: Pod): string {
   return namespace === "" ? name : `${namespace}/${name}`;
+}
+
+/** Builds a `kubectl` command. It names the context, because another cluster may have a pod of the same name. */
+export function kubectlLine({ context, namespace }: KubePlace, ...words: readonly string[]): string {
+  const inContext = context === "" ? [] : ["--context", context];
+  return ["kubectl", ...inContext, "-n", namespace, ...words].map(quoteIfNeeded).join(" ");
 }
 
 /** The path at which the API server passes requests on to the pod's agent. */

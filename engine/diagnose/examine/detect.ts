@@ -217,6 +217,7 @@ export function complete(found: Detection, ofSource: ProductId, all: Pools): Can
   return {
     platform: all.platform,
     namespace: all.namespace,
+    podList: all.evidence.pods.find(({ kube }) => kube !== undefined),
     ...found,
     program: program === "ring" ? ringProduct(all.evidence) : program,
     evidence: found.evidence.filter((line) => line !== ""),

@@ -48,6 +48,7 @@ function readPod(pod: unknown): Pod {
     release: releaseOf((label) => textAt(labels, label)),
     ips: isFinished ? [] : canonicalIps(ips),
     ...(isFinished ? { isFinished } : {}),
+    status: statusOf(pod),
     isHostNetwork: at(pod, "spec", "hostNetwork") === true,
     node: textAt(pod, "spec", "nodeName"),
     createdAtMs: isoMs(textAt(pod, "metadata", "creationTimestamp")),
@@ -61,6 +62,24 @@ function readPod(pod: unknown): Pod {
       .filter((agent) => agent !== undefined)
       .sort((a, b) => Number(a.mayRunAlone) - Number(b.mayRunAlone))[0],
   };
+}
+
+/** A container that waits or has ended says more than the pod's phase, which stays `Running` in a crash loop. */
+function statusOf(pod: unknown): string {
+  if (at(pod, "metadata", "deletionTimestamp") !== undefined) return "Terminating";
+
+  const reasonsIn = (containers: string): string[] =>
+    listAt(pod, "status", containers).map(
+      (container) =>
+        textAt(container, "state", "waiting", "reason") || textAt(container, "state", "terminated", "reason"),
+    );
+  const reasons = [
+    textAt(pod, "status", "reason"),
+    ...reasonsIn("initContainerStatuses").filter((reason) => reason !== "Completed"),
+    ...reasonsIn("containerStatuses"),
+    textAt(pod, "status", "phase"),
+  ];
+  return reasons.find((reason) => /^\w{1,64}$/.test(reason)) ?? "Unknown";
 }
 
 /** A part of one Service's endpoints. */

@@ -22,7 +22,7 @@ import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
-import type { RingPage } from "../evidence/pods.ts";
+import type { PodList, RingPage } from "../evidence/pods.ts";
 import { aboutDatacenter, aboutNames } from "../evidence/subjects.ts";
 import { checksText, type Confirmation } from "./checks.ts";
 
@@ -77,6 +77,8 @@ export interface Situation extends Facts {
   readonly isReadFromAfar?: boolean;
   /** A peer without a server, which the leader can remove. */
   readonly deadPeer?: RaftPeer | undefined;
+  /** The pods, if Kubernetes itself was asked. */
+  readonly podList?: PodList | undefined;
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
   /** The unhealthy instances of rings whose pods are unknown. */

@@ -10,7 +10,7 @@ import type { FirstStep } from "../../view/findingKinds.ts";
 import type { DeadInstance } from "../evidence/deadInstances.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
-import { membersPath, type RingPage } from "../evidence/pods.ts";
+import { kubectlLine, membersPath, type RingPage } from "../evidence/pods.ts";
 import { listPeers } from "../model/checks.ts";
 import { isRaftAtRisk, type Situation } from "../model/finding.ts";
 import { raftBetween } from "../model/raftGroups.ts";
@@ -339,12 +339,11 @@ export function toPublicStep(step: string): string {
   return step in HEALTH_STEPS ? "checkHealth" : step;
 }
 
-/** Builds a `kubectl` command. It names the context, because another cluster may have a pod of the same name. */
 function kubectl(page: RingPage | undefined, ...words: readonly string[]): string {
-  const context = page === undefined || page.context === "" ? [] : ["--context", page.context];
-  return ["kubectl", ...context, "-n", page?.pod.namespace ?? "NAMESPACE", ...words]
-    .map(quoteIfNeeded)
-    .join(" ");
+  return kubectlLine(
+    { context: page?.context ?? "", namespace: page?.pod.namespace ?? "NAMESPACE" },
+    ...words,
+  );
 }
 
 function forwardCommand(page: RingPage | undefined): string {

@@ -119,9 +119,10 @@ export class KubeAgent implements ApiAgent {
     ]);
     const isUnfiltered = reading.partial === undefined || reading.partial.kind === "onePartition";
     const missing = isUnfiltered ? unlistedPods(alwaysMembers(this.pool), members) : [];
+    const kube = { context: this.kubectl.context, namespace };
     return ok({
       ...reading,
-      pods: { from: name, pods: [...ownPods.value, ...pods], isWhole, rings, services },
+      pods: { from: name, pods: [...ownPods.value, ...pods], isWhole, kube, rings, services },
       problems: [
         ...reading.problems,
         ...problems,

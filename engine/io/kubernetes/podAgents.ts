@@ -59,7 +59,14 @@ export class PodAgents {
   /** Queries the other pods in one round, so that their answers are comparable. Undefined if no comparison is due. */
   async askOthers(now: Instant, pool: KubePool, first: PodReading): Promise<Comparison | undefined> {
     if (now < this.dueAt && this.agreed === gistOf(first)) return undefined;
-    const others = podsToCompare(pool, first.members).filter(({ name }) => name !== first.pod.name);
+
+    // Without a leader, no server of Consul is ready. A recovery needs the answer of each.
+    const servers = pool.pods.filter(({ agent, status }) => agent?.isServer && status === "Running");
+    const pods = new Set([
+      ...podsToCompare(pool, first.members),
+      ...(first.status?.leader === "" ? servers : []),
+    ]);
+    const others = [...pods].filter(({ name }) => name !== first.pod.name);
     const overdue = setTimeout(WAIT_MS, fail(podIsSlow()), { ref: false });
     const asked = await Promise.all(
       others.map(async (pod) => ({ pod, reading: await Promise.race([this.ask(now, pod), overdue]) })),

@@ -13,6 +13,7 @@ import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { mergesShownBy, type CaseFinding } from "./case.ts";
 import { planRecovery, recoveryDocument } from "./peersJson.ts";
 import { NO_RAFT } from "../../view/testClusterSteps.ts";
+import { podRecovery } from "./podRecovery.ts";
 import { practiceRecovery } from "./practiceRecovery.ts";
 
 interface Source {
@@ -28,6 +29,7 @@ interface LostQuorum {
   /** Set if its Raft may have the servers of two clusters. */
   readonly merge: CaseFinding | undefined;
   readonly testCluster: Roster["testCluster"];
+  readonly view: PoolView | undefined;
 }
 
 /** Without the name of a datacenter or region, it takes the one that has no leader. */
@@ -62,6 +64,7 @@ export function serversToRecover(
     kind,
     servers,
     testCluster: roster.testCluster,
+    view,
     leaders: [...evidence.leaders, ...forwarded.flatMap(({ leader }) => leader || [])],
     merge: mergesShownBy({ view, evidence }).find((merge) => merge.kind === "raft"),
   });
@@ -69,7 +72,7 @@ export function serversToRecover(
 
 /** The steps of the recovery, or why there is none. After a merge, the servers that are left may hold the other side's data. */
 export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
-  const { kind, servers, leaders, merge, testCluster } = lost;
+  const { kind, servers, leaders, merge, testCluster, view } = lost;
   if (testCluster !== undefined && testCluster.real === undefined) return fail(NO_RAFT);
 
   const recovery = planRecovery(kind, servers, leaders, testCluster !== undefined);
@@ -77,7 +80,9 @@ export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
   if (testCluster?.real !== undefined)
     return ok(practiceRecovery(testCluster, testCluster.real, recovery.value));
 
-  const steps = recoveryDocument(kind, recovery.value);
+  const steps = view?.kube
+    ? podRecovery(kind, recovery.value, view.kube, view)
+    : recoveryDocument(kind, recovery.value);
   if (merge === undefined) return ok(steps);
 
   const warning = msg`${merge.sentence} If two clusters have merged, a recovery can keep the wrong side's data. Then copy Raft's folder on every server, and use the runbook (\`lanekeeper unmix plan\`) instead.`;

@@ -162,7 +162,7 @@ export function idIn({ peers }: RaftCluster, server: Member): string {
   return peers.find((peer) => isSameServer(peer, server) && isNodeId(peer.id))?.id ?? server.agent.nodeId;
 }
 
-function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: RaftCluster): Block[] {
+export function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: RaftCluster): Block[] {
   const standsFor = (server: Member, address: string): boolean =>
     mismatched.includes(server) ? server.ip === ipOf(address) : rpcAddressOf(server) === address;
   const others = peers.filter(({ address }) => !survivors.some((server) => standsFor(server, address)));

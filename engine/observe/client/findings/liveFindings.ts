@@ -88,6 +88,7 @@ export class LiveFindings {
     this.stores = stores ?? this.stores;
     if (pods === undefined) return;
     this.pods = [pods];
+    if (pods.kube !== undefined) this.show("kube", pods.kube);
     this.touch();
   }
 
@@ -231,7 +232,7 @@ export class LiveFindings {
 
   private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
-  private show<Part extends "findings" | "servers" | "edges" | "census">(
+  private show<Part extends "findings" | "servers" | "edges" | "census" | "kube">(
     part: Part,
     value: Required<PoolView>[Part],
   ): void {
