@@ -7,6 +7,7 @@ import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
 import { OtherServers } from "../../../../engine/io/network/otherServers.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { serveApi } from "../../../support/standInApi.ts";
+import { Playback } from "../../view/incidents/playback.ts";
 import { reportOn } from "../../view/judged.ts";
 
 const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
@@ -32,6 +33,10 @@ class StandIn {
   others: string[] = [];
   /** One of `others`. Its server has failed, and requests to it hang. */
   dead = "";
+  settings = {};
+  peerings: { Name: string; State: string; Remote?: object }[] = [];
+  /** The status and text for requests that contain the key. */
+  errors: Record<string, [number, string]> = {};
   readonly requests: string[] = [];
 
   page({ pathname, searchParams }: URL): unknown {
@@ -71,7 +76,12 @@ class StandIn {
 
     const pages: Record<string, unknown> = {
       "/v1/agent/members": [...own, ...(isWan ? abroad : clients)],
-      "/v1/agent/self": { Config: { NodeName: "srv-1", Datacenter: "fra" } },
+      "/v1/agent/self": {
+        Config: { NodeName: "srv-1", Datacenter: "fra", Server: true },
+        DebugConfig: this.settings,
+      },
+      "/v1/peerings": this.peerings,
+      ...Object.fromEntries(this.peerings.map((each) => [`/v1/peering/${each.Name}`, each])),
       "/v1/status/leader": Servers[0]?.Address,
       "/v1/status/peers": Servers.map(({ Address }) => Address),
       "/v1/operator/raft/configuration": { Servers },
@@ -87,7 +97,9 @@ async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "l
   const base = await serveApi(({ url = "" }, response) => {
     api.requests.push(url);
     const route = new URL(url, "http://localhost");
-    if (route.searchParams.get("dc") !== api.dead) response.end(JSON.stringify(api.page(route)));
+    const error = Object.entries(api.errors).find(([part]) => url.includes(part))?.[1];
+    if (error !== undefined) response.writeHead(error[0]).end(error[1]);
+    else if (route.searchParams.get("dc") !== api.dead) response.end(JSON.stringify(api.page(route)));
   });
   const http = new ConsulHttp(new URL(base), undefined, {});
   const others = new OtherServers(http, { seed: { host: http.host, port: 0 }, confirmedCidrs: [] });
@@ -104,14 +116,16 @@ async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "l
     return reading.value;
   };
 
+  const report = () => reportOn(observer.viewBuilder.snapshot(nowMs));
+
   /** The problems after the servers have been like this for so long. */
   const after = async (seconds: number, ...changes: Change[]): Promise<string> => {
     api.changes = changes;
     for (let passed = 0; passed < seconds; passed += 5) await read();
-    const { problems } = reportOn(observer.viewBuilder.snapshot(nowMs));
+    const { problems } = report();
     return problems.map(({ status, sentence }) => `${status}: ${textOf(sentence)}`).join("\n");
   };
-  return { api, agent, read, after };
+  return { api, agent, read, report, after };
 }
 
 it.each([
@@ -197,4 +211,84 @@ it("proves the leader of a large pool in every round, and reads the list early w
   await vi.waitUntil(() => count("?consistent") >= 3, 60_000);
   const order = api.requests.flatMap((url) => /members$|consistent$/.exec(url) ?? []);
   expect(order.slice(0, 5)).toEqual(["members", "consistent", "consistent", "members", "consistent"]);
+});
+
+const PEERING_FAILS = "error: The peering of fra with oslo is failing.";
+
+it.each([
+  [{ State: "ACTIVE" }, ""],
+  [{ State: "PENDING" }, ""],
+  [{ State: "TERMINATED" }, ""],
+  [{ State: "ESTABLISHING" }, "warning: The peering of fra with oslo isn't connected yet."],
+  [{ State: "FAILING" }, PEERING_FAILS],
+  [{ State: "PENDING", Remote: { Datacenter: "dc1" } }, PEERING_FAILS],
+])("judges a peering with %j", async (peering, problems) => {
+  const { after } = await watch({ peerings: [{ Name: "oslo", ...peering }] });
+  expect(await after(5)).toBe(problems);
+});
+
+it("ends a peering's incident only when it is read as connected", async () => {
+  const { api, after, report } = await watch();
+  const playback = new Playback();
+  const eventsWith = async (State: string, errors: StandIn["errors"] = {}): Promise<string[]> => {
+    Object.assign(api, { peerings: [{ Name: "oslo", State }], errors });
+    await after(15);
+    return playback
+      .see(report(), 100)
+      .flatMap(({ kind, incident }) => (incident.topic === "blind" ? [] : kind));
+  };
+
+  expect(await eventsWith("FAILING")).toEqual(["opened"]);
+  expect(await eventsWith("FAILING", { peerings: [404, ""] })).toEqual(["unread"]);
+  expect(textOf(report().headline)).toBe("Can't tell whether fra is healthy");
+  expect(await eventsWith("ESTABLISHING")).toEqual([]);
+  expect(await eventsWith("ACTIVE")).toEqual(["ended"]);
+});
+
+it("rarely lists a pending peering, which the leader logs, and still sees another fail", async () => {
+  const oslo = { Name: "oslo", State: "ACTIVE" };
+  const { api, after } = await watch({ peerings: [oslo, { Name: "riga", State: "PENDING" }] });
+  await after(60);
+  oslo.State = "FAILING";
+  expect(await after(10)).toBe(PEERING_FAILS);
+  expect(api.requests.filter((url) => /peerings|riga/.test(url))).toHaveLength(1);
+});
+
+it.each<[number, Partial<StandIn>]>([
+  [0, { settings: { DisableCoordinates: true, ConnectEnabled: false, PeeringEnabled: false } }],
+  [
+    1,
+    {
+      errors: {
+        coordinate: [401, "Coordinate support disabled"],
+        connect: [500, "Connect must be enabled in order to use this endpoint"],
+        peering: [500, "peering must be enabled to use this endpoint"],
+      },
+    },
+  ],
+])("asks %i times for what is turned off, with %j", async (times, layout) => {
+  const { api, after } = await watch(layout);
+  expect(await after(320)).toBe("");
+  expect(api.requests.filter((url) => /coordinate|connect|peering/.test(url))).toHaveLength(3 * times);
+});
+
+it("blames a certificate, also after Consul has stopped naming it", async () => {
+  const { api, after, report } = await watch({ others: ["riga"] });
+  const noConnection = "rpc error getting client: failed to get conn:";
+  const failWith = (text: string): Promise<string> => {
+    api.errors = { "dc=riga": [500, text] };
+    return after(30);
+  };
+
+  expect(await failWith(`${noConnection} dial tcp: connection refused`)).toContain("8300 is blocked");
+  const problem = await failWith(`${noConnection} x509: certificate has expired`);
+  expect(problem).toMatch(/^error: .* a certificate is rejected, .*x509: certificate has expired/);
+  expect(await failWith("Remote DC has no server currently reachable")).toBe(problem);
+  expect(textOf(report().step[0]?.text ?? "")).toContain("each certificate's CA");
+});
+
+it("opens an incident if requests to another datacenter keep failing with unknown words", async () => {
+  const { after, report } = await watch({ others: ["riga"], errors: { "dc=riga": [500, "a new error"] } });
+  await after(10);
+  expect(new Playback().see(report(), 60).map(({ kind }) => kind)).toEqual(["opened"]);
 });

@@ -367,6 +367,7 @@ describe("the servers and the subjects of findings", () => {
     proof: "failed",
     isAutopilotRead: true,
     failure: "planted-agent could not answer",
+    peerings: [{ name: "planted-peer", state: "failing" }],
   };
   const servers = [remote, { ...remote, leader: "" }, { ...remote, leader: undefined }];
   const subjects: Subject[] = [
