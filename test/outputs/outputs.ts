@@ -133,7 +133,8 @@ async function alarms(report: Report): Promise<Outputs["alarms"]> {
       () => undefined,
       () => 0,
     );
-    for (const event of events) pager.handle(event, report, { pool: "pool", label: "", marks: [], atMs: 0 });
+    for (const event of events)
+      pager.handle(event, report, { pool: "pool", owner: { label: "", marks: [] }, atMs: 0 });
     await pager.flush();
     return sent;
   };

@@ -9,6 +9,7 @@ import type { ProblemKind, Subkind } from "../../../view/report/parts.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
+import type { Owner } from "./clusterIdentity.ts";
 
 export interface Alarm {
   readonly pool: string;
@@ -18,8 +19,7 @@ export interface Alarm {
   readonly incident?: Incident;
   /** They identify an alert in Alertmanager, so they never change. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Those of its `Owner`. */
-  readonly marks?: readonly string[];
+  readonly owner?: Owner;
   readonly startsAtMs: number;
   /** When a receiver that keeps alarms should end this one, unless it is sent again. */
   readonly endsAtMs: number;
@@ -48,14 +48,14 @@ export const ALARM_FORMATS = {
   alertmanager: {
     ends: "resolved",
     path: "/api/v2/alerts",
-    body: ({ text, labels, finding, incident, marks, startsAtMs, endsAtMs }) => [
+    body: ({ text, labels, finding, incident, owner, startsAtMs, endsAtMs }) => [
       {
         labels,
         annotations: {
           summary: text,
           certainty: finding?.certainty,
           incident: incident?.id,
-          lanekeeper: incident && storedText(incident, marks),
+          lanekeeper: incident && storedText(incident, owner),
         },
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
@@ -89,8 +89,8 @@ export const ALARM_FORMATS = {
 } as const satisfies Readonly<Record<string, AlarmFormat>>;
 
 /** `earlierAlerts.ts` reads it back. */
-function storedText(incident: Incident, marks: Alarm["marks"]): string {
-  return jsonText({ version: 1, ...incident, marks });
+function storedText(incident: Incident, owner: Owner | undefined): string {
+  return jsonText({ version: 1, ...incident, owner });
 }
 
 export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;

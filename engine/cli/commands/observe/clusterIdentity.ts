@@ -6,13 +6,22 @@ import { createHash } from "node:crypto";
 import { ownDatacenter } from "../../../view/datacenters.ts";
 import { serversOf } from "../../../view/federation.ts";
 import { mergesIn, type Report } from "../../../view/report/report.ts";
-import { addressOf, idsWith, memberName, stateCode, type PoolView } from "../../../view/view.ts";
+import {
+  addressOf,
+  idsWith,
+  memberDatacenter,
+  memberName,
+  stateCode,
+  type PoolView,
+} from "../../../view/view.ts";
 
-/** What an alert says about its cluster. */
+/** What an alert says about its cluster. If the label has changed, a restarted watcher knows its alerts by the rest. */
 export interface Owner {
   /** The label `cluster`, such as `prod` or `dc1-3f2a9c1e`. */
   readonly label: string;
-  /** Hashes of its running servers or members. A restarted watcher knows its alerts by them if the label has changed. */
+  /** The label that Consul's service mesh gives it. */
+  readonly ofMesh?: string | undefined;
+  /** Hashes of its running servers or members. */
   readonly marks: readonly string[];
 }
 
@@ -23,6 +32,7 @@ export class ClusterIdentity {
   /** From the first member list. It stays, whoever is replaced. */
   private ofMember: string | undefined;
   private marks: readonly string[] = [];
+  private datacenter = "";
   private isMerged = false;
   /** Stands for a cluster that has never answered. */
   private readonly ofHost: string;
@@ -41,35 +51,39 @@ export class ClusterIdentity {
   }
 
   get owner(): Owner {
-    return {
-      label: this.name ?? this.ofMesh ?? this.ofMember ?? this.ofHost,
-      marks: this.marks,
-    };
+    // A name alone decides, because it must tell even two copies of one cluster apart.
+    const { name, ofMesh, marks } = this;
+    if (name !== undefined) return { label: name, marks: [] };
+    return { label: ofMesh ?? this.ofMember ?? this.ofHost, ofMesh, marks };
   }
 
   update(view: PoolView, report: Report): void {
+    // A pool of Nomad has the servers of all regions, so the asked one says which is meant.
+    this.datacenter ||= memberDatacenter(view, view.reporters[0]?.member ?? -1) || ownDatacenter(view);
+
     // A merged pool has the other cluster's servers too.
     this.isMerged = mergesIn(report).length > 0;
-    const marks = this.isMerged && this.marks.length > 0 ? [] : marksOf(view);
+    const marks = this.isMerged && this.marks.length > 0 ? [] : marksOf(view, this.datacenter);
     const [first] = marks;
     if (first === undefined) return;
 
-    const place = ownDatacenter(view) || "pool";
+    const place = this.datacenter || "pool";
     const id = view.raftAnswers?.find(({ clusterId }) => clusterId)?.clusterId;
     this.ofMesh ??= id && `${place}-${id.slice(0, 8)}`;
     this.ofMember ??= `${place}-${first}`;
     this.marks = marks;
   }
 
-  owns({ label, marks }: Owner): boolean {
+  owns({ label, ofMesh, marks }: Owner): boolean {
     if (label === this.owner.label || label === this.ofHost) return true;
+    if (ofMesh !== undefined && this.ofMesh !== undefined) return ofMesh === this.ofMesh;
     return !this.isMerged && marks.some((mark) => this.marks.includes(mark));
   }
 }
 
 /** Servers have random node IDs. Other products have only names and addresses to go by. */
-function marksOf(view: PoolView): string[] {
-  const servers = serversOf(view);
+function marksOf(view: PoolView, datacenter: string): string[] {
+  const servers = serversOf(view).filter((server) => datacenter === "" || server.datacenter === datacenter);
   const alive = idsWith(view, view.columns.state, stateCode("alive"));
   const texts =
     servers.length > 0

@@ -33,7 +33,7 @@ const stored = v.object({
   startedAtMs: v.number(),
   pagedClients: v.optional(v.number()),
   symptoms: v.pipe(v.array(symptom), v.nonEmpty()),
-  marks: texts,
+  owner: v.object({ label: v.string(), ofMesh: v.optional(v.string()), marks: texts }),
 });
 
 /** All labels of releases 0.1 and 0.2. An alert with labels that we never set is Prometheus's. */
@@ -60,11 +60,10 @@ export function parseEarlierAlerts(answer: unknown): EarlierAlert[] {
     if (!parsed.success) return [];
 
     const { labels, annotations, startsAt } = parsed.output;
-    const { marks, ...incident } = annotations.lanekeeper;
+    const { owner, ...incident } = annotations.lanekeeper;
     return {
       labels,
-      marks,
-      owner: { label: labels.cluster, marks },
+      owner,
       pool: labels.pool,
       text: annotations.summary,
       finding: undefined,

@@ -27,7 +27,8 @@ const END_REPEATS = { count: 10, everyMs: 30_000 };
 const INHERITED_WAIT_MS = 120_000;
 
 /** Where and when an event happened. All pagers get the same, so that their alerts have the same labels. */
-export interface Origin extends Owner {
+export interface Origin {
+  readonly owner: Owner;
   /** The name of the pool that shows the event's problem. */
   readonly pool: string;
   readonly atMs: number;
@@ -59,16 +60,16 @@ export class Pager {
     private readonly clusterName?: string,
   ) {}
 
-  handle(event: IncidentEvent, report: Report, { label, marks, pool, atMs }: Origin): void {
+  handle(event: IncidentEvent, report: Report, { owner, pool, atMs }: Origin): void {
     const { incident } = event;
     if (event.kind === "ended") return this.end(event);
     if (event.kind !== "opened" && event.kind !== "worsened") return;
     if (incident.topic !== "merge" && !this.receiver.wantsTrouble) return;
 
     const finding = alarmFinding(event.problem, report, incident.startedAtMs);
-    const labels = this.unusedLabels(labelsOf(label, pool, finding), incident, atMs);
+    const labels = this.unusedLabels(labelsOf(owner.label, pool, finding), incident, atMs);
     const text = this.textAbout(pool, withStep(event.problem, report));
-    const alarm = { pool, text, finding, labels, marks, incident, startsAtMs: atMs, endsAtMs: 0 };
+    const alarm = { pool, text, finding, labels, owner, incident, startsAtMs: atMs, endsAtMs: 0 };
 
     const others = this.pagesOf(incident).filter((page) => !isSameAlert(page.alarm.labels, labels));
     this.pages.set(incident.id, [...others, { alarm, dueAtMs: 0, isAccepted: false }]);
@@ -89,7 +90,7 @@ export class Pager {
   }
 
   /** Gives an open incident's alerts their current words, and the current marks of their cluster. */
-  reword(incident: Incident, report: Report, { marks }: Owner): void {
+  reword(incident: Incident, report: Report, owner: Owner): void {
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
       const problem = problemOf(incident, report);
@@ -98,7 +99,7 @@ export class Pager {
         incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unreadSentence(incident));
       if (text !== page.alarm.text && this.receiver.ends === "resolved")
         page.dueAtMs = Math.min(page.dueAtMs, this.clock() + REWORD_MS);
-      page.alarm = { ...page.alarm, text, incident, ...(marks.length > 0 && { marks }) };
+      page.alarm = { ...page.alarm, text, incident, ...(owner.marks.length > 0 && { owner }) };
     }
   }
 

@@ -70,7 +70,7 @@ export class WatchedIncidents {
       const session =
         sessions.find((each) => !cluster.named.includes(each) && each.view?.info.id === shownBy) ?? main;
       printIncident(event, report, naming.titleOf(session), this.options);
-      webhooks.handle(event, report, { ...identity.owner, pool: naming.nameOf(session), atMs });
+      webhooks.handle(event, report, { owner: identity.owner, pool: naming.nameOf(session), atMs });
     }
     for (const incident of tracking.open) webhooks.reword(incident, report, identity.owner);
   }

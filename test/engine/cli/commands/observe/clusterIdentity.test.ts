@@ -32,6 +32,12 @@ it("tells like-named clusters apart, with a mesh or without", () => {
   expect(see("abc").owns(see("def").owner)).toBe(false);
 });
 
+it("tells copies with the same node IDs apart by their meshes, or by their names", () => {
+  const named = (name: string) => see("abc", "11111111", new ClusterIdentity(name, "desk"));
+  expect(see("abc", "11111111").owns(see("abc", "22222222").owner)).toBe(false);
+  expect(["prod", "staging"].map((name) => named(name).owns(named("prod").owner))).toEqual([true, false]);
+});
+
 it("knows a mesh after all its servers were replaced", () => {
   const later = see("def", "11111111-2222");
   expect(later).toMatchObject({ isLasting: true, owner: { label: "dc1-11111111" } });

@@ -60,7 +60,7 @@ function alarmWith(
     for (let second = 0; second < seconds; second += 1) {
       nowMs = playback.nowMs;
       for (const event of playback.see(report, 1))
-        pager.handle(event, report, { ...OWNER, pool: "dc1", atMs: nowMs });
+        pager.handle(event, report, { owner: OWNER, pool: "dc1", atMs: nowMs });
       for (const incident of playback.tracking.open) pager.reword(incident, report, OWNER);
       await pager.flush();
     }

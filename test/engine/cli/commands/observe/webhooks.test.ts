@@ -33,7 +33,7 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
   await vi.advanceTimersByTimeAsync(1);
   expect(webhooks.takeOver(({ owner }) => owner.label === "staging")).toEqual([]);
 
-  const origin = { label: "prod", marks: [], pool: "dc1", atMs: Date.now() };
+  const origin = { owner: { label: "prod", marks: [] }, pool: "dc1", atMs: Date.now() };
   for (const incident of webhooks.takeOver(({ owner }) => owner.label === "prod"))
     webhooks.handle({ kind: "ended", incident, endedAtMs: origin.atMs }, reportOn(samplePool(3)), origin);
   webhooks.flush();

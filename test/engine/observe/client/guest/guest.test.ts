@@ -16,9 +16,9 @@ const SEED = { ip: "10.1.0.1", port: 7946 };
 const SECURITY = { label: "" };
 
 /** A guest without confirmed ranges, which may ask only its seed. */
-function watching(members: readonly FakeMember[]): FakeNetwork {
+function watching(members: readonly FakeMember[], isWan = false): FakeNetwork {
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
-  const options = { seed: SEED, security: SECURITY, budget: guestBudget(5_000), ...times };
+  const options = { seed: SEED, security: SECURITY, budget: guestBudget(5_000), isWan, ...times };
   const guest = new Guest(new GuestTransport(SECURITY, [SEED], []), options, new SeededRandom(1));
   return new FakeNetwork(guest, members, [], new SeededRandom(2));
 }
@@ -56,6 +56,19 @@ it("says when UDP no longer passes, and when it does again", () => {
   expect(told(60_000)).toEqual([1]);
   network.isUdpBlocked = false;
   expect(told(90_000)).toEqual([0]);
+});
+
+it("pings a WAN pool that has never answered only once an hour, and as usual once it does", () => {
+  const network = watching([{ name: "a", address: SEED }], true);
+  const count = (wanted: GuestEvent["kind"], untilHour: number): number => {
+    network.run(untilHour * 3_600_000);
+    return network.events.splice(0).filter(({ kind }) => kind === wanted).length;
+  };
+
+  network.isUdpBlocked = true;
+  expect([1, 2, 3].map((hour) => count("missed", hour))).toEqual([13, 1, 1]);
+  network.isUdpBlocked = false;
+  expect(count("pong", 3.5)).toBeGreaterThan(100);
 });
 
 const secretOf = (byte: number): Secret => new Secret(new Uint8Array(16).fill(byte));
