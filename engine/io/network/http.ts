@@ -21,7 +21,7 @@ import { apiFailure, throughProxy, type HostFailure } from "../../observe/client
 import { proxyDown } from "../../observe/client/connection/tunnels.ts";
 import type { TlsIdentity } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { trusting } from "./machineCas.ts";
+import { machineTrust, TRUST_INTERMEDIATES } from "./machineCas.ts";
 import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
 import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "./tunnel.ts";
 
@@ -230,11 +230,14 @@ export class HttpClient {
 }
 
 function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): RequestOptions {
-  return {
-    ...VERIFIED,
-    ...trusting(ca),
+  const client = {
     ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),
     ...(clientKey === undefined ? {} : { key: clientKey }),
+  };
+  return {
+    ...VERIFIED,
+    ...client,
+    ...(ca === undefined ? machineTrust(client) : { ca, ...TRUST_INTERMEDIATES }),
     ...(serverName === undefined ? {} : { servername: serverName }),
   };
 }

@@ -19,22 +19,30 @@ const BUNDLES = [
 const FOLDERS = ["/etc/ssl/certs", "/etc/pki/tls/certs"];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** By the values of the variables. Like Go, we read the files only once. */
-const loaded = new Map<string, string[]>();
+/** Like Go, we trust every certificate of a list, an intermediate one too. Since Node 20.18. */
+export const TRUST_INTERMEDIATES = { allowPartialTrustChain: true };
 
-/** The TLS options that trust `named`, or else the machine's CAs. */
-export function trusting(named?: string): { ca?: string | string[]; allowPartialTrustChain?: true } {
-  const ca = named ?? machineCas();
-  // Like Go, trust every certificate of the list, an intermediate one too. Since Node 20.18.
-  return named === undefined && ca.length === 0 ? {} : { ca, allowPartialTrustChain: true };
-}
+/** By all that went into them. Making one takes 50 ms, which is too much for each connection. */
+const contexts = new Map<string, tls.SecureContext | undefined>();
+const CONTEXTS_MAX = 16;
 
-function machineCas(): string[] {
+/** The TLS options that trust the machine's CAs. A client's certificate has to be in the same context. */
+export function machineTrust(client: { cert?: string; key?: string } = {}): {
+  secureContext?: tls.SecureContext;
+} {
   const { SSL_CERT_FILE = "", SSL_CERT_DIR = "", NODE_EXTRA_CA_CERTS = "" } = process.env;
-  const key = [SSL_CERT_FILE, SSL_CERT_DIR, NODE_EXTRA_CA_CERTS].join("\n");
-  const cas = loaded.get(key) ?? load(SSL_CERT_FILE, SSL_CERT_DIR, NODE_EXTRA_CA_CERTS);
-  loaded.set(key, cas);
-  return cas;
+  const key = [SSL_CERT_FILE, SSL_CERT_DIR, NODE_EXTRA_CA_CERTS, client.cert].join("\n");
+  if (!contexts.has(key)) {
+    if (contexts.size >= CONTEXTS_MAX) contexts.clear();
+    const ca = load(SSL_CERT_FILE, SSL_CERT_DIR, NODE_EXTRA_CA_CERTS);
+    contexts.set(
+      key,
+      ca.length === 0 ? undefined : tls.createSecureContext({ ca, ...TRUST_INTERMEDIATES, ...client }),
+    );
+  }
+
+  const secureContext = contexts.get(key);
+  return secureContext === undefined ? {} : { secureContext };
 }
 
 /** Empty if the machine adds nothing to what Node trusts by itself. */

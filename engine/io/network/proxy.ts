@@ -10,7 +10,7 @@ import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { SOCKS_PORT } from "../../base/via.ts";
 import type { Environment } from "./apiAccess.ts";
-import { trusting } from "./machineCas.ts";
+import { machineTrust } from "./machineCas.ts";
 import { agentThrough, SocksTunnel } from "./tunnel.ts";
 
 /** For every TLS connection. Node's default follows NODE_TLS_REJECT_UNAUTHORIZED, which any other extension can set. */
@@ -38,7 +38,11 @@ async function newAgent(proxy: URL | undefined, isTls: boolean, options: AgentOp
   const ProxyAgent = isTls
     ? (await import("https-proxy-agent")).HttpsProxyAgent
     : (await import("http-proxy-agent")).HttpProxyAgent;
-  return new ProxyAgent(proxy, { ...options, ...VERIFIED, ...(proxy.protocol === "https:" && trusting()) });
+  return new ProxyAgent(proxy, {
+    ...options,
+    ...VERIFIED,
+    ...(proxy.protocol === "https:" && machineTrust()),
+  });
 }
 
 /** Undefined if `url` is asked directly. The result may have a password: show only its `host`. */

@@ -7,7 +7,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { readStream } from "../files/decodeText.ts";
 import type { Environment } from "./apiAccess.ts";
 import { KIND_OF_CODE } from "./http.ts";
-import { trusting } from "./machineCas.ts";
+import { machineTrust } from "./machineCas.ts";
 import { agentFor, VERIFIED } from "./proxy.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -62,7 +62,7 @@ async function ask<Value>(
     "content-type": "application/json",
     ...(hasLogin && { authorization: `Basic ${login}` }),
   };
-  const tls = url.protocol === "https:" && { ...VERIFIED, ...trusting() };
+  const tls = url.protocol === "https:" && { ...VERIFIED, ...machineTrust() };
   const options = { method: body === undefined ? "GET" : "POST", agent: await agent, headers, ...tls };
   const target = `${url.origin}${url.pathname}${url.search}`;
 

@@ -165,25 +165,22 @@ export function httpRefusal(
   if (status === 429) {
     return problem("stalled", msg`${url} gets too many requests to answer ${path} (429).`, FEWER_REQUESTS);
   }
-
-  // The reason comes last, after a prefix for each agent that passed the request on.
-  const rpcError = body.trim().slice(0, 400);
-  if (status === 500 && RPC_FAILURE.test(rpcError)) {
-    const message = msg`${url} could not answer ${path} (${status}: ${rpcError}).`;
-    return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc", fault: faultIn(rpcError) };
-  }
-  if (status >= 500) {
-    const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
-    // Stays English: these are the agent's words.
-    const isAbsent = status === 501 || text.includes("raft_protocol set to 3");
-    return {
-      ...problem("stalled", message, msg`See the agent's log.`),
-      ...(isAbsent && { cause: "absent" }),
-    };
-  }
+  if (status >= 500) return serverError(url, path, status, body);
 
   const message = msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`;
   return { ...problem("notAgent", message, CHECK_API_PORT), ...(status !== 408 && { cause: "absent" }) };
+}
+
+function serverError(url: string, path: string, status: number, body: string): PoolProblem {
+  // The reason comes last, after a prefix for each agent that passed the request on.
+  const text = body.trim().slice(0, body.startsWith("rpc error") ? 400 : 200);
+  const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
+  if (status === 500 && RPC_FAILURE.test(text))
+    return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc", fault: faultIn(text) };
+
+  // Stays English: these are the agent's words.
+  const isAbsent = status === 501 || text.includes("raft_protocol set to 3");
+  return { ...problem("stalled", message, msg`See the agent's log.`), ...(isAbsent && { cause: "absent" }) };
 }
 
 /** A server's own errors, such as "No cluster leader", begin with "rpc error" too. A proxy's never do. */
