@@ -31,7 +31,7 @@ export function podRecovery(
   return [
     stepAboutOthers(survivors, raft),
     paragraph(
-      msg`Kubernetes starts a lost server with its old volume as soon as it can. To prevent that and keep the data, set that volume's reclaim policy to Retain. Then delete its claim and its pod, and run this command again.`,
+      msg`Kubernetes starts a lost server with its old volume as soon as it can. To prevent that and keep the data, set that volume's reclaim policy to Retain. Then delete its claim and its pod, so that it comes back empty.`,
     ),
     [
       title(msg`2. Copy the data of ${names} to this machine. The copies hold secrets.`),
