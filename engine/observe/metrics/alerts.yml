@@ -1,7 +1,7 @@
 # Alerts on the metrics of `lanekeeper observe … --metrics`, for Prometheus and compatible tools. Adjust the thresholds.
 # Whether `observe` itself still runs is for your own alert on `up`.
 # Alerts keep the labels of your targets, such as `namespace`. To keep clusters apart, the rules name only Lanekeeper's own
-# labels, with `without` and `ignoring`.
+# labels, with `without` and `ignoring`. Prometheus calls ours `exported_dc` if your target has a `dc` too.
 # Tested: promtool fires these rules on made-up series, and Prometheus 2.42 ran them on a secured Consul federation.
 groups:
   - name: lanekeeper
@@ -90,7 +90,7 @@ groups:
         # The report says when so many have failed that it is an error. For Serf, it does so without a finding.
         expr: |
           max without (check, status, subject) (lanekeeper_problem{check="members", status="error", subject="members"})
-          and ignoring (dc, kind, certainty) (
+          and ignoring (dc, exported_dc, kind, certainty) (
             lanekeeper_findings{kind="clientsDown"}
             or lanekeeper_up unless ignoring (kind, certainty, check, status)
               (lanekeeper_check{check="servers"} or lanekeeper_findings{certainty=~"certain|likely"})
@@ -129,7 +129,7 @@ groups:
           lanekeeper_check{status="error"} == 1 and (
             lanekeeper_check{check="merges"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname=~"GossipPoolsMixed|GossipPoolsMayMerge"}
-            or lanekeeper_check{check="members"} and ignoring (alertname, alertstate, severity, kind, check, status, dc) (
+            or lanekeeper_check{check="members"} and ignoring (alertname, alertstate, severity, kind, check, status, dc, exported_dc) (
               ALERTS{alertstate="firing", alertname="GossipMembersFailed"}
               or ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"notJoined|viewsDiffer"})
             or lanekeeper_check{check="servers"} and ignoring (alertname, alertstate, severity, kind, check, status)
@@ -159,10 +159,10 @@ groups:
         expr: |
           max without (status) (lanekeeper_check{status="error"} == 1)
           unless ignoring (status) lanekeeper:check:alerted
-          unless ignoring (status, subject, dc) (
+          unless ignoring (status, subject, dc, exported_dc) (
             lanekeeper_problem{status="error", dc!=""}
-            and ignoring (pool) (lanekeeper_problem and ignoring (subject, dc) lanekeeper:check:alerted)
-            unless ignoring (kind, certainty, check, status, subject, dc) lanekeeper_findings{certainty=~"certain|likely"}
+            and ignoring (pool) (lanekeeper_problem and ignoring (subject, dc, exported_dc) lanekeeper:check:alerted)
+            unless ignoring (kind, certainty, check, status, subject, dc, exported_dc) lanekeeper_findings{certainty=~"certain|likely"}
           )
         # Longer than any critical alert above waits.
         for: 3m

@@ -78,7 +78,7 @@ export class Redactor {
     );
   }
 
-  private lists({ info, reporters, edges, findings, raft, servers }: Lists): Lists {
+  private lists({ info, reporters, edges, findings, raft, servers, kube }: Lists): Lists {
     const idOf = (id: string): string => redactText(id, this.names, isFixedPartOfId);
     return {
       ...(info === undefined ? {} : { info: this.info(info) }),
@@ -87,6 +87,7 @@ export class Redactor {
         : { reporters: reporters.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
       ...(raft === undefined ? {} : { raft: raft.map((each) => this.raft(each)) }),
       ...(servers === undefined ? {} : { servers: servers.map((each) => this.servers(each)) }),
+      ...(kube === undefined ? {} : { kube: { context: "", namespace: "" } }),
       ...(edges === undefined
         ? {}
         : {

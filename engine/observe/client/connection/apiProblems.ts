@@ -173,7 +173,7 @@ export function httpRefusal(
 
 function serverError(url: string, path: string, status: number, body: string): PoolProblem {
   // The reason comes last, after a prefix for each agent that passed the request on.
-  const text = body.trim().slice(0, body.startsWith("rpc error") ? 400 : 200);
+  const text = body.trim().slice(0, 400);
   const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
   if (status === 500 && RPC_FAILURE.test(text))
     return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc", fault: faultIn(text) };
