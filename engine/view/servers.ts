@@ -46,15 +46,32 @@ export interface RaftAnswer {
   readonly autopilot?: { readonly mayFail?: number | undefined; readonly failure?: Message } | undefined;
   /** How many elections followed each other closely, if a rolling restart can't explain them. */
   readonly elections?: number | undefined;
+  /** Absent if they weren't read. */
+  readonly peerings?: readonly Peering[] | undefined;
+  /** The ID of Consul's service mesh. It is stored in Raft, and federated datacenters share it. */
+  readonly clusterId?: string | undefined;
+}
+
+/** `pending`: its token hasn't been used yet. `ended`: one side has deleted it. */
+export const PEERING_STATES = ["active", "failing", "connecting", "pending", "ended"] as const;
+
+/** A connection to another Consul cluster over gRPC, without gossip. */
+export interface Peering {
+  readonly name: string;
+  readonly state: (typeof PEERING_STATES)[number];
 }
 
 /** `unchecked`: refused or absent. `broken`: it keeps failing on the way from the agent to the leader. */
 export const PROOF_OUTCOMES = ["broken", "failed", "reached", "unchecked"] as const;
 
+/** What an agent blames for a failed connection to a server. `unstated`: it only says that there is none. */
+export type PathFault = "network" | "tls" | "unstated";
+
 /** What became of a request that only the leader can answer. */
 export interface LeaderProof {
   readonly outcome: (typeof PROOF_OUTCOMES)[number];
   readonly reason?: Message;
+  readonly fault?: PathFault;
   /** When a broken path first failed, ms on the reader's clock. Absent if its datacenter was gone at the first reading. */
   readonly since?: number;
 }
@@ -108,6 +125,8 @@ export interface ServerSummary {
   readonly isAutopilotRead?: boolean;
   /** Why the request to the leader failed, or else that to Autopilot. */
   readonly failure?: string;
+  /** Absent if they weren't read. */
+  readonly peerings?: readonly Peering[];
 }
 
 export const UNREADY_REASONS = ["leaving", "noVote", "behind"] as const;

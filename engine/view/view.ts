@@ -8,7 +8,7 @@ import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
-import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
+import type { LinkCount, PathFault, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
 import type { Brief } from "./report/parts.ts";
@@ -187,9 +187,12 @@ export interface PoolProblem {
   readonly mayNeedVia?: true;
   /**
    * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
-   * `ownKey`: most members refuse our gossip key. `noServers`: the agent says that it knows no server.
+   * `ownKey`: most members refuse our gossip key. `disabled`: the agent's configuration turns this route off.
+   * `noServers`: the agent says that it knows no server.
    */
-  readonly cause?: "absent" | "rpc" | "ownKey" | "noServers";
+  readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers";
+  /** Set with the cause `rpc`. */
+  readonly fault?: PathFault;
   /** What a TLS connection lacked, so that the editor can ask for just that. */
   readonly needs?: "https" | "ca" | "serverName" | "clientCertificate";
   /** The names in the agent's certificate, if the user's own CA has signed it and only its name was unexpected. */
@@ -261,6 +264,14 @@ export interface PoolView {
   readonly lastElected?: MemberId;
   /** Only for a guest in a WAN pool. Absent in recordings. */
   readonly links?: LinkCount;
+  /** Only for a pool that is read through `kubectl`. Absent in recordings. */
+  readonly kube?: KubePlace;
+}
+
+/** Where `kubectl` finds a pool's pods. `context` is "" if there is none. */
+export interface KubePlace {
+  readonly context: string;
+  readonly namespace: string;
 }
 
 /** What the observer itself has sent and received, and its limits. */

@@ -21,6 +21,7 @@ import { apiFailure, throughProxy, type HostFailure } from "../../observe/client
 import { proxyDown } from "../../observe/client/connection/tunnels.ts";
 import type { TlsIdentity } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
+import { machineTrust, TRUST_INTERMEDIATES } from "./machineCas.ts";
 import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
 import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "./tunnel.ts";
 
@@ -229,17 +230,19 @@ export class HttpClient {
 }
 
 function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): RequestOptions {
-  return {
-    ...VERIFIED,
-    // Like Go, trust every certificate of the file, an intermediate one too. Since Node 20.18.
-    ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
+  const client = {
     ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),
     ...(clientKey === undefined ? {} : { key: clientKey }),
+  };
+  return {
+    ...VERIFIED,
+    ...client,
+    ...(ca === undefined ? machineTrust(client) : { ca, ...TRUST_INTERMEDIATES }),
     ...(serverName === undefined ? {} : { servername: serverName }),
   };
 }
 
-const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
+export const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
   ECONNREFUSED: "refused",
   ENOENT: "refused",
   EHOSTUNREACH: "unreachable",

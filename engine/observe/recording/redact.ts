@@ -78,7 +78,7 @@ export class Redactor {
     );
   }
 
-  private lists({ info, reporters, edges, findings, raft, servers }: Lists): Lists {
+  private lists({ info, reporters, edges, findings, raft, servers, kube }: Lists): Lists {
     const idOf = (id: string): string => redactText(id, this.names, isFixedPartOfId);
     return {
       ...(info === undefined ? {} : { info: this.info(info) }),
@@ -87,6 +87,7 @@ export class Redactor {
         : { reporters: reporters.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
       ...(raft === undefined ? {} : { raft: raft.map((each) => this.raft(each)) }),
       ...(servers === undefined ? {} : { servers: servers.map((each) => this.servers(each)) }),
+      ...(kube === undefined ? {} : { kube: { context: "", namespace: "" } }),
       ...(edges === undefined
         ? {}
         : {
@@ -137,7 +138,15 @@ export class Redactor {
     };
   }
 
-  private servers({ cluster, leader, gone, unready, failure, ...counts }: ServerSummary): ServerSummary {
+  private servers({
+    cluster,
+    leader,
+    gone,
+    unready,
+    failure,
+    peerings,
+    ...counts
+  }: ServerSummary): ServerSummary {
     return {
       ...counts,
       cluster: this.datacenter(cluster),
@@ -145,6 +154,9 @@ export class Redactor {
       ...(gone && { gone: gone.map(this.member) }),
       ...(unready && { unready: unready.map(({ name, why }) => ({ name: this.member(name), why })) }),
       ...(failure !== undefined && { failure: "" }),
+      ...(peerings && {
+        peerings: peerings.map(({ name, state }) => ({ name: this.datacenter(name), state })),
+      }),
     };
   }
 

@@ -6,7 +6,6 @@ import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf, type Seen } from "../seen.ts";
 import { isLeaderRead, type Leadership } from "../servers.ts";
 import {
-  ANY_KIND,
   arePlacedAlike,
   isOneTrouble,
   isOutage,
@@ -26,6 +25,7 @@ export const FACTS = [
   "leader",
   "followers",
   "requests",
+  "peerings",
 ] as const;
 type Fact = (typeof FACTS)[number];
 
@@ -44,10 +44,11 @@ const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
 
 /** What must be read again to end the problem: all that bears on it, and is being read while it shows. */
 export function readingsBehind(
-  { finding, check, subject, status, live }: Problem,
+  { finding, subkind, check, subject, status, live }: Problem,
   { seen }: Report,
 ): Reading[] {
   if (status === "unchecked" && subject.kind === "source") return [];
+  if (subkind === "peering") return [["peerings", ""]];
 
   const facts = [...NEEDED[kindRow(finding?.kind ?? "")?.check ?? check], live?.view.info.poolType];
   const places = placesOf(subject);
@@ -77,7 +78,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (problem.subkind === "leftovers" && problem.status !== "error") return false;
 
   const other = symptomOf(problem);
-  if (isSame(symptom, other) || (symptom.kind === ANY_KIND && problem.status !== "warning")) return true;
+  if (isSame(symptom, other)) return true;
   if (problem.kind === "merge") return isOneTrouble(symptom, other);
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
@@ -107,6 +108,7 @@ function readingsIn(seen: Seen): Reading[] {
     wan: lists.some(({ poolType }) => poolType === "wan"),
     links: links !== undefined && links.passing + links.failing > 0,
     rings: rings === "read",
+    peerings: servers.some(({ peerings }) => peerings !== undefined),
   };
   return [
     ...readAt("", ofAll),

@@ -5,10 +5,11 @@ import { isMerge, type FindingKind } from "../../../view/findingKinds.ts";
 import type { Incident } from "../../../view/incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
 import { fromPublicKind } from "../../../view/publicNames.ts";
-import type { ProblemKind } from "../../../view/report/parts.ts";
+import type { ProblemKind, Subkind } from "../../../view/report/parts.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
+import type { Owner } from "./clusterIdentity.ts";
 
 export interface Alarm {
   readonly pool: string;
@@ -18,6 +19,7 @@ export interface Alarm {
   readonly incident?: Incident;
   /** They identify an alert in Alertmanager, so they never change. */
   readonly labels: Readonly<Record<string, string>>;
+  readonly owner?: Owner;
   readonly startsAtMs: number;
   /** When a receiver that keeps alarms should end this one, unless it is sent again. */
   readonly endsAtMs: number;
@@ -37,21 +39,23 @@ export interface AlarmFormat {
 export const ALARM_FORMATS = {
   json: {
     ends: "untold",
-    body: ({ text, pool, finding }) =>
-      finding === undefined ? { version: 1, text, test: true } : { version: 1, text, pool, finding },
+    body: ({ text, pool, labels, finding }) =>
+      finding === undefined
+        ? { version: 1, text, test: true }
+        : { version: 1, text, pool, cluster: labels["cluster"], finding },
   },
   // Source: Alertmanager's api/v2/openapi.yaml.
   alertmanager: {
     ends: "resolved",
     path: "/api/v2/alerts",
-    body: ({ text, labels, finding, incident, startsAtMs, endsAtMs }) => [
+    body: ({ text, labels, finding, incident, owner, startsAtMs, endsAtMs }) => [
       {
         labels,
         annotations: {
           summary: text,
           certainty: finding?.certainty,
           incident: incident?.id,
-          lanekeeper: incident && storedText(incident),
+          lanekeeper: incident && storedText(incident, owner),
         },
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
@@ -85,21 +89,22 @@ export const ALARM_FORMATS = {
 } as const satisfies Readonly<Record<string, AlarmFormat>>;
 
 /** `earlierAlerts.ts` reads it back. */
-function storedText(incident: Incident): string {
-  return jsonText({ version: 1, ...incident });
+function storedText(incident: Incident, owner: Owner | undefined): string {
+  return jsonText({ version: 1, ...incident, owner });
 }
 
 export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;
 
-export function labelsOf(pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
+export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
   const alertname = isMerge({ kind: fromPublicKind(kind) }) ? ALERT_NAMES.merge : ALERT_NAMES.trouble;
-  return { alertname, severity: "critical", pool, finding: id };
+  return { alertname, severity: "critical", cluster, pool, finding: id };
 }
 
 /** The released kinds of finding that stand for the problems without one. */
-const STAND_INS: Readonly<Partial<Record<ProblemKind, FindingKind>>> = {
+const STAND_INS: Readonly<Partial<Record<ProblemKind | Subkind, FindingKind>>> = {
   election: "noLeader",
   offWan: "wanUnreachable",
+  peering: "wanUnreachable",
   failed: "clientsDown",
 };
 
@@ -108,7 +113,8 @@ export function alarmFinding(problem: Problem, report: Report, sinceMs: number):
   const { live, status, subject, names } = problem;
   if (live !== undefined) return namedFinding(live.view, live.finding);
 
-  const kind = status === "unchecked" ? "silent" : (STAND_INS[problem.kind] ?? problem.kind);
+  const standIn = (problem.subkind && STAND_INS[problem.subkind]) ?? STAND_INS[problem.kind];
+  const kind = status === "unchecked" ? "silent" : (standIn ?? problem.kind);
   return {
     id: kind === "silent" ? kind : [kind, ...placesOf(subject)].join("/"),
     kind,
