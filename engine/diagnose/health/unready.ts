@@ -1,5 +1,5 @@
 /** Finds the servers that run, but can't yet stand in for another one. A rolling restart must wait for them. */
-import type { UnreadyServer } from "../../view/servers.ts";
+import type { RaftAnswer, UnreadyServer } from "../../view/servers.ts";
 import { isWanSelf } from "../evidence/member.ts";
 import { leaderOf } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
@@ -15,8 +15,9 @@ export function unreadyServers(
   if (!raft?.leader || running.length < 2 || running.some(isWanSelf)) return [];
 
   // Pasted peers may be older than the list, and another datacenter's may have addresses that we don't know.
-  if (raft.answers.every(({ member, forwardedTo }) => member === undefined || forwardedTo !== undefined))
-    return [];
+  const isUnsure = ({ member, forwardedTo, hasOnlyAddresses }: RaftAnswer): boolean =>
+    member === undefined || (forwardedTo !== undefined && hasOnlyAddresses !== false);
+  if (raft.answers.every(isUnsure)) return [];
 
   return running.flatMap((server) => {
     const why = whyUnready(server, expected, raft);

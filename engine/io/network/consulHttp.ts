@@ -269,6 +269,13 @@ export class ConsulHttp {
     return this.read(this.inRegion(`${HEALTH_PATH}?`), readClusterHealth, ASIDE_TIMEOUT_MS);
   }
 
+  /** The same for another region of Nomad. The agent forwards the token there. */
+  autopilotIn(region: string, withToken: boolean): Promise<Result<ClusterHealth, PoolProblem>> {
+    const path = `${HEALTH_PATH}?${clusterQuery("nomad", region)}`;
+    const login = withToken ? this.loginHeaders() : this.proxyHeaders();
+    return this.read(path, readClusterHealth, FORWARDED_TIMEOUT_MS, login);
+  }
+
   /** All peerings, or the one with this name. Only the leader answers. */
   peerings(name?: string): Promise<Result<readonly Peering[], PoolProblem>> {
     const path = name === undefined ? "/v1/peerings?" : `/v1/peering/${name}?`;

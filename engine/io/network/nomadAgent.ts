@@ -48,7 +48,7 @@ export class NomadAgent implements ApiAgent {
     // Nomad's gossip takes over 30 s to miss a server, so one that has crashed stopped answering the leader long ago.
     const leftGracefully = members
       .filter(({ status }) => status === "left")
-      .filter(({ tags }) => this.raft.followers.wasJustHeard(now, tagValue(tags, "id") ?? ""))
+      .filter(({ tags }) => this.raft.wasJustHeard(now, tagValue(tags, "id") ?? ""))
       .map(({ name }) => name);
 
     const isChanged = list.value !== this.lastList;

@@ -20,7 +20,7 @@ import { Followers, SECOND_READING_MS } from "../../observe/client/raft/follower
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import type { ClusterHealth } from "../../protocol/products/agentJson.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
-import type { ListedMember } from "../../protocol/serf/tags.ts";
+import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { LeaderProof, PeerHealth } from "../../view/servers.ts";
 import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import type { FailedRequests } from "./apiPool.ts";
@@ -28,6 +28,7 @@ import { BalancerCheck } from "./balancerCheck.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import { SOCKETS_MAX } from "./http.ts";
 import { briefly, LeaderProbe } from "./leaderProbe.ts";
+import { NomadRegion } from "./nomadRegion.ts";
 import type { OtherServers } from "./otherServers.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
@@ -48,11 +49,15 @@ export interface Round {
 }
 
 export class RaftReader {
-  readonly followers = new Followers();
+  private readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
   private readonly ownLeader: LeaderProbe;
   /** By datacenter or region, as they were last listed. */
   private otherLeaders = new Map<string, LeaderProbe>();
+  /** Nomad's other regions, whose Autopilot is read too. */
+  private readonly regions = new Map<string, NomadRegion>();
+  /** The regions in the first member list, also those that were down. */
+  private firstRegions: ReadonlySet<string | undefined> | undefined;
   /** What Autopilot last found wrong. It stands until Autopilot is read again. */
   private unhealthy: readonly PeerHealth[] | undefined;
   /** The requests to other datacenters. If there are many, they go on beside later rounds. */
@@ -181,6 +186,12 @@ export class RaftReader {
     });
   }
 
+  /** Whether the server with this ID has just answered the leader of its region. */
+  wasJustHeard(now: Instant, id: string): boolean {
+    const all = [this.followers, ...[...this.regions.values()].map(({ followers }) => followers)];
+    return all.some((followers) => followers.wasJustHeard(now, id));
+  }
+
   end(): void {
     this.otherServers?.end();
   }
@@ -203,6 +214,7 @@ export class RaftReader {
     const probes = [this.ownLeader, ...this.otherLeaders.values()];
     if (this.ownLeader.path.proof?.outcome === "broken") return false;
     if (this.hadLeader && this.followers.isAnyLate) return true;
+    if ([...this.regions.values()].some(({ isUndecided }) => isUndecided)) return true;
     return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
   }
 
@@ -257,9 +269,11 @@ export class RaftReader {
   }
 
   /** The agent forwards each question to a server of that datacenter or region, through one of its own. */
-  private async readFederated({ now, status: own, federated, lost }: Round) {
+  private async readFederated({ now, status: own, members, federated, lost }: Round) {
+    this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
     const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
     if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
+    for (const name of this.regions.keys()) if (!this.otherLeaders.has(name)) this.regions.delete(name);
 
     const probes = names === undefined ? [] : [...this.otherLeaders.values()];
     this.sweep ??= sendAll(probes, now).finally(() => (this.sweep = undefined));
@@ -286,6 +300,7 @@ export class RaftReader {
         status: names !== undefined && status?.ok ? status.value : undefined,
         proof: probe.proofFor(status),
         forwardedTo: cluster,
+        ...(names !== undefined && this.regions.get(cluster)?.facts),
       });
     }
     return { reports, problems, hasFailed };
@@ -293,12 +308,17 @@ export class RaftReader {
 
   private probeOf(cluster: string): LeaderProbe {
     const { http, failed, kind } = this;
-    return (
-      this.otherLeaders.get(cluster) ??
-      new LeaderProbe(
-        (now) => failed.ask(`leader/${cluster}`, now, () => http.statusIn(kind, cluster)),
-        (now) => failed.ask(`proof/${cluster}`, now, () => http.askLeaderIn(kind, cluster)),
-      )
+    const known = this.otherLeaders.get(cluster);
+    if (known !== undefined) return known;
+
+    if (kind === "nomad") {
+      const region = new NomadRegion(http, failed, cluster, this.firstRegions?.has(cluster) === true);
+      this.regions.set(cluster, region);
+      return region.probe;
+    }
+    return new LeaderProbe(
+      (now) => failed.ask(`leader/${cluster}`, now, () => http.statusIn(kind, cluster)),
+      (now) => failed.ask(`proof/${cluster}`, now, () => http.askLeaderIn(kind, cluster)),
     );
   }
 }
