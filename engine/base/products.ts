@@ -52,8 +52,6 @@ interface ProductFacts {
   readonly httpPort?: number;
   readonly membersPage?: string;
   readonly ingestersPage?: string;
-  /** The default replication factor, where a write needs a majority of the replicas. */
-  readonly replicas?: number;
   /** Absent for a library, which has no command line. */
   readonly commands?: Commands;
   readonly raft?: Raft;
@@ -333,7 +331,6 @@ const LOKI: ProductFacts = {
   settings: { ...RING.settings, ingesterAddress: "common.ring.instance_addr" },
   httpPort: 3100,
   ingestersPage: "/ring",
-  replicas: 3,
 };
 
 /** Source: mimir pkg/ingester/ingester_ring.go, pkg/api/api.go. */
@@ -343,13 +340,9 @@ const MIMIR: ProductFacts = {
   settings: { ...RING.settings, ingesterAddress: "ingester.ring.instance_addr" },
   httpPort: 8080,
   ingestersPage: "/ingester/ring",
-  replicas: 3,
 };
 
-/**
- * No `replicas`: the default factor is 1, a factor of 2 needs only one replica per write, and no metric shows it.
- * Source: tempo modules/ingester/config.go, pkg/ring/ring.go.
- */
+/** Source: tempo modules/ingester/config.go, pkg/ring/ring.go. */
 const TEMPO: ProductFacts = {
   ...RING,
   name: "Tempo",

@@ -74,7 +74,10 @@ function ringsIn(view: PoolView): Seen["rings"] {
   if (systemOf(view, 0) === ALERTMANAGER) return "none";
   // Through Kubernetes, a ring's page that can't be read is a problem of the view.
   const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
-  return isOfPods || view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
+  if (isOfPods || view.deadInstances !== undefined) return "read";
+
+  // A recording has only the rings of each member.
+  return view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
 }
 
 /** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */

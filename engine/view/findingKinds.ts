@@ -437,7 +437,11 @@ export const KINDS = {
     check: "rings",
     isOutage: true,
     severity: "trouble",
-    when: [START_PODS, { isListed: true, step: "compareReplicas" }],
+    when: [
+      START_PODS,
+      { isOfRing: true, step: "forgetInstances" },
+      { isListed: true, step: "compareReplicas" },
+    ],
     step: "readRing",
   },
   noPath: {

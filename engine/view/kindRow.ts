@@ -53,6 +53,8 @@ export interface Facts {
   readonly fault?: PathFault;
   /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
   readonly isOfPods?: true;
+  /** The ring itself was read, but no pods. */
+  readonly isOfRing?: true;
   /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
   readonly mayBe?:
     | "intended"

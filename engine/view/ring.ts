@@ -69,12 +69,19 @@ export function ringsOfKeys(keys: readonly string[]): Pick<Ring, "role" | "pages
   return [...new Map(rings.map((ring) => [ring.role, ring])).values()];
 }
 
+export function ringOfRole(role: string): Pick<Ring, "role" | "pages"> | undefined {
+  return RINGS.find((ring) => ring.role === role);
+}
+
+/** Whether each write goes to several instances of this ring. With Kafka, writes go to partitions instead. */
+export function takesWrites(role: string, keys: readonly string[]): boolean {
+  return role === "ingester" && !keys.some((key) => key.includes("partitions"));
+}
+
 /** The ring that an instance's name suggests, as in `mimir-compactor-0`; by default the ingesters'. */
 export function ringOfInstance(name: string): Pick<Ring, "role" | "pages"> | undefined {
   const named = RINGS.filter(({ role }) => role !== "" && name.includes(role));
-  return (
-    named.sort((a, b) => b.role.length - a.role.length)[0] ?? RINGS.find(({ role }) => role === "ingester")
-  );
+  return named.sort((a, b) => b.role.length - a.role.length)[0] ?? ringOfRole("ingester");
 }
 
 /** The page of the ring that a log message names. Other parts, such as rulers, also ask the ingesters' ring. */

@@ -90,6 +90,13 @@ export interface StrayInstance {
   readonly isUnhealthy: boolean;
 }
 
+/** An instance whose heartbeats have stopped. */
+export interface DeadInstance {
+  readonly id: string;
+  /** The page that can forget it, such as `http://10.1.0.4:3100/ring`. */
+  readonly url: string;
+}
+
 /**
  * Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers".
  */
@@ -264,6 +271,8 @@ export interface PoolView {
   readonly lastElected?: MemberId;
   /** Only for a guest in a WAN pool. Absent in recordings. */
   readonly links?: LinkCount;
+  /** Present while a ring is read. Absent in recordings. */
+  readonly deadInstances?: readonly DeadInstance[] | undefined;
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */
   readonly kube?: KubePlace;
 }

@@ -1,8 +1,7 @@
 /** What `lanekeeper force-leave` prints for a ring: the commands that forget its dead instances. */
 import { listed, t } from "../../base/message.ts";
 import { NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
-import { deadInstances } from "../../diagnose/evidence/deadInstances.ts";
-import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { deadInstances } from "../../diagnose/evidence/rings.ts";
 import { forgetLine, RING_WAY } from "../../diagnose/steps/steps.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { PoolView } from "../../view/view.ts";
@@ -16,7 +15,7 @@ interface RingSource {
 
 /** Without a name, it prints a command for each dead instance. */
 export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?: string): number {
-  const all = deadInstances(view === undefined ? evidence : evidenceOf(view));
+  const all = view === undefined ? deadInstances(evidence) : (view.deadInstances ?? []);
   if (all.length === 0) return exitWith(1, t`No unhealthy instance was seen in a ring. ${RING_WAY}`);
 
   const wanted = all.filter(({ id }) => name === undefined || id === name || id === hostOf(name));
@@ -31,16 +30,4 @@ export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?:
   );
   for (const line of new Set(wanted.map(forgetLine))) process.stdout.write(verbatim(`${line}\n`));
   return 0;
-}
-
-function evidenceOf(view: PoolView): Pick<Evidence, "lists" | "stores"> {
-  return {
-    lists: [new ViewReader().list(view)],
-    stores: view.reporters.map(({ address, strays = [] }) => ({
-      from: address,
-      system: "",
-      keys: [],
-      strays,
-    })),
-  };
 }

@@ -147,12 +147,11 @@ function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): G
 
 /** A store keeps foreign keys after a separation, so pasted keys count only if the names don't show the products. */
 function* keysOfTwoProducts(
-  { from, system, keys, strays }: SeenStore,
+  { from, system, keys, isLive }: SeenStore,
   pools: readonly Pool[],
 ): Generator<Detection> {
   const byOwner = grouped(keys, (key) => systemOfRings(ringBit(key)));
   const systems = [...new Set([system, ...byOwner.keys()])].filter((each) => each !== "").sort();
-  const isLive = strays !== undefined;
   if (systems.length < 2) return;
 
   const memberSystems = new Set(

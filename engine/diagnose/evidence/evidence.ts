@@ -5,11 +5,11 @@
 import type { Message } from "../../base/message.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
-import type { MemberId, PoolType, PoolView, StrayInstance } from "../../view/view.ts";
+import type { MemberId, PoolType, PoolView } from "../../view/view.ts";
 import type { Failure } from "./failure.ts";
 import { type AgentLog, type Coverage, type RepeatedLine } from "./logFact.ts";
 import type { Member } from "./member.ts";
-import type { PodList } from "./pods.ts";
+import type { PodList, SeenRing } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";
 
 export { ALL_READ, type Coverage, type TextLine } from "./logFact.ts";
@@ -102,8 +102,9 @@ export interface SeenStore {
   /** That member's product, "" when not known. */
   readonly system: string;
   readonly keys: readonly string[];
-  /** Present if the values were read too. Then `keys` are only those that running members write to. */
-  readonly strays?: readonly StrayInstance[];
+  /** Its values were read too, so `keys` are only those that running members write to. */
+  readonly isLive?: true;
+  readonly rings?: readonly SeenRing[];
 }
 
 /** Log messages of one kind that are warnings or errors, or that the catalog says to look into. */

@@ -46,23 +46,33 @@ export interface PodList {
   readonly isWhole: boolean;
   /** Only where the cluster itself was asked. */
   readonly kube?: KubePlace;
-  readonly rings?: readonly RingPage[];
+  readonly rings?: readonly SeenRing[];
   readonly services?: readonly JoinService[];
 }
 
-/** One ring, as a pod shows it. */
+/** One ring, as any source shows it. */
+export interface SeenRing {
+  /** Where it was read, for people. */
+  readonly from: string;
+  /** Such as `ingester`; "" for a pasted page, which doesn't say. */
+  readonly role: string;
+  /** Those whose heartbeats have stopped are `failed`. */
+  readonly instances: readonly Member[];
+  /** Each write goes to several of its instances. */
+  readonly takesWrites: boolean;
+  /** The replication factor, if a distributor's metrics have shown it. It is never guessed. */
+  readonly replicas?: number | undefined;
+  /** The page that was read: at a URL, or in Kubernetes. */
+  readonly url?: string;
+  readonly page?: RingPage;
+}
+
+/** Where a pod shows a ring. */
 export interface RingPage {
   /** The context of `kubectl`; "" if there is none. */
   readonly context: string;
   readonly pod: Pod;
   readonly path: string;
-  /** Such as `ingester`. */
-  readonly role: string;
-  readonly instances: readonly Member[];
-  /** Each write goes to several of its instances. */
-  readonly takesWrites: boolean;
-  /** The replication factor; undefined if it wasn't read. */
-  readonly replicas: number | undefined;
 }
 
 /** Only an active instance takes writes. */

@@ -7,13 +7,14 @@ import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/commandWords.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
-import type { DeadInstance } from "../evidence/deadInstances.ts";
+import type { DeadInstance } from "../../view/view.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { kubectlLine, membersPath, type RingPage } from "../evidence/pods.ts";
 import { listPeers } from "../model/checks.ts";
 import { isRaftAtRisk, type Situation } from "../model/finding.ts";
 import { raftBetween } from "../model/raftGroups.ts";
+import { namesOf } from "../model/words.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
 import { isRing, type Pool } from "../model/pools.ts";
@@ -112,6 +113,8 @@ const TO_BE_ADMITTED: Readonly<Partial<Record<string, Message>>> = {
 
 /** The advice for users who request a Serf-only remedy for a ring. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. Follow ${CLI.runbook} with the same pool and sides: it has the steps and checks each one.`;
+
+const START_INGESTERS = msg`Start the ingesters, and check that they have the same \`join_members\` as the distributors. If none is missing, \`replication_factor\` is too high for this ring.`;
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {
@@ -262,17 +265,22 @@ export const FIRST = {
     say(msg`Don't change anything yet. Open the page ${membersPath(program)} of one member of each side.`),
     detail(msg`Check that it lists all members of its own cluster and no others.`),
   ],
-  forgetInstances: ({ program, instances = [] }) => [
-    caution(msg`If such an instance is yours, start it again.`),
-    say(
-      msg`Only if it is another cluster's or gone for good, forget it on its ring's page. Your port may differ:`,
-      ...[...new Set(instances.map(forgetLine))].slice(0, FORGET_LINES_MAX),
-    ),
-    detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`),
-  ],
+  forgetInstances: ({ program, members = [], instances = [] }) => {
+    if (members.length === 0) return START_INGESTERS;
+    if (instances.length === 0)
+      return msg`Check that ${namesOf(members)} ${members.length}{starts|start} again. Until then, restart no other ingester.`;
+    return [
+      caution(msg`If such an instance is yours, start it again.`),
+      say(
+        msg`Only if it is another cluster's or gone for good, forget it on its ring's page. Your port may differ:`,
+        ...[...new Set(instances.map(forgetLine))].slice(0, FORGET_LINES_MAX),
+      ),
+      detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`),
+    ];
+  },
   startPods: ({ members: [member] = [], page }) =>
     member === undefined
-      ? msg`Start the ingesters, and check that they have the same \`join_members\` as the distributors. If none is missing, \`replication_factor\` is too high for this ring.`
+      ? START_INGESTERS
       : [
           say(
             msg`Start the instances again, with their data. This shows why a pod doesn't run:`,

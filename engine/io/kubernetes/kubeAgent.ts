@@ -3,7 +3,7 @@ import { parseJson } from "../../base/foreignJson.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import type { Instant } from "../../base/time.ts";
-import { membersPath, podName, proxyPath, type Pod, type RingPage } from "../../diagnose/evidence/pods.ts";
+import { membersPath, podName, proxyPath, type Pod, type SeenRing } from "../../diagnose/evidence/pods.ts";
 import { readEndpointSlices, type EndpointSlice } from "../../diagnose/input/podJson.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { joinServices } from "../../observe/client/kubernetes/joinServices.ts";
@@ -44,7 +44,7 @@ export class KubeAgent implements ApiAgent {
   private readonly others: OtherNamespaces;
   private readonly failed = new FailedRequests();
   /** What was read when the pods were last compared. */
-  private compared: { readonly rings: readonly RingPage[]; readonly problems: readonly PoolProblem[] } = {
+  private compared: { readonly rings: readonly SeenRing[]; readonly problems: readonly PoolProblem[] } = {
     rings: [],
     problems: [],
   };

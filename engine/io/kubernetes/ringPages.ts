@@ -1,9 +1,13 @@
 /** Finds and reads the pages of an installation's rings. Each is served by only some of its components. */
 import { groupBy } from "../../base/collections.ts";
-import type { Member } from "../../diagnose/evidence/member.ts";
-import { isOutOfRing, proxyPath, type Pod, type RingPage } from "../../diagnose/evidence/pods.ts";
-import { readInstances, readReplicas, ringNotRead } from "../../observe/client/rings/membersPage.ts";
-import { ringsOfKeys } from "../../view/ring.ts";
+import { podName, proxyPath, type Pod, type SeenRing } from "../../diagnose/evidence/pods.ts";
+import {
+  needsReplicas,
+  readInstances,
+  readReplicas,
+  ringNotRead,
+} from "../../observe/client/rings/membersPage.ts";
+import { ringsOfKeys, takesWrites } from "../../view/ring.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { Kubectl } from "./kubectl.ts";
 
@@ -17,22 +21,19 @@ export async function readRings(
   kubectl: Cluster,
   pods: readonly Pod[],
   keys: readonly string[],
-): Promise<{ rings: RingPage[]; problems: PoolProblem[] }> {
-  // With Kafka, writes go to partitions.
-  const hasPartitions = keys.some((key) => key.includes("partitions"));
+): Promise<{ rings: SeenRing[]; problems: PoolProblem[] }> {
   const reading = ringsOfKeys(["ring", ...keys]).map(async ({ role, pages }) => {
     const found = await findPage(kubectl, pods, role, pages, readInstances);
     if (found === undefined) return [];
 
     const { pod, path, value: instances } = found;
-    const takesWrites = role === "ingester" && !hasPartitions;
-    const works = (one: Member): boolean => !isOutOfRing(one) && pods.some(({ ips }) => ips.includes(one.ip));
-    // Metrics are long, and three working instances are a majority of up to five replicas.
-    const isInDoubt = takesWrites && (instances.length < 3 || !instances.every(works));
+    const ring = { from: `${podName(pod)}, ${path}`, role, instances, takesWrites: takesWrites(role, keys) };
+    const isInDoubt =
+      ring.takesWrites && needsReplicas(instances, ({ ip }) => pods.some(({ ips }) => ips.includes(ip)));
     const metric = isInDoubt
       ? await findPage(kubectl, pods, "distributor", ["/metrics"], readReplicas)
       : undefined;
-    return { context: kubectl.context, pod, path, role, instances, takesWrites, replicas: metric?.value };
+    return { ...ring, page: { context: kubectl.context, pod, path }, replicas: metric?.value };
   });
 
   const rings = (await Promise.all(reading)).flat();

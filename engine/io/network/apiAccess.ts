@@ -67,7 +67,7 @@ export interface ApiTarget {
 
 const WHICH_ADDRESS =
   'both CONSUL_HTTP_ADDR and NOMAD_ADDR are set; write --http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"';
-const RING_PAGE = /(?<!\/)\/(?:memberlist|api\/v2\/status)\/?$/;
+const RING_PAGE = /(?<!\/)\/(?:memberlist|(?:ingester\/)?ring|api\/v2\/status)\/?$/;
 /** Both products use the web's default ports for an address in the environment that has none. */
 const WEB_PORTS = { http: 80, https: 443 };
 

@@ -6,6 +6,7 @@ import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { type MemberList } from "../client/members/memberList.ts";
+import { storeOf } from "../client/rings/ringSummary.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -31,9 +32,7 @@ export function evidenceOf(results: Results): Evidence {
       members: [...members.values(), ...results.newcomers],
       coverage: ALL_READ,
     })),
-    stores: distinct.flatMap(({ from, rings }) =>
-      rings === undefined ? [] : [{ from, system: "", keys: rings.keys, strays: rings.strays }],
-    ),
+    stores: distinct.flatMap(({ from, rings }) => (rings === undefined ? [] : storeOf(from, rings))),
   };
 }
 

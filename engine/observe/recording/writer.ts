@@ -29,6 +29,7 @@ const NOT_RECORDED = {
   revision: undefined,
   census: undefined,
   lastElected: undefined,
+  deadInstances: undefined,
   kube: undefined,
   links: undefined,
   raftAnswers: undefined,

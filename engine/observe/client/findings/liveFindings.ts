@@ -1,5 +1,6 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
+import { deadInstances, ringsIn } from "../../../diagnose/evidence/rings.ts";
 import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
 import { censusOf } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
@@ -18,7 +19,7 @@ import type { MemberId, PoolView } from "../../../view/view.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
-import { RingTracker, type RingSummary } from "../rings/ringSummary.ts";
+import { RingTracker, storeOf, type RingSummary } from "../rings/ringSummary.ts";
 import type { AgentReading } from "../members/answer.ts";
 import { Claims } from "./addressClaims.ts";
 import { podReporters, separatePools } from "./disagreements.ts";
@@ -73,9 +74,8 @@ export class LiveFindings {
 
   /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
   handleRings(nowMs: number, summary: RingSummary): void {
-    const { keys, strays } = summary;
     this.ringTracker.handleAnswer(nowMs, summary);
-    this.stores = [{ from: this.viewBuilder.get("info").name, system: "", keys, strays }];
+    this.stores = [storeOf(this.viewBuilder.get("info").name, summary)];
     this.touch();
   }
 
@@ -200,6 +200,7 @@ export class LiveFindings {
     const { testCluster } = this.viewBuilder.get("info");
     this.show("findings", withTestSteps(this.shown.update(nowMs, findings, this.heardAtMs), testCluster));
     this.show("servers", servers);
+    this.show("deadInstances", ringsIn(evidence).length > 0 ? deadInstances(evidence) : undefined);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
@@ -232,7 +233,7 @@ export class LiveFindings {
 
   private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
-  private show<Part extends "findings" | "servers" | "edges" | "census" | "kube">(
+  private show<Part extends "findings" | "servers" | "edges" | "census" | "kube" | "deadInstances">(
     part: Part,
     value: Required<PoolView>[Part],
   ): void {

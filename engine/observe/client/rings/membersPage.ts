@@ -3,6 +3,7 @@ import { asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts
 import { msg } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
+import { isOutOfRing } from "../../../diagnose/evidence/pods.ts";
 import { NO_COMMAND, type Found } from "../../../diagnose/input/block.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { findRecords } from "../../../diagnose/input/records.ts";
@@ -44,6 +45,7 @@ export function readMembersPage(reporter: string, body: string): Result<AgentRea
       keys: [],
       strays: [],
       partitions: [],
+      instances: new Map(),
     },
     stores: stores.map((store) => ({ ...store, from: reporter })),
   });
@@ -107,6 +109,22 @@ export function problemsInMetrics(
       msg`Check \`--cluster.advertise-address\` of each peer, and that UDP reaches it.`,
     ),
   ];
+}
+
+/** Whether the replication factor matters. Metrics are long, and three instances are a majority of up to five replicas. */
+export function needsReplicas(
+  instances: readonly Member[],
+  isRunning: (instance: Member) => boolean,
+): boolean {
+  return instances.length < 3 || instances.some((each) => isOutOfRing(each) || !isRunning(each));
+}
+
+export function ringFailed(url: string): PoolProblem {
+  return problem(
+    "partial",
+    msg`${url} didn't show its ring, so the health of its instances is unknown.`,
+    msg`Open that page, or give the URL of another distributor.`,
+  );
 }
 
 export function ringNotRead(): PoolProblem {

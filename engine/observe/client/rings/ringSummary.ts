@@ -3,11 +3,13 @@
  * and which members were running long before they appeared. Keys alone don't prove a merge, because pools
  * keep each other's keys after they are separated.
  */
-import { withoutPort } from "../../../base/hostPort.ts";
+import { portIn, withoutPort } from "../../../base/hostPort.ts";
 import { parseIp } from "../../../base/address.ts";
 import { addTo } from "../../../base/collections.ts";
+import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
+import { memberByName, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Origin } from "../../../view/columns.ts";
-import { hostOf, ringBit, startOfPeer, systemOfRings } from "../../../view/ring.ts";
+import { hostOf, ringBit, ringRoles, startOfPeer, systemOfRings, takesWrites } from "../../../view/ring.ts";
 import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/view.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { RingInstance, RingStore } from "../../../protocol/wire/ringStore.ts";
@@ -15,6 +17,8 @@ import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** A ring calls an instance unhealthy after this time without a heartbeat, ms. Source: dskit ring/ring.go. */
 const HEARTBEAT_TIMEOUT_MS = 60_000;
+/** An instance may keep its place in the ring while it restarts. After this time, it was left behind, ms. */
+const RESTART_MS = 300_000;
 /** A member is listed within this time after its start, ms. */
 const JOIN_MS = 20_000;
 /** All members of a merged pool appear within this time, ms. */
@@ -31,6 +35,8 @@ export interface RingSummary {
   /** Only entries under `keys`, because no member reads the other keys. */
   readonly strays: readonly StrayInstance[];
   readonly partitions: readonly OwnedPartition[];
+  /** The rings that this pool uses, by key. */
+  readonly instances: ReadonlyMap<string, readonly Member[]>;
 }
 
 export function summarizeRings({ of, instances, partitions }: RingStore, rows: PushPullColumns): RingSummary {
@@ -60,12 +66,14 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
   const keys = new Set<string>();
   const running = new Map<string, readonly string[]>();
   const strays: StrayInstance[] = [];
+  const byKey = new Map<string, Member[]>();
   for (const instance of located) {
     const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
     const owners = ownersOf(instance);
     const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
-    if (owners.length === 0 || (!isFresh && !namesOnHost.has(id)))
-      strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
+    const isStray = owners.length === 0 || (!isFresh && !namesOnHost.has(id));
+    if (isStray) strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
+    addTo(byKey, key, asMember(instance, isStray ? nowMs - heartbeatMs : 0));
 
     if (owners.length === 0 || !isFresh) continue;
     keys.add(key);
@@ -85,7 +93,44 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     number,
     members: owners.flatMap((id) => running.get(id) ?? []),
   }));
-  return { isAlertmanager, members, keys: [...keys].sort(), strays: used, partitions: owned };
+
+  // Distributors need the ingesters' ring even if no ingester runs.
+  const isUsed = (key: string): boolean =>
+    keys.has(key) || (partitions.length === 0 && keys.has(key.replace(/ring$/, "distributor")));
+  const inUse = new Map([...byKey].filter(([key]) => isUsed(key)));
+  return {
+    isAlertmanager,
+    members,
+    keys: [...keys].sort(),
+    strays: used,
+    partitions: owned,
+    instances: inUse,
+  };
+}
+
+/** The instance as its ring's page would list it. */
+function asMember(instance: RingInstance, silentMs: number): Member {
+  const { id, address, state } = instance;
+  const member = { ...memberByName(id), ip: ipOf(instance), port: portIn(address) ?? 0 };
+
+  if (state === "leaving") return { ...member, state: silentMs > RESTART_MS ? "failed" : "leaving" };
+  if (silentMs > HEARTBEAT_TIMEOUT_MS) return { ...member, state: "failed" };
+  return { ...member, state: "alive", ...(state !== "active" && { isJoining: true }) };
+}
+
+/** The store as evidence. Gossip doesn't show the replication factor. */
+export function storeOf(from: string, { keys, instances, partitions }: RingSummary): SeenStore {
+  const partitionKeys = partitions.map(({ key }) => key);
+  const rings = [...instances].map(([key, members]) => {
+    const role = ringRoles(ringBit(key)) || key;
+    return {
+      from: `${from}, ${key}`,
+      role,
+      instances: members,
+      takesWrites: takesWrites(role, partitionKeys),
+    };
+  });
+  return { from, system: "", keys, isLive: true, rings };
 }
 
 function ipOf({ address }: RingInstance): string {
