@@ -18,3 +18,13 @@ export function portIn(text: string): number | undefined {
 export function ipOf(address: string): string {
   return address.replace(PORT, "").replace(/^\[|\]$/g, "");
 }
+
+/** `host:port`, with an IPv6 address in brackets. */
+export function withPort(host: string, port: number): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** Whether the host is written as an IP address, and not as a name. */
+export function looksLikeIp(host: string): boolean {
+  return /^\d+(?:\.\d+){3}$|^\[.*\]$/.test(host) || (BARE_IPV6.test(host) && /::|(?::.*){7}/.test(host));
+}

@@ -50,6 +50,28 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: ["datacenterCut"], effects: ["flapping", "cutOff"], share: "datacenterInPool" },
 
+  // Each side of a split takes the other for dead. A peer that is dead gives no list.
+  {
+    causes: ["peersApart"],
+    effects: ["vanished", "alone", "failed", "suspect", "strayInstance"],
+    share: "peers",
+  },
+  {
+    causes: ["peersApart"],
+    effects: ["split", "disagreement", "cutOff", "notJoined", "networkDown", "clientsDown"],
+    share: "datacenter",
+  },
+  { causes: ["peerMissing"], effects: ["vanished", "failed", "unheard", "unreached", "gap"], share: "peers" },
+  { causes: ["failed"], effects: ["peerMissing"], share: "members" },
+  { causes: ["split", "notJoined", "cutOff"], effects: ["strayInstance", "alone"], share: "datacenter" },
+  { causes: ["peersApart", "split"], effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
+  {
+    causes: ["ringUnusable", "strayInstance"],
+    effects: ["peerMissing", "vanished"],
+    share: "datacenter",
+    keepsRow: true,
+  },
+
   // An unhealthy member accuses healthy ones.
   {
     causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGE_KINDS, "split", "disagreement"],

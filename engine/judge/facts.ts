@@ -5,7 +5,7 @@ import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../
 import { CLI } from "../view/commandWords.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
-import { leadershipOf, namesIn, ownServers, type Seen } from "../view/seen.ts";
+import { areAllNamed, leadershipOf, namesIn, ownServers, type Seen } from "../view/seen.ts";
 import { isLeaderRead, type Leadership } from "../view/servers.ts";
 import { arePeeringsRead, peeringFacts } from "./peerings.ts";
 import { leaderStatus } from "./severity.ts";
@@ -57,7 +57,12 @@ function members(seen: Seen): Facts {
   if (down.length > 0) return { status: "warning", facts };
   if (hasWanPool(kind) && !seen.poolTypes.includes("lan"))
     return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
-  if (hasForceLeave(kind) || rings === "read") return { status: "ok", facts };
+  if (
+    hasForceLeave(kind) ||
+    areAllNamed(seen) ||
+    (rings === "read" && (alive > 1 || seen.peers === undefined))
+  )
+    return { status: "ok", facts };
   return {
     status: "unchecked",
     facts: clauses(facts, msg`this pool forgets failed members, so check that number`),
@@ -220,8 +225,10 @@ function rings({ rings, mayHavePartitions }: Seen): Facts {
   };
 }
 
-function merges({ kind, isAnonymous, lacksTags, servers }: Seen): Facts {
-  if (isAnonymous) return notChecked(msg`peers have random names, so compare their addresses with yours`);
+function merges(seen: Seen): Facts {
+  const { kind, isAnonymous, lacksTags, servers } = seen;
+  if (isAnonymous && !areAllNamed(seen))
+    return notChecked(msg`peers have random names, so compare their addresses with yours`);
   if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
     return {
       status: "unchecked",

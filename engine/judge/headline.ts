@@ -6,7 +6,7 @@ import { titleOf, type FindingKind } from "../view/findingKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { isCompared } from "../view/report/places.ts";
 import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
-import { hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
+import { areAllNamed, hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { isMergeInDoubt } from "./reason.ts";
 import { isCalm } from "./severity.ts";
@@ -51,6 +51,7 @@ const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
   tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
   clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
   notReporting: ({ place, who }) => msg`${who} may no longer reach the servers of ${place}`,
+  vanished: ({ place, who }) => msg`Peer ${who} is missing from ${place}`,
   split: ({ place }) => splitIn(place),
   cutOff: ({ place, who }) => msg`${who} runs, but is probably cut off from ${place}`,
 } satisfies Partial<Record<FindingKind, (words: Words) => Message>>;
@@ -164,8 +165,11 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     return open(
       msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
     );
-  if (isUnchecked(rows, "members", "merges", "rings"))
-    return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+
+  const isPartlyRead = isUnchecked(rows, "members", "merges", "rings");
+  if (seen.peers !== undefined && !areAllNamed(seen))
+    return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(seen.peers.named, seen) };
+  if (isPartlyRead) return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
 
   // Nomad's links can't be pinged, so there is nothing to wait for.
   if (hasUntriedLinks(rows, seen))
@@ -185,6 +189,14 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   const headline =
     seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
   return { status: "ok", headline };
+}
+
+/** The survivors' list looks like a whole cluster. */
+function onlyListed(named: number, seen: Seen): Message {
+  const found = msg`No problem found in the ${seen.alive}{one peer|# peers} that ${placeOf(seen)} lists`;
+  return named > 1
+    ? msg`${found}, but you named only ${named}`
+    : msg`${found}; to notice a missing one, give the addresses of all`;
 }
 
 /** A cut between two of three datacenters shows in no list, because the third passes their gossip on. */
@@ -253,7 +265,7 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
       ? msg`${down} ${count}{has|have} failed`
       : msg`${down} ${count}{is|are} suspected`;
   }
-  if (kind === "split") return splitIn(place);
+  if (kind === "split" && problem.subkind !== "peersApart") return splitIn(place);
   if (kind !== "gap" || check === "wan" || seen.hasLogs) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`

@@ -92,9 +92,9 @@ function gather(readings: Readings): Gathered {
   return pings === undefined ? current : withEarlierPings(current, pings);
 }
 
-function gatherMembers({ cluster, examined, isFailing, cause }: Readings): Gathered {
+function gatherMembers({ cluster, examined, gaps = [], isFailing, cause }: Readings): Gathered {
   if (cluster !== undefined) {
-    const watched = gatherWatched(cluster);
+    const watched = gatherWatched(cluster, gaps);
     return examined === undefined ? watched : withPings(watched, gatherExamined(examined), cluster);
   }
   if (examined !== undefined) return gatherExamined(examined);

@@ -76,6 +76,8 @@ export function homePoolOf(
 /** Whether another pool knows these members better. The WAN pool may still miss a server that its datacenter has removed. */
 function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   const { view, finding } = found;
+  // A peer that has stopped answering knows nothing that the others don't.
+  if (view.named !== undefined && !isMerge(finding) && cluster.isOutdated(view)) return true;
   if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
   if (homePoolOf(found, cluster) !== undefined) return true;
   if (finding.kind === "flapping" && hasGuestSeenIt(found, cluster)) return true;

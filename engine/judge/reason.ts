@@ -23,6 +23,8 @@ export interface Reason
   readonly whollyFailed?: "lately" | "earlier" | undefined;
   /** All members that it names are clients. */
   readonly isOfClients?: boolean;
+  /** What other reasons call the peers that it accounts for, and the sources at those peers. */
+  readonly aliases?: readonly string[];
   /** Set by `explain`. */
   readonly explainedBy?: Reason;
   readonly keepsRow?: boolean;

@@ -1,10 +1,11 @@
 /** What the views of watched pools cover, and what they count. */
 import { memoize } from "../base/collections.ts";
-import { hasWanPool, productOfRole } from "../base/products.ts";
+import { hasForceLeave, hasWanPool, productOfRole } from "../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { isInPool } from "../view/memberStates.ts";
+import { namedPeers, unnamedPeers } from "../view/namedPeers.ts";
 import { isByGossip, isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
-import { ALERTMANAGER, isRingView, systemOf } from "../view/ring.ts";
+import { ALERTMANAGER, isRingView, productIn, systemOf } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
 import type { Leadership } from "../view/servers.ts";
@@ -13,6 +14,7 @@ import {
   idsWith,
   memberDatacenter,
   memberName,
+  shownName,
   stateCode,
   stateOf,
   tagRecord,
@@ -63,7 +65,7 @@ export const seenIn = memoize((view: PoolView): Seen => {
 
 function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
   return idsWith(view, view.columns.state, stateCode(state)).map((id) => ({
-    name: memberName(view, id),
+    name: shownName(view, id),
     state,
     cluster: shownDatacenter(view, id),
     isServer: isServer(view, id),
@@ -71,7 +73,7 @@ function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
 }
 
 function ringsIn(view: PoolView): Seen["rings"] {
-  if (systemOf(view, 0) === ALERTMANAGER) return "none";
+  if (productIn(view) === ALERTMANAGER) return "none";
   // Through Kubernetes, a ring's page that can't be read is a problem of the view.
   const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
   if (isOfPods || view.deadInstances !== undefined) return "read";
@@ -90,7 +92,8 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
     lists: currentLists(pools),
     poolTypes: pools.map((pool) => pool.view.info.poolType),
   };
-  if (lans.length === 0 || !hasWanPool(joined.kind)) return joined;
+  if (!hasWanPool(joined.kind)) return withCurrentSources(joined, pools);
+  if (lans.length === 0) return joined;
 
   const local = lans.map((pool) => ownDatacenter(pool.view));
   const remote = datacentersInWan(pools).filter((name) => !local.includes(name));
@@ -115,6 +118,18 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
     alive: remote.length === 0 ? joined.alive : aliveOutside(remote, view),
     servers,
   };
+}
+
+/** All sources read the same pool here, so any that answers stands in for the first. */
+function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
+  const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
+  const current = views.map((view) => seenIn(view));
+  const { rings } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
+  const isNamed = !hasForceLeave(joined.kind) && views.some((view) => view.named !== undefined);
+  if (!isNamed) return { ...joined, rings, servers: current[0]?.servers ?? joined.servers };
+
+  const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
+  return { ...joined, rings, peers: { named, unnamed: unnamedPeers(views).length } };
 }
 
 function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]> {

@@ -8,6 +8,11 @@ export const SHARED = {
   datacenter: shareDatacenter,
   /** The cause names every member that the effect names. */
   members: shareMembers,
+  /** The effect is about peers that the cause accounts for, or about a source at one of them. */
+  peers: ({ aliases = [] }, { subject, names = [] }) =>
+    subject?.kind === "source"
+      ? aliases.includes(subject.address)
+      : names.length > 0 && names.every((name) => aliases.includes(name)),
   /** Both were seen in the same gossip pool, by whichever source. */
   pool: sharePool,
   datacenterInPool: (cause, effect) => shareDatacenter(cause, effect) && sharePool(cause, effect),

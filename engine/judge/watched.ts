@@ -3,9 +3,11 @@ import { msg } from "../base/message.ts";
 import { shownDatacenter } from "../view/datacenters.ts";
 import { isDown } from "../view/memberStates.ts";
 import { opposingReporters } from "../view/poolFacts.ts";
+import type { Gap } from "../view/report/inputs.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import { stateOf, type Reporter } from "../view/view.ts";
 import type { ClusterPool, WholeCluster } from "../view/wholeCluster.ts";
+import { expectedPeers } from "./expectedPeers.ts";
 import { statesInCluster } from "./memberStates.ts";
 import { offWan } from "./offWan.ts";
 import { findingsOfPools } from "./poolFindings.ts";
@@ -13,12 +15,13 @@ import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
 import { seenInCluster } from "./seenInPools.ts";
 
-export function gatherWatched(cluster: WholeCluster): Gathered {
+export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gathered {
   return {
     reasons: [
       ...findingsOfPools(cluster),
       ...cluster.pools.flatMap(splitOf),
       ...cluster.pools.flatMap((pool) => gapsOf(pool, cluster)),
+      ...expectedPeers(cluster, gaps),
       ...statesInCluster(cluster),
       ...offWan(cluster),
     ],

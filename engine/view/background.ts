@@ -1,4 +1,5 @@
 /** What is known about a cluster, and so is no news: clients that failed long ago, and what the user has accepted. */
+import { looksLikeIp, withoutPort } from "../base/hostPort.ts";
 import { t } from "../base/message.ts";
 import { fail, ok, type Result } from "../base/result.ts";
 
@@ -36,6 +37,10 @@ export function parseCondition(text: string): Result<Condition, string> {
       ? fail(t`Say how many leftovers to accept, as in leftovers=20.`)
       : ok({ kind: "leftovers", max: Number(max) });
   }
+
+  // An Alertmanager goes by its address.
+  if (looksLikeIp(withoutPort(text)) || /^[\w.-]+:\d{4,5}$/.test(text))
+    return ok({ kind: "name", name: text });
 
   const [name = "", other, ...rest] = text.split(":");
   if (name === "" || other === "" || other === name || rest.length > 0 || /[=*]/.test(text))

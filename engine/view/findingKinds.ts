@@ -297,7 +297,7 @@ export const KINDS = {
   },
   cutOff: { ...HEALTH, title: msg`Cut off`, check: "network", step: "reconnectMember" },
   crashLoop: { ...HEALTH, title: msg`Crash loop`, check: "members", step: "readLastLog" },
-  vanished: { ...HEALTH, title: msg`Member gone`, check: "members", step: "startAgain" },
+  vanished: { ...HEALTH, title: msg`Member gone`, check: "members", endsAtOnce: true, step: "startAgain" },
   missingKey: {
     ...HEALTH,
     title: msg`Gossip key missing`,

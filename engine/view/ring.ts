@@ -2,7 +2,8 @@
  * The rings of Loki, Tempo and Mimir, and the pool of Alertmanager: what keys and names reveal about a
  * member.
  */
-import { PRODUCTS, RING_PRODUCTS } from "../base/products.ts";
+import { PRODUCTS, RING_PRODUCTS, type ProductId } from "../base/products.ts";
+import { isRandomName } from "./peerName.ts";
 import type { MemberId, PoolView } from "./view.ts";
 
 /** Programs that keep their rings in memberlist pools, as they are written in members' names. */
@@ -139,6 +140,12 @@ export function isRingView({ info, columns }: Pick<PoolView, "info" | "columns">
   return false;
 }
 
+/** Whose words and ports apply. Loki, Tempo and Mimir are all `ring`. */
+export function productIn(view: PoolView): ProductId {
+  if (!isRingView(view)) return view.info.kind;
+  return view.columns.rings.includes(ringBit("sil")) ? ALERTMANAGER : "ring";
+}
+
 /** A member's name without the random suffix that it gets at each start. This is its default id in the rings. */
 export function hostOf(name: string): string {
   return name.replace(/-[0-9a-f]{8}$/, "");
@@ -150,7 +157,7 @@ const ULID_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
  * When an Alertmanager started, ms since 1970: its name is a ULID of that moment. Undefined for other names.
  */
 export function startOfPeer(name: string): number | undefined {
-  if (!/^0[0-9A-HJKMNP-TV-Z]{25}$/.test(name)) return undefined;
+  if (!isRandomName(name)) return undefined;
   return Array.from(name.slice(0, 10)).reduce((ms, digit) => ms * 32 + ULID_DIGITS.indexOf(digit), 0);
 }
 

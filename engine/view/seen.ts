@@ -32,6 +32,8 @@ export interface Seen {
   readonly rings: "none" | "unread" | "read";
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
+  /** In a live pool that forgets its dead: how many of the running members the user has named, and how many not. */
+  readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
   /** Mimir or Tempo, whose data may be in partitions of Kafka. No source reads who owns those. */
   readonly mayHavePartitions?: boolean;
   /** A pasted table without the servers' tags. */
@@ -89,6 +91,11 @@ export function placesOf(
 export function placeOf({ clusters, unlistedAt }: Pick<Seen, "clusters" | "unlistedAt">): Message {
   if (clusters.length > 0) return listed(clusters);
   return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
+}
+
+/** Whether the running members are exactly those that the user has named. One address names no cluster. */
+export function areAllNamed({ peers }: Seen): boolean {
+  return peers !== undefined && peers.named > 1 && peers.unnamed === 0;
 }
 
 export function ownServers(seen: Seen): Leadership[] {

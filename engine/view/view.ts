@@ -3,11 +3,13 @@
  * source is attached, and each string is stored once. Structured-clone safe, so that worker, extension and
  * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
  */
+import { withPort } from "../base/hostPort.ts";
 import type { Message } from "../base/message.ts";
 import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
+import { peerName } from "./peerName.ts";
 import type { LinkCount, PathFault, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
@@ -70,6 +72,20 @@ export interface Reporter {
   /** Absent unless its answer had the store of a ring. Recordings leave both out. */
   readonly strays?: readonly StrayInstance[];
   readonly partitions?: readonly OwnedPartition[];
+}
+
+/** The host that the user gave for a pool. */
+export interface NamedHost {
+  readonly host: string;
+  readonly port: number;
+  /** What it resolves to. Empty for a name that only a tunnel or a proxy resolves. */
+  readonly addresses: readonly NamedAddress[];
+}
+
+export interface NamedAddress {
+  readonly ip: string;
+  /** Set if it was asked, because no running member has it. A balancer answers `forOthers`. */
+  readonly answer?: "asPeer" | "forOthers" | "none";
 }
 
 /** A partition of Kafka in a ring. */
@@ -271,6 +287,8 @@ export interface PoolView {
   readonly lastElected?: MemberId;
   /** Only for a guest in a WAN pool. Absent in recordings. */
   readonly links?: LinkCount;
+  /** Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
+  readonly named?: NamedHost;
   /** Present while a ring is read. Absent in recordings. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */
@@ -334,8 +352,7 @@ export interface MemberRow {
 export function addressOf({ columns, strings }: PoolView, id: MemberId): string {
   const ip = strings[columns.ip[id] ?? 0] ?? "";
   const port = columns.port[id] ?? 0;
-  if (ip === "") return "";
-  return ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
+  return ip === "" ? "" : withPort(ip, port);
 }
 
 export function memberName({ columns, strings }: PoolView, id: MemberId): string {
@@ -350,9 +367,15 @@ export function idsWith({ count }: PoolView, column: Uint8Array, value: number):
   return ids;
 }
 
-/** For people: the pod's name instead of a random one. */
+/** For people: its pod or address instead of a random name. */
 export function shownName(view: PoolView, id: MemberId): string {
-  return view.strings[view.columns.pod[id] ?? 0] || memberName(view, id);
+  const { strings, columns } = view;
+  return peerName({
+    name: memberName(view, id),
+    ip: strings[columns.ip[id] ?? 0],
+    port: columns.port[id],
+    pod: strings[columns.pod[id] ?? 0],
+  });
 }
 
 export function findMember({ columns, strings, count }: PoolView, name: string): MemberId | undefined {

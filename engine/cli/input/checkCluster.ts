@@ -114,6 +114,7 @@ function openWithApis(
   if (access.spareApis.length === 0 && access.ways.every(({ api }) => api === undefined)) return undefined;
   return WatchedCluster.open(access, {
     isOnePool: onePool === true,
+    arePeers: true,
     accepted: accept,
     wantsFederation: ({ api }) => api?.kind === "consulHttp",
     // A guest only shows which APIs are of its cluster, so it leaves the other members to the pings.
@@ -134,7 +135,13 @@ function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSe
   const strangers = answering
     .map(({ main }) => main)
     .filter((main) => main !== found.main && !isPinged(main));
-  return watch.read({ main: found.main, parts: [...found.parts, ...unanswered], strangers });
+  return watch.read({
+    main: found.main,
+    parts: [
+      ...new Set([...found.parts.filter((part) => !isPinged(part) || !named.includes(part)), ...unanswered]),
+    ],
+    strangers,
+  });
 }
 
 /** What the APIs say about Raft, which the pings of a secured cluster can't ask for. */

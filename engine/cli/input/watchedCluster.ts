@@ -18,6 +18,8 @@ export interface WatchOptions extends Pick<SessionHost<LocalSession>, "requiresW
   readonly keepsTrying?: boolean;
   /** The user gave all ways for one cluster, so they stay together while one of them is silent. */
   readonly isOneCluster?: boolean;
+  /** The same, but only for a product without Raft. Raft shows by itself what belongs together. */
+  readonly arePeers?: boolean;
   readonly accepted?: readonly Condition[] | undefined;
   readonly attach?: Attach;
 }
@@ -109,6 +111,11 @@ export class WatchedCluster implements SessionHost<LocalSession> {
 
   get isOnePool(): boolean {
     return this.options.isOnePool === true;
+  }
+
+  get namedAs(): "oneCommand" | "oneCluster" {
+    const { isOneCluster, arePeers, isOnePool } = this.options;
+    return isOneCluster || arePeers || isOnePool ? "oneCluster" : "oneCommand";
   }
 
   wantsFederation({ request }: LocalSession): boolean {

@@ -15,7 +15,10 @@ export function ringsIn({ lists, stores, pods }: Evidence): SeenRing[] {
 }
 
 /** The instances whose heartbeats have stopped. Those in Kubernetes are left out, since no URL leads to their page. */
-export function deadInstances(evidence: Evidence, rings: readonly SeenRing[] = ringsIn(evidence)): DeadInstance[] {
+export function deadInstances(
+  evidence: Evidence,
+  rings: readonly SeenRing[] = ringsIn(evidence),
+): DeadInstance[] {
   const inPool = evidence.lists.flatMap(({ members }) => members);
   return rings
     .filter(({ page }) => page === undefined)

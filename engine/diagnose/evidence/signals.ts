@@ -108,8 +108,16 @@ export type Signal = Dated &
     | { readonly kind: "failed" | "returned"; readonly member: string }
     /** The member has refuted a suspicion at least once a minute, ever since it started. */
     | { readonly kind: "alwaysSuspected"; readonly member: string; readonly times: number }
-    /** The member had failed, and is no longer listed. */
-    | { readonly kind: "forgotten"; readonly member: string; readonly address: string }
+    /** No peer runs where one should. Without `isGone`, it may be restarting or scaled down. */
+    | {
+        readonly kind: "missing";
+        readonly member: string;
+        readonly ip: string;
+        readonly port: number;
+        readonly isGone: boolean;
+      }
+    /** No listed member has this address of the user's host name. A peer answers there, or nothing does. */
+    | { readonly kind: "runsApart" | "silentAddress"; readonly host: string; readonly ip: string }
     /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
     | { readonly kind: "primaryKey"; readonly member: string; readonly key: number }
     /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */

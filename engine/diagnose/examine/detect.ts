@@ -35,6 +35,7 @@ import { splitRaft } from "../detectors/splitRaft.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
+import { runsApart, silentAddress, vanished } from "../health/missingPeers.ts";
 import type { Detector } from "../model/detector.ts";
 import { signalFindings } from "./signalFindings.ts";
 import { blockedBetweenGroups, linkCut, lossBetweenMembers, lossOverWan } from "../health/betweenMembers.ts";
@@ -47,7 +48,7 @@ import { notReporting } from "../health/notReporting.ts";
 import { notJoined, split, viewsDiffer } from "../health/partitions.ts";
 import { brokenPaths, commitsStalled, repeatedElections } from "../health/failingWrites.ts";
 import { deadPeers, noLeader, notFollowing } from "../health/raftTroubles.ts";
-import { crashLoop, flapping, vanished } from "../health/restarts.ts";
+import { crashLoop, flapping } from "../health/restarts.ts";
 import {
   alwaysSuspected,
   datacenterUnreachable,
@@ -117,7 +118,9 @@ export const DETECTORS: readonly Detector[] = [
   { inSignals: serversDown }, //           fewer servers run than the cluster should have
   { inSignals: notFollowing }, //          a server gossips, but gets nothing from the leader
   { inSignals: deadPeers }, //             Raft counts on a server that the pool doesn't list
-  { inSignals: vanished }, //              failed, was forgotten, and wasn't replaced
+  { inSignals: vanished }, //              is no longer listed, and wasn't replaced
+  { inSignals: silentAddress }, //         is in DNS, but was never seen
+  { inSignals: runsApart }, //             is in DNS and answers, but isn't listed
   { inSignals: highLatency }, //           every answer is slow
   { inSignals: slowMember }, //            answers, but sometimes late
   { inSignals: lossSeenFromHere }, //      answers some pings and not others

@@ -1,6 +1,7 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
 import { msg } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
+import { peerName } from "../../view/peerName.ts";
 import type { Examined, Gap } from "../../view/report/inputs.ts";
 import { placesOf, type Seen } from "../../view/seen.ts";
 import type { ServerSummary } from "../../view/servers.ts";
@@ -92,7 +93,7 @@ function headCount(
     namesIn(evidence, state).map((name) => {
       const member = byName.get(name) ?? memberByName(name);
       return {
-        name,
+        name: peerName(member),
         state,
         cluster: clusterName(member),
         isServer: isServer(member) || goneServers.has(name),
@@ -100,8 +101,8 @@ function headCount(
       };
     }),
   );
-  const alive = new Set(present.map(({ name }) => name));
-  for (const { name } of down) alive.delete(name);
+  const downNames = new Set([...namesIn(evidence, "failed"), ...namesIn(evidence, "suspect")]);
+  const alive = new Set(present.map(({ name }) => name).filter((name) => !downNames.has(name)));
 
   const areRingsRead = evidence.stores.some(({ keys }) => keys.length > 0) && evidence.signals.length > 0;
   const rings = areRingsRead || pools.some(({ ring = "members" }) => ring !== "members") ? "read" : "unread";

@@ -1,7 +1,6 @@
-/** Members that come and go: those that keep restarting, never come back, or flap for an unknown reason. */
+/** Members that come and go: those that keep restarting, or flap for an unknown reason. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { hasForceLeave } from "../../base/products.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import { doubtsAbout } from "./sharedWords.ts";
@@ -63,24 +62,6 @@ function stopsOf(tally: Tally, member: string): number {
     .ownProbes(member)
     .flatMap(({ outcome }) => (outcome === "silent" ? [] : [outcome === "refused"]));
   return refusals.filter((isRefused, at) => isRefused && refusals[at - 1] !== true).length;
-}
-
-/** Without Serf, a pool forgets a failed member within a minute, and then looks whole. */
-export function vanished(tally: Tally): Found[] {
-  const { kind, members } = tally.pool;
-  if (hasForceLeave(kind) && members.every(({ system }) => system === undefined)) return [];
-
-  // Each start under a new name counts as the replacement for one forgotten member.
-  const gone = tally.all("forgotten").slice(tally.all("started").length);
-  return gone.map(({ member, address }) => ({
-    kind: "vanished",
-    certainty: "likely",
-    members: [member],
-    about: address,
-    sentence: msg`${member} (${address}) failed, and no member has taken its place.`,
-    evidence: [msg`The pool has forgotten it, so its lists look complete.`],
-    toBeCertain: msg`It may have been removed on purpose. This finding ends after 10 minutes.`,
-  }));
 }
 
 function keepsRefuting(tally: Tally, member: string): boolean {

@@ -4,6 +4,7 @@ import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/memberStates.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import { peerName } from "../../view/peerName.ts";
 import { clusterName, memberByName } from "../evidence/member.ts";
 import {
   THIS_MACHINE,
@@ -101,15 +102,15 @@ export class Tally {
   }
 
   names(members: readonly string[]): Message {
-    return listed(members.map((name) => this.members.get(name)?.label ?? name));
+    return listed(this.named(members).map((member) => member.label ?? peerName(member)));
   }
 
   /** Like `names`, with addresses: `web-3 (10.1.0.3)`. */
   described(members: readonly string[]): Message {
     return listed(
-      members.map((name) => {
-        const { ip = "", label = name } = this.members.get(name) ?? {};
-        return ip === "" ? label : msg`${label} (${ip})`;
+      this.named(members).map((member) => {
+        const { ip, label = peerName(member) } = member;
+        return ip === "" || label === ip ? label : msg`${label} (${ip})`;
       }),
     );
   }

@@ -9,6 +9,7 @@ import {
   type KindRow,
 } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import { peerName } from "../../view/peerName.ts";
 import type { Brief } from "../../view/report/parts.ts";
 import {
   compareCertainty,
@@ -69,7 +70,7 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
 
 function briefOf({ members }: Candidate, step: FirstStep, parts: Parts): Brief {
   return {
-    names: members.map(({ name, pod }) => pod ?? name).sort(compareNames),
+    names: members.map(peerName).sort(compareNames),
     failed: members.flatMap(({ name, state }) => (state === "failed" ? name : [])).sort(compareNames),
     step: inReport(parts),
     mayBeBlocked: OPENING.includes(step),

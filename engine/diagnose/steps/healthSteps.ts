@@ -2,6 +2,7 @@
 import { msg, term, type Message } from "../../base/message.ts";
 import {
   agentProductOf,
+  familyOf,
   hasForceLeave,
   hasRaft,
   hasWanPool,
@@ -10,9 +11,11 @@ import {
   type ProductId,
 } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
+import { gossipPort, reconnectPeers, startPeer, transportsOf } from "../../view/peerSteps.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
 import type { Situation } from "../model/finding.ts";
+import { isRing } from "../model/pools.ts";
 import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
 import { caution, detail, say, withTarget, type Part, type Parts, type StepWords } from "./stepParts.ts";
 import { namesOf } from "../model/words.ts";
@@ -24,10 +27,6 @@ export function replaceKey(kind: ProductId): Message {
   const file = `DATA_DIR${files.subfolder}/${files.keyring}`;
   const twin = hasWanPool(kind) ? msg`${file} (on servers also remote.keyring)` : file;
   return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
-}
-
-function gossipPort(port = 0): Message {
-  return port === 0 ? msg`the gossip port` : msg`port ${port}`;
 }
 
 const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
@@ -182,38 +181,46 @@ export const HEALTH_STEPS = {
     ),
     KEEP_OTHERS,
   ],
-  reconnectMember: ({ who = "", port }) => [
-    say(msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}.`),
-    caution(msg`Don't force-leave the members that it lists as failed.`),
-  ],
-  reconnectSides: ({ who = "", port }) => [
-    say(
-      msg`Check routes and firewalls between ${who} and the others, for TCP and UDP on ${gossipPort(port)}.`,
-    ),
-    caution(msg`Don't force-leave the failed members: they are running.`),
-  ],
-  checkLink: ({ who = "", others = "", port }) =>
-    msg`Check routes and firewall rules between ${who} and ${others}, in both directions, for TCP and UDP on ${gossipPort(port)}.`,
-  joinSides: ({ program }) => {
+  reconnectMember: ({ who = "", port, program }) =>
+    isRing({ program })
+      ? reconnectPeers(program, who, port)
+      : [
+          say(
+            msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}.`,
+          ),
+          caution(msg`Don't force-leave the members that it lists as failed.`),
+        ],
+  reconnectSides: ({ who = "", port = 0, program }) => reconnectPeers(program, who, port),
+  checkLink: ({ who = "", others = "", port, program }) =>
+    msg`Check routes and firewall rules between ${who} and ${others}, in both directions, for ${transportsOf(program)} on ${gossipPort(port)}.`,
+  joinSides: ({ program, port }) => {
     const kind = poolKindOf(program);
     const join = term(agentProductOf(kind).commands.join);
     if (hasRaft(kind))
       return [
         say(msg`Compare the Raft peers first, on a server of each side:`, listPeers(program)),
         caution(msg`If each side has its own leader, don't join them: one side would lose its data.`),
-        detail(msg`Otherwise, join them with \`${join}\` and set \`retry_join\`.`),
+        detail(msg`Otherwise, join them with \`${join}\` and set ${setting(program, "join")}.`),
       ];
 
     return hasForceLeave(kind)
       ? msg`If they should be one pool, join them with \`${join}\` and set \`retry_join\`.`
-      : msg`If they should be one pool, give both sides the same join addresses, and restart the smaller side, one member at a time.`;
+      : msg`If they should be one pool, open ${gossipPort(port)}, give all the same ${setting(program, "join")}, and restart the smaller side, one at a time.`;
   },
-  compareViews: ({ port }) => [
-    say(
-      msg`Check that all members reach each other on ${gossipPort(port)}, and have the same gossip key or label.`,
-    ),
-    caution(msg`Don't force-leave or forget a member that others still see.`),
-  ],
+  compareViews: ({ port, program }) =>
+    isRing({ program })
+      ? [
+          say(msg`Check that all members reach each other on ${gossipPort(port)}, and have the same label.`),
+          ...(familyOf(program) === "ring"
+            ? [caution(msg`Don't forget an instance that others still see.`)]
+            : []),
+        ]
+      : [
+          say(
+            msg`Check that all members reach each other on ${gossipPort(port)}, and have the same gossip key or label.`,
+          ),
+          caution(msg`Don't force-leave a member that others still see.`),
+        ],
   giveKey: ({ who = "", program }) => [
     say(
       msg`If ${who} belongs to this pool, stop it, give it the pool's key, move its keyring files away, and start it.`,
@@ -221,13 +228,15 @@ export const HEALTH_STEPS = {
     detail(replaceKey(program)),
   ],
   readLastLog: msg`Read its log from just before its last start. Look for an error, an out-of-memory kill, or a failed health check.`,
-  startAgain: msg`Start it again, unless you removed it on purpose.`,
-  readUptime: ({ who = "" }) =>
-    msg`Look at the uptime and the log of ${who}. Don't force-leave a member that keeps coming back.`,
+  startAgain: ({ who = "" }) => startPeer(who),
+  readUptime: ({ who = "", program }) =>
+    isRing({ program })
+      ? msg`Look at the uptime and the log of ${who}.`
+      : msg`Look at the uptime and the log of ${who}. Don't force-leave a member that keeps coming back.`,
   advertiseHost: ({ program, port }) =>
-    msg`Set ${setting(program, "advertise", port)} to the host's address and publish ${gossipPort(port)} for TCP and UDP, or use host networking.`,
+    msg`Set ${setting(program, "advertise", port)} to the host's address and publish ${gossipPort(port)} for ${transportsOf(program)}, or use host networking.`,
   correctAddress: ({ who = "", program, port }) =>
-    msg`Correct ${setting(program, "advertise", port)} of ${who}. If it is right, open ${gossipPort(port)} for TCP and UDP.`,
+    msg`Correct ${setting(program, "advertise", port)} of ${who}. If it is right, open ${gossipPort(port)} for ${transportsOf(program)}.`,
   openWanPort: ({ who = "", port }) =>
     msg`If ${who} runs, open ${gossipPort(port)} for TCP and UDP to it from all servers, or correct its WAN advertise address.`,
   checkRoute: (situation) =>

@@ -1,7 +1,7 @@
 /** Resolves host names, and finds this machine's own address and a free port. */
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
-import { createServer } from "node:net";
+import { createServer, isIP, type LookupFunction } from "node:net";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { formatAddress, parseIp, type Address } from "../../base/address.ts";
@@ -37,6 +37,13 @@ export async function resolveHost(
 /** Like `resolveHost`, but a name behind a tunnel is left to its far end. */
 export function addressesToDial(host: string, via: Via | undefined): ReturnType<typeof resolveHost> {
   return via === undefined || parseIp(host).ok ? resolveHost(host) : Promise.resolve(ok([host]));
+}
+
+/** A resolver for sockets that gives this address for any name. */
+export function lookupAs(address: string): LookupFunction {
+  const family = isIP(address);
+  return (_host, { all }, done) =>
+    setImmediate(() => done(null, all ? [{ address, family }] : address, family));
 }
 
 /** After this many unanswered requests in a row, the name is resolved again. */

@@ -109,6 +109,7 @@ export class ApiPool extends FedPool implements PoolSource {
   }
 
   detach(): Promise<void> {
+    this.nameWatch?.end();
     this.isStopped = true;
     clearTimeout(this.timer);
     this.agent.end();

@@ -20,6 +20,7 @@ import type { MemberPool } from "./memberPool.ts";
 import { NomadAgent } from "./nomadAgent.ts";
 import { openTunnel } from "./openTunnel.ts";
 import { OtherServers } from "./otherServers.ts";
+import { proxyFor } from "./proxy.ts";
 import type { Tunnel } from "./tunnel.ts";
 import {
   consequencesOfJoining,
@@ -46,18 +47,56 @@ import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
 /** Attaches as the request says and resolves with the first answer; detaches again if nobody answers. */
-export function attachPool(
+export async function attachPool(
   request: AttachRequest,
   trace?: (line: string) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
-  return request.api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, request.api);
+  const { api, seed } = request;
+  const attached = await (api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, api));
+  if (attached.ok && api?.kind !== "kubernetes")
+    await attached.value.watchName({
+      ...seed,
+      resolve: async () => (isResolvedHere(request) ? resolveHost(seed.host) : ok([])),
+      readAt: (ip) => readOnceAt(ip, request),
+    });
+  return attached;
+}
+
+/** A tunnel or a proxy resolves a name by itself. */
+function isResolvedHere({ seed, via, api }: AttachRequest): boolean {
+  const proxy = api !== undefined && "url" in api ? proxyFor(new URL(api.url)) : ok(undefined);
+  return parseIp(seed.host).ok || (via === undefined && proxy.ok && proxy.value === undefined);
+}
+
+/** Reads the list at one address of the seed's name. A URL keeps that name, for its certificate and its login. */
+async function readOnceAt(ip: string, given: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
+  const { api, seed } = given;
+  const request = {
+    ...given,
+    seed: { ...seed, host: ip },
+    confirmedCidrs: [],
+    memory: undefined,
+    asksServers: false,
+  };
+  const attached =
+    api !== undefined && "url" in api
+      ? await startPolling(
+          { ...request, kind: "ring" },
+          await ringAgentAt({ ...api, kind: "ringPage" }, undefined, ip),
+        )
+      : await attachPool(request);
+  if (!attached.ok) return attached;
+
+  const view = attached.value.snapshot();
+  await attached.value.detach();
+  return ok(view);
 }
 
 /** If the seed is down, tries the remembered members. If all fail, a refused key says more than the seed's silence. */
 async function attachAtAnyMember(
   request: AttachRequest,
   trace?: (line: string) => void,
-): Promise<Result<PoolSource, PoolProblem>> {
+): Promise<Result<GuestPool, PoolProblem>> {
   const { memory, seed, confirmedCidrs } = request;
   const atSeed = await attachGuest(request, trace);
   if (atSeed.ok || memory === undefined || !isTransient(atSeed.error)) return atSeed;
@@ -105,7 +144,7 @@ async function wrongMember(
   return kind === "reached" ? undefined : notThatMember(formatAddress(at), member);
 }
 
-async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result<PoolSource, PoolProblem>> {
+async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result<ApiPool, PoolProblem>> {
   const opened = await openTunnel(request);
   if (!opened.ok) return opened;
 
@@ -140,9 +179,10 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
 async function ringAgentAt(
   api: Extract<ApiAccess, { kind: "ringPage" }>,
   tunnel: Tunnel | undefined,
+  ip?: string,
 ): Promise<ApiAgent> {
   const { RingAgent } = await import("./ringAgent.ts");
-  return RingAgent.at(api, tunnel);
+  return RingAgent.at(api, tunnel, ip);
 }
 
 type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
@@ -152,7 +192,7 @@ async function attachHttp(
   request: AttachRequest,
   api: HttpAccess,
   tunnel: Tunnel | undefined,
-): Promise<Result<PoolSource, PoolProblem>> {
+): Promise<Result<ApiPool, PoolProblem>> {
   const login = await loginFor(api, tunnel);
   const agent = login.ok ? await attachAgent(request, api, login.value, tunnel) : login;
   if (agent.ok || agent.error.kind !== "notAgent") return agent;
@@ -167,7 +207,7 @@ async function attachAgent(
   api: HttpAccess,
   login: HttpLogin,
   tunnel: Tunnel | undefined,
-): Promise<Result<PoolSource, PoolProblem>> {
+): Promise<Result<ApiPool, PoolProblem>> {
   const { partition, tlsFiles } = api;
   const open = ({ token, tokenFile, basicAuth, product }: HttpLogin, region?: string) => {
     const more = { basicAuth: secretOf(basicAuth), tokenOf: product, tokenFile, tlsFiles, partition, tunnel };

@@ -3,6 +3,8 @@ import { formatAddress, type Address } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { sshCommand } from "../../base/via.ts";
+import { CHECKED_MAX } from "../../observe/check/plan.ts";
+import type { Seed } from "../../observe/check/results.ts";
 import { validCidrs } from "../../observe/client/connection/ranges.ts";
 import { needsUdp } from "../../observe/client/connection/tunnels.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -30,7 +32,7 @@ export interface CheckRequest extends Pick<
   | "asksServers"
   | "testCluster"
 > {
-  /** One or more members of one pool. A host name stands for its first address. */
+  /** One or more members of one pool. A host name stands for all its addresses. */
   readonly seeds: readonly AttachRequest["seed"][];
   readonly isOnePool?: boolean | undefined;
   readonly onlyLinks?: CheckOptions["onlyLinks"];
@@ -67,12 +69,15 @@ export async function checkPool(
   const tunnel = refusal === undefined ? await openTunnel(request) : fail(refusal);
   if (!tunnel.ok) return tunnel;
 
-  const resolved = new Map<string, Address>();
+  const resolved = new Map<string, Seed>();
   for (const { host, port } of request.seeds) {
     const ips = await addressesToDial(host, via);
     if (!ips.ok) return ips;
-    const address = { ip: ips.value[0] ?? "", port };
-    resolved.set(formatAddress(address), address);
+
+    // A member with both IPv4 and IPv6 counts once.
+    const alike = ips.value.filter((ip) => ip.includes(":") === ips.value[0]?.includes(":"));
+    for (const ip of alike.slice(0, Math.max(1, CHECKED_MAX - resolved.size)))
+      resolved.set(formatAddress({ ip, port }), { ip, port, ...(alike.length > 1 && { oneOf: host }) });
   }
   const seeds = [...resolved.values()];
 

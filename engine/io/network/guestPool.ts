@@ -186,6 +186,7 @@ export class GuestPool extends FedPool implements PoolSource {
   }
 
   detach(): Promise<void> {
+    this.nameWatch?.end();
     this.driver.command({ kind: "stop" });
     for (const answer of this.probes.values())
       answer({ kind: "notAsked", reason: t`Lanekeeper stopped observing the pool` });

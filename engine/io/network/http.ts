@@ -21,6 +21,7 @@ import { apiFailure, throughProxy, type HostFailure } from "../../observe/client
 import { proxyDown } from "../../observe/client/connection/tunnels.ts";
 import type { TlsIdentity } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
+import { lookupAs } from "./addresses.ts";
 import { machineTrust, TRUST_INTERMEDIATES } from "./machineCas.ts";
 import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
 import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "./tunnel.ts";
@@ -80,13 +81,15 @@ export class HttpClient {
     public tls: TlsIdentity,
     private readonly limits: HttpLimits = HTTP_LIMITS,
     private readonly tunnel?: Tunnel,
+    /** The one address of the host to connect to. By default any. */
+    ip?: string,
   ) {
     this.isTls = base.protocol === "https:";
     // No request waits for a connection: behind others that hang, it would time out too.
     const kept = { keepAlive: true, maxFreeSockets: SOCKETS_MAX, signal: this.ended.signal };
     this.agent =
       tunnel === undefined
-        ? agentFor(base, kept)
+        ? agentFor(base, { ...kept, ...(ip && { lookup: lookupAs(ip) }) })
         : ok(Promise.resolve(agentThrough(tunnel, this.isTls, kept)));
     const proxy = tunnel === undefined ? proxyFor(base) : undefined;
     this.proxy = proxy?.ok === true ? proxy.value?.host : undefined;

@@ -3,6 +3,8 @@
  * changes.
  */
 import { EMPTY_BYTES } from "../../base/bytes.ts";
+import { hasRaft } from "../../base/products.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Observer } from "../../observe/client/observer.ts";
 import type { SerfNode } from "../../protocol/serf/node.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
@@ -13,6 +15,7 @@ import type { Vitals } from "../../view/vitals.ts";
 import { encodePushPull } from "../../protocol/wire/pushPull.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { now, wallMs } from "../clock.ts";
+import { NameWatch, type NameAccess } from "./nameWatch.ts";
 
 /** The minimum time between two updates of the vitals, ms. */
 const VITALS_MS = 1_000;
@@ -23,6 +26,7 @@ export abstract class FedPool {
   private listener: () => void = () => undefined;
   /** Whether the listener was called and hasn't fetched a snapshot or delta since. */
   private isNotified = false;
+  protected nameWatch: NameWatch | undefined;
 
   constructor(
     protected readonly observer: Observer,
@@ -33,6 +37,27 @@ export abstract class FedPool {
 
   /** Absent for a pool that counts no messages. */
   protected vitals?(): Vitals;
+
+  /** Takes the addresses of the user's host for expected members, unless Raft says who should be there. */
+  async watchName(access: NameAccess): Promise<void> {
+    const { findings, viewBuilder } = this.observer;
+    if (
+      hasRaft(viewBuilder.get("info").kind) ||
+      findings.members().some(({ agent }) => hasRaft(agent.product))
+    )
+      return;
+
+    const listIps = (): string[] =>
+      findings
+        .members()
+        .filter(isPresent)
+        .map(({ ip }) => ip);
+    this.nameWatch = new NameWatch(access, listIps, (named) => {
+      findings.handleName(this.clock.wallMs(), named);
+      this.notify();
+    });
+    await this.nameWatch.look();
+  }
 
   snapshot(): PoolView {
     this.isNotified = false;

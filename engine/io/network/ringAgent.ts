@@ -23,8 +23,12 @@ export class RingAgent implements ApiAgent {
   private ringPaths = ringOfRole("ingester")?.pages ?? [];
 
   /** An agent for a URL whose product is unknown: it tries the ring's page, then Alertmanager's. */
-  static at({ url, tls, basicAuth }: Extract<ApiAccess, { kind: "ringPage" }>, tunnel?: Tunnel): RingAgent {
-    const client = new HttpClient(new URL(url), tls, HTTP_LIMITS, tunnel);
+  static at(
+    { url, tls, basicAuth }: Extract<ApiAccess, { kind: "ringPage" }>,
+    tunnel?: Tunnel,
+    ip?: string,
+  ): RingAgent {
+    const client = new HttpClient(new URL(url), tls, HTTP_LIMITS, tunnel, ip);
     const login = basicAuth && { authorization: `Basic ${Buffer.from(basicAuth).toString("base64")}` };
     return new RingAgent(url, client, ["loki", ALERTMANAGER].map(membersPath), login, true);
   }

@@ -19,6 +19,8 @@ const ABSENCES: readonly string[] = [
   "clientsDown",
   "wanUnreachable",
   "vanished",
+  "peerMissing",
+  "strayInstance",
   "cutOff",
   "flapping",
   "crashLoop",

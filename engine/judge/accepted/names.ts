@@ -1,7 +1,10 @@
 /** Finds the member or datacenter that an accepted name stands for. */
+import { withPort } from "../../base/hostPort.ts";
 import { shownDatacenter } from "../../view/datacenters.ts";
+import { runningPeers } from "../../view/namedPeers.ts";
+import { hostOf, isRingView } from "../../view/ring.ts";
 import { fullName, whereIs, withoutDatacenter } from "../../view/subject.ts";
-import { shownName, stateOf } from "../../view/view.ts";
+import { shownName, stateOf, type PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { homeOf, kindOf, type Gathered } from "../reason.ts";
 import { CUTS } from "./acceptable.ts";
@@ -28,8 +31,22 @@ export function listedMembers({ reasons, seen }: Gathered, cluster: WholeCluster
     })),
   );
 
-  const all = [...named, ...rows].map((each) => ({ ...each, key: fullName(each.name, each.datacenter) }));
+  // A missing peer goes by the address that the user gave, or by its name in the ring.
+  const peers = (cluster?.pools ?? [])
+    .flatMap(({ view, isStale }) => (isStale ? [] : otherNamesIn(view)))
+    .map((name) => ({ name, datacenter: homeOf(seen), isAlive: true }));
+
+  const all = [...named, ...rows, ...peers].map((each) => ({
+    ...each,
+    key: fullName(each.name, each.datacenter),
+  }));
   return [...new Map(all.map((each) => [each.key, each])).values()];
+}
+
+function otherNamesIn(view: PoolView): string[] {
+  if (!isRingView(view)) return [];
+  const typed = view.named === undefined ? [] : [view.named.host, withPort(view.named.host, view.named.port)];
+  return [...typed, ...runningPeers(view).flatMap(({ name, ip }) => [hostOf(name), ip])];
 }
 
 /** `srv-1` never stands for several members. It means `srv-1.ams` only if no other datacenter has that name. */

@@ -16,6 +16,7 @@ import { countStates, type MemberState } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { evidenceOf } from "./evidence.ts";
 import { gap, notChecked, unexplained, UNPINGED, unprovedLinks } from "./gaps.ts";
+import { countPeers } from "./namedSeeds.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
@@ -109,7 +110,10 @@ export function pingRun(
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
   const sides = sidesOf(results, found, examined);
   return {
-    examined: { ...examined, seen: { ...examined.seen, pinged, links: countLinks(results.trials) } },
+    examined: {
+      ...examined,
+      seen: { ...examined.seen, pinged, peers: countPeers(results), links: countLinks(results.trials) },
+    },
     wanAddresses: results.reachableMembers.flatMap(
       (each) => wanAddressOf(each, each.agent.wanJoinPort) ?? [],
     ),

@@ -7,6 +7,7 @@ import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evid
 import { isActive } from "../../view/memberStates.ts";
 import { type MemberList } from "../client/members/memberList.ts";
 import { storeOf } from "../client/rings/ringSummary.ts";
+import { missingSignals } from "./namedSeeds.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -55,6 +56,7 @@ function signalsOf(results: Results): PoolSignals {
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
       { kind: "states", members, isComplete: true, raft: results.raft },
       ...lists.map(listSignal),
+      ...missingSignals(results),
       ...results.trials,
       ...members
         .filter((member) => !isPresent(member) && stillAnswers(results, member.name))

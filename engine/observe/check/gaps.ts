@@ -1,17 +1,20 @@
 /** The reasons why a check can't call a pool healthy, although the detectors may name no cause. */
+import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { datacentersAt, fails, passes } from "../../diagnose/evidence/linkTrial.ts";
 import { mayHaveGateways } from "../../diagnose/evidence/signals.ts";
 import type { Finding } from "../../diagnose/model/finding.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import { isGone } from "../../view/memberStates.ts";
+import { peerName } from "../../view/peerName.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import type { Effect } from "../../view/report/parts.ts";
 import { areOneCut } from "../../view/subject.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { adviceWithFlags } from "../client/connection/problems.ts";
+import { adviceWithFlags, isTransient } from "../client/connection/problems.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
+import { missingSeeds } from "./namedSeeds.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
@@ -95,9 +98,15 @@ export function unprovedLinks({ trials }: Results, findings: readonly Finding[],
   );
 }
 
-function seedProblems({ exchanges }: Results): Message[] {
+/** A missing peer has a finding, and a host name needs only one address that answers. */
+function seedProblems(results: Results): Message[] {
+  const { exchanges, target, lists } = results;
+  const ofNames = target.seeds.filter(({ oneOf }) => oneOf !== undefined && lists.length > 0);
+  const isDown = (address: string, problem: PoolProblem): boolean =>
+    isTransient(problem) && [...missingSeeds(results), ...ofNames].map(formatAddress).includes(address);
+
   return exchanges.flatMap(({ request, problem }) =>
-    request.to.name === "" && problem !== undefined
+    request.to.name === "" && problem !== undefined && !isDown(request.to.endpoint.text, problem)
       ? [msg`${problem.message} ${adviceWithFlags(problem)}`]
       : [],
   );
@@ -106,8 +115,8 @@ function seedProblems({ exchanges }: Results): Message[] {
 function unusable(results: Results, peer: Peer): Message {
   const problem = results.sentTo(peer).find((exchange) => exchange.problem !== undefined)?.problem;
   return problem === undefined
-    ? msg`Another agent answers at ${peer.endpoint.text}, the address of ${peer.name}.`
-    : msg`${peer.name}: ${problem.message} ${problem.advice}`;
+    ? msg`Another agent answers at ${peer.endpoint.text}, the address of ${nameOf(peer)}.`
+    : msg`${nameOf(peer)}: ${problem.message} ${problem.advice}`;
 }
 
 /** Symptoms for which the detectors have no finding. */
@@ -179,8 +188,9 @@ function missedPings(results: Results, answering: readonly Peer[], pairs: readon
     return lost > Math.max(LOST_PINGS_MAX, MISSED_SHARE_MAX * pings);
   };
 
+  const shown = new Map(answering.map((peer) => [peer.name, nameOf(peer)]));
   const pairNames = (some: readonly CheckedPair[]): Named[] =>
-    some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
+    some.map(({ from, to }) => ({ name: `${shown.get(from)} → ${shown.get(to)}` }));
 
   return [
     ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
@@ -194,6 +204,11 @@ function missedPings(results: Results, answering: readonly Peer[], pairs: readon
 
 interface Named {
   readonly name: string;
+  readonly endpoint?: Peer["endpoint"];
+}
+
+function nameOf({ endpoint, ...member }: Named): string {
+  return peerName({ ...endpoint?.address, ...member });
 }
 
 function unlessFailed({ members }: Results, some: readonly Named[], effect: Effect): Effect {
@@ -202,7 +217,7 @@ function unlessFailed({ members }: Results, some: readonly Named[], effect: Effe
 }
 
 function about(members: readonly Named[], sentence: (names: Message) => Message, effect = UNRELIABLE): Gap[] {
-  const names = members.map(({ name }) => name);
+  const names = members.map(nameOf);
   if (names.length === 0) return [];
   return [
     {

@@ -20,9 +20,14 @@ import {
 } from "../client/members/memberList.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
 
+export interface Seed extends Address {
+  /** The host name that has this address among others. */
+  readonly oneOf?: string;
+}
+
 export interface CheckTarget {
   /** The addresses that the user gave, all meant to be of one pool. */
-  readonly seeds: readonly Address[];
+  readonly seeds: readonly Seed[];
   readonly poolType: PoolType;
   /** The user has said that all members are meant to share one pool. */
   readonly isOnePool?: boolean | undefined;

@@ -5,8 +5,9 @@ import { isObserver } from "../../view/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
 import { isReadFromMemory, type FindingRow } from "../../view/view.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
+import { PeerGroups } from "./peerGroups.ts";
 import { PoolComparison } from "./poolComparison.ts";
-import { isNamed, isReachedAlike, namedId, type PoolAddress, type Session } from "./session.ts";
+import { isNamed, mayBeOne, namedId, type PoolAddress, type Session, type SessionHost } from "./session.ts";
 
 /** The sessions that read one cluster. */
 export interface SessionGroup<Own extends Session> {
@@ -26,13 +27,22 @@ export class ClusterFinder {
    */
   private readonly strangers = new WeakMap<Session["observation"], Set<string>>();
   private readonly comparison = new PoolComparison();
+  private readonly peers: PeerGroups;
 
-  constructor(private readonly areStoredAsOne: (a: string, b: string) => boolean = () => false) {}
+  constructor(private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "namedAs"> = {}) {
+    this.peers = new PeerGroups(host);
+  }
 
   /** Each session is the main pool or a part of exactly one cluster. */
   find<Own extends Session>(all: readonly Own[], nowMs: number): SessionGroup<Own>[] {
+    const { peers } = this;
+    peers.update(all);
+    const sorted = [...all].sort(
+      (a, b) => precedence(a) - precedence(b) || Number(peers.isFirst(b)) - Number(peers.isFirst(a)),
+    );
+
     const clusters: Own[][] = [];
-    for (const session of [...all].sort((a, b) => precedence(a) - precedence(b))) {
+    for (const session of sorted) {
       const cluster = clusters.find((pools) => this.belongsTo(session, pools, all));
       if (cluster === undefined) clusters.push([session]);
       else cluster.push(session);
@@ -56,7 +66,8 @@ export class ClusterFinder {
     const [main] = pools;
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
     if (testClusterOf(session) !== undefined) return true;
-    if (pools.some((other) => this.isStoredWith(session, other))) return true;
+    if (pools.some((other) => this.isStoredWith(session, other) || this.peers.areOne(session, other)))
+      return true;
     if (pools.some(({ pool }) => namedId(pool.id) === namedId(session.pool.id))) return true;
     if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
     if (pools.some((other) => this.addsTo(session, other) || isWanOf(session, other))) return true;
@@ -67,7 +78,7 @@ export class ClusterFinder {
 
   /** Stored ways stay together while one has no answer, and part if their answers are of different pools. */
   private isStoredWith(a: Session, b: Session): boolean {
-    if (!this.areStoredAsOne(a.pool.id, b.pool.id)) return false;
+    if (this.host.areStoredAsOne?.(a.pool.id, b.pool.id) !== true) return false;
     return a.view === undefined || b.view === undefined || showSamePool(a.view, b.view);
   }
 
@@ -89,11 +100,6 @@ function precedence({ pool, view, role }: Session): number {
   if (view === undefined && role !== "followed") return pool.api === undefined ? 6 : 7;
   if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
   return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
-}
-
-function mayBeOne(a: PoolAddress, b: PoolAddress): boolean {
-  const environmentsDiffer = a.environment && b.environment && a.environment !== b.environment;
-  return isReachedAlike(a, b) && !environmentsDiffer;
 }
 
 /** The pool under which a cluster is stored. It is the main pool, unless only the other datacenters have answered. */

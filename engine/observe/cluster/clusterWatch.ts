@@ -33,7 +33,7 @@ export class ClusterWatch<Own extends Session> {
     private readonly host: SessionHost<Own>,
     private readonly clock: () => number,
   ) {
-    this.finder = new ClusterFinder(host.areStoredAsOne);
+    this.finder = new ClusterFinder(host);
     this.federatedPools = new FederatedPools(host, clock);
   }
 

@@ -65,6 +65,8 @@ export interface SessionHost<Own extends Session> {
   readonly requiresWan?: boolean;
   /** The user has declared all members to be one pool. */
   readonly isOnePool?: boolean;
+  /** Whether the addresses were typed in one command, or even as one cluster. In the editor, they are unrelated. */
+  readonly namedAs?: "oneCommand" | "oneCluster";
   /** What is accepted for the cluster of this pool, and which of its waves are open. */
   backgroundOf?(named: Own): Background;
   /** The APIs that should have been `raftReaders` for this pool, but have failed. */
@@ -101,4 +103,9 @@ export function isNamed({ id }: PoolAddress): boolean {
 /** Whether both pools have the same `via`. Behind different bastions, one address may mean different hosts. */
 export function isReachedAlike(a: PoolAddress, b: PoolAddress): boolean {
   return (a.via && formatVia(a.via)) === (b.via && formatVia(b.via));
+}
+
+export function mayBeOne(a: PoolAddress, b: PoolAddress): boolean {
+  const environmentsDiffer = a.environment && b.environment && a.environment !== b.environment;
+  return isReachedAlike(a, b) && !environmentsDiffer;
 }

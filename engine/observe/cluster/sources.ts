@@ -5,7 +5,7 @@ import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
 import type { Check } from "../../view/report/parts.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
-import { adviceWithFlags } from "../client/connection/problems.ts";
+import { adviceWithFlags, isTransient } from "../client/connection/problems.ts";
 import { isNamed, type PoolAddress } from "./session.ts";
 
 /** A source that has answered once stays `read`. Its view then says how old that answer is. */
@@ -56,6 +56,7 @@ function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {
   return {
     ...gap,
     subkind: "unreached",
+    ...(problem && isTransient(problem) && { named: { host: pool.host, port: pool.port } }),
     sentence: problem === undefined ? msg`${name} isn't read.` : msg`${name} isn't read: ${problem.message}`,
     label: msg`no answer from ${isWanAlong(pool) ? msg`the WAN pool` : name}`,
     step: advice === "" ? undefined : [{ text: advice }],

@@ -30,6 +30,7 @@ const NOT_RECORDED = {
   census: undefined,
   lastElected: undefined,
   deadInstances: undefined,
+  named: undefined,
   kube: undefined,
   links: undefined,
   raftAnswers: undefined,

@@ -3,7 +3,7 @@ import type { Message } from "../../base/message.ts";
 import type { Background } from "../background.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";
-import type { FindingRow, PoolProblem } from "../view.ts";
+import type { FindingRow, NamedHost, PoolProblem } from "../view.ts";
 import type { WholeCluster } from "../wholeCluster.ts";
 import type { Effect, ProblemKind, Step, Subkind } from "./parts.ts";
 import type { TestClusterInfo } from "../testClusterInfo.ts";
@@ -30,6 +30,8 @@ export interface Gap {
   readonly effect?: Effect;
   /** Set on a note that only says why these failed members weren't reached. */
   readonly aboutFailed?: readonly string[];
+  /** Set if nothing answers at this address, where a peer may be missing. */
+  readonly named?: Pick<NamedHost, "host" | "port">;
   /** What to do about it. For a question, what protects data while it is open. */
   readonly step?: Step | undefined;
 }

@@ -54,6 +54,10 @@ export type Subkind =
   | "disagreement"
   /** Failed clients that are no news: we didn't see them fail lately, and they belong to no open wave. */
   | "leftovers"
+  /** A peer that the user has named doesn't answer, and runs in no list. */
+  | "peerMissing"
+  /** A `split` between peers that the user has named: they answer, but don't all list each other. */
+  | "peersApart"
   /** A peering of Consul isn't connected. The far end of its link is the peering's name, and no datacenter. */
   | "peering"
   /** A source is being asked for the first time. */

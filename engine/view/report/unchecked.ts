@@ -1,7 +1,7 @@
 /** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import { hasUntriedLeader, type Seen } from "../seen.ts";
+import { areAllNamed, hasUntriedLeader, type Seen } from "../seen.ts";
 import { isLeaderRead } from "../servers.ts";
 
 function unreadLeaders({ kind, servers }: Seen): Message | false {
@@ -26,9 +26,12 @@ const PARTS = {
     PRODUCTS[kind].onlyServersGossip
       ? msg`the clients (\`nomad node status\`)`
       : hasWanPool(kind) && poolTypes.includes("wan") && !poolTypes.includes("lan") && msg`the clients`,
-  forgotten: ({ kind, poolTypes }) =>
-    !hasForceLeave(kind) && poolTypes.length > 0 && msg`members that the pool has forgotten`,
-  strangers: ({ isAnonymous }) => isAnonymous && msg`whether all peers belong to one cluster`,
+  forgotten: (seen) =>
+    !hasForceLeave(seen.kind) &&
+    seen.poolTypes.length > 0 &&
+    !areAllNamed(seen) &&
+    msg`members that the pool has forgotten`,
+  strangers: (seen) => seen.isAnonymous && !areAllNamed(seen) && msg`whether all peers belong to one cluster`,
   partitions: ({ mayHavePartitions = false }) =>
     mayHavePartitions && msg`whether each Kafka partition has an owner`,
   otherDatacenters: ({ kind, poolTypes }) =>

@@ -60,10 +60,8 @@ export async function runDashboard(
   const access = await parseClusterAccess(addresses, flags);
   if (!access.ok) return exitWith(2, access.error);
 
-  const { ways } = access.value;
-  const guests = ways.filter(({ api }) => api === undefined).length;
-  if (guests > 1 || ways.length - guests > 1)
-    return exitWith(2, "a dashboard shows one cluster: give one gossip address, one URL, or one of each");
+  if (access.value.ways.filter(({ api }) => api === undefined).length > 1)
+    return exitWith(2, "a dashboard shows one cluster: give its URLs, one gossip address, or both");
 
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,

@@ -29,8 +29,8 @@ const FRESH_MS = 1_000;
 
 export class ClusterReports {
   private readonly typed: TypedPool[] = [];
-  /** For each API that was named beside a guest, that guest. They stay together while the API's agent restarts. */
-  private readonly guests = new Map<LocalSession, LocalSession>();
+  /** For each further address of a cluster, the one whose table shows it. They stay together while an agent restarts. */
+  private readonly mains = new Map<LocalSession, LocalSession>();
   private readonly comparison = new PoolComparison(true);
   private current = new Map<LocalSession, ReportedCluster>();
   private madeFrom = { atMs: -Infinity, views: new Set<PoolView | undefined>() };
@@ -41,16 +41,17 @@ export class ClusterReports {
   add(pool: TypedPool): void {
     this.typed.push(pool);
 
-    // The API may have answered before its guest did.
-    for (const guest of this.cluster.named)
-      for (const part of this.cluster.partsOf(guest)) if (isNamed(part.pool)) this.guests.set(part, guest);
+    // Its answer may show that it isn't the peer that it was taken for. An API may also have answered before its guest.
+    this.mains.delete(pool.session);
+    for (const { main, parts } of this.cluster.watch.clusters())
+      for (const part of parts.filter((each) => isShownWith(main, each))) this.join(part, main);
     this.madeFrom.atMs = -Infinity;
   }
 
   /** The session in whose table this one is shown. */
   mainOf(session: LocalSession): LocalSession {
     const named = this.cluster.named.find(({ pool }) => pool.id === namedId(session.pool.id)) ?? session;
-    return this.guests.get(named) ?? named;
+    return this.mains.get(named) ?? named;
   }
 
   of(session: LocalSession): ReportedCluster {
@@ -92,10 +93,17 @@ export class ClusterReports {
     return this.current;
   }
 
+  private join(part: LocalSession, main: LocalSession): void {
+    const from = this.mainOf(part);
+    const to = this.mainOf(main);
+    for (const each of this.cluster.named)
+      if (from !== to && this.mainOf(each) === from) this.mains.set(each, to);
+  }
+
   private make(nowMs: number): Map<LocalSession, ReportedCluster> {
     const mains = this.typed.flatMap(({ session, name, words }) => {
       const { view } = session;
-      return view === undefined || this.guests.has(session)
+      return view === undefined || this.mains.has(session)
         ? []
         : { session, name, view, words, source: words.reading(view) };
     });
@@ -121,4 +129,10 @@ export class ClusterReports {
       }),
     );
   }
+}
+
+/** Pools in Kubernetes, and the gossip addresses of a federation, each get a table of their own. */
+function isShownWith(main: LocalSession, { pool }: LocalSession): boolean {
+  if (!isNamed(pool) || !isNamed(main.pool) || pool.api?.kind === "kubernetes") return false;
+  return pool.api !== undefined || main.view?.named !== undefined;
 }

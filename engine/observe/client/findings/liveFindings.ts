@@ -15,7 +15,7 @@ import { isWanCut } from "../../../diagnose/model/finding.ts";
 import { poolsOf } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/findingKinds.ts";
 import { isOnePartition } from "../../../view/poolFacts.ts";
-import type { MemberId, PoolView } from "../../../view/view.ts";
+import type { MemberId, NamedHost, PoolView } from "../../../view/view.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
@@ -90,6 +90,13 @@ export class LiveFindings {
     this.pods = [pods];
     if (pods.kube !== undefined) this.show("kube", pods.kube);
     this.touch();
+  }
+
+  /** Takes the current addresses of the host that the user has named. */
+  handleName(nowMs: number, named: NamedHost): void {
+    this.viewBuilder.set("named", named);
+    this.hurry();
+    this.evaluate(nowMs);
   }
 
   /** Takes the latest trial of every link between datacenters. */

@@ -1,7 +1,7 @@
 /** Gathers the signals of an observed pool's health. Old ones age out, and their findings end with them. */
 import { formatAddress } from "../../../base/address.ts";
 import { areSame } from "../../../base/collections.ts";
-import { hasRaft } from "../../../base/products.ts";
+import { hasForceLeave, hasRaft } from "../../../base/products.ts";
 import type { LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import { placedByName, type Member } from "../../../diagnose/evidence/member.ts";
 import {
@@ -26,9 +26,11 @@ import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Departures } from "./departures.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
+import { LostPeers } from "./lostPeers.ts";
 import { StoredCoordinates } from "./storedCoordinates.ts";
 import { KeyRefusals } from "./keyRefusals.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
+import { UnlistedAddresses } from "./unlistedAddresses.ts";
 
 /** How long signals count, ms. Members fail far more rarely than they are pinged. */
 const PROBES_COUNT_MS = 180_000;
@@ -56,6 +58,8 @@ export class LiveSignals {
   /** Autopilot marks a crashed server as left, which doesn't make it any less long gone. */
   private readonly failedAtMs = new Map<string, number>();
   private readonly refusals = new KeyRefusals();
+  private readonly lostPeers = new LostPeers();
+  private readonly unlisted = new UnlistedAddresses();
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
   readonly coordinates: StoredCoordinates;
@@ -161,8 +165,6 @@ export class LiveSignals {
       this.record(atMs, member, { kind: "suspected", from: isAccusation === true ? by : "", to: member });
     else if (kind === "memberRefuted") this.recordRise(atMs, member);
     else if (kind === "memberFailed") this.record(atMs, member, { kind: "failed", member });
-    else if (kind === "memberReaped" && before === "failed")
-      this.record(atMs, member, { kind: "forgotten", member, address: this.addressOf(member) });
     else if (kind === "memberJoined" && before === "failed")
       this.record(atMs, member, { kind: "returned", member });
     else if (kind === "memberLeft" || kind === "memberJoined")
@@ -195,6 +197,7 @@ export class LiveSignals {
       ...this.coordinates.still().map((member): Signal => ({ kind: "stillCoordinate", member })),
       ...this.disagreements.signals(nowMs),
       ...(isWide ? this.disagreements.doubts(nowMs) : []),
+      ...this.expectedPeers(nowMs, listed, kind),
       ...this.trials,
     ];
 
@@ -230,6 +233,15 @@ export class LiveSignals {
       input,
       pools: [{ kind, poolType: info.poolType, members, signals: all }],
     };
+  }
+
+  private expectedPeers(nowMs: number, listed: readonly Member[], kind: PoolKind): Signal[] {
+    const named = this.viewBuilder.get("named");
+    const forgetsDead = !hasForceLeave(kind) || listed.some(({ system }) => system !== undefined);
+    return [
+      ...(forgetsDead ? this.lostPeers.update(nowMs, listed, named?.addresses ?? []) : []),
+      ...(named === undefined ? [] : this.unlisted.update(nowMs, listed, named)),
+    ];
   }
 
   private withAges(

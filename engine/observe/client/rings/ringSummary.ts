@@ -9,6 +9,7 @@ import { addTo } from "../../../base/collections.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import { memberByName, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Origin } from "../../../view/columns.ts";
+import { RESTART_MS } from "../../../view/namedPeers.ts";
 import { hostOf, ringBit, ringRoles, startOfPeer, systemOfRings, takesWrites } from "../../../view/ring.ts";
 import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/view.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
@@ -17,8 +18,6 @@ import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** A ring calls an instance unhealthy after this time without a heartbeat, ms. Source: dskit ring/ring.go. */
 const HEARTBEAT_TIMEOUT_MS = 60_000;
-/** An instance may keep its place in the ring while it restarts. After this time, it was left behind, ms. */
-const RESTART_MS = 300_000;
 /** A member is listed within this time after its start, ms. */
 const JOIN_MS = 20_000;
 /** All members of a merged pool appear within this time, ms. */
@@ -113,7 +112,9 @@ function asMember(instance: RingInstance, silentMs: number): Member {
   const { id, address, state } = instance;
   const member = { ...memberByName(id), ip: ipOf(instance), port: portIn(address) ?? 0 };
 
-  if (state === "leaving") return { ...member, state: silentMs > RESTART_MS ? "failed" : "leaving" };
+  // It may keep its place while it restarts.
+  if (state === "leaving")
+    return { ...member, state: silentMs > RESTART_MS.announced ? "failed" : "leaving" };
   if (silentMs > HEARTBEAT_TIMEOUT_MS) return { ...member, state: "failed" };
   return { ...member, state: "alive", ...(state !== "active" && { isJoining: true }) };
 }

@@ -61,14 +61,14 @@ it("an API of another cluster keeps its row when the two merge", () => {
 });
 
 it("ways that are stored as one cluster are one row while one has no answer, or its agent restarts", () => {
-  const finder = new ClusterFinder(() => true);
+  const finder = new ClusterFinder({ areStoredAsOne: () => true });
   const waiting = idleSession({ ...KNOWN_POOL, id: "waiting" });
   expect(rows([waiting, observing(API)], finder)).toEqual(["api/east-s2 + waiting"]);
   expect(rows([observing(poolOf("lan", { east: "east-s1" })), observing(API)], finder)).toHaveLength(1);
 });
 
 it("a stored way that now leads into another cluster has its own row", () => {
-  expect(rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder(() => true))).toHaveLength(2);
+  expect(rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder({ areStoredAsOne: () => true }))).toHaveLength(2);
 });
 
 it("a datacenter without an answer stays in the row of the WAN pool that was found through it", () => {
