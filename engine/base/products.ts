@@ -48,7 +48,7 @@ interface ProductFacts {
   readonly addressKeys: { readonly advertise: readonly string[]; readonly bind: readonly string[] };
   /** Shows its members, if it has no `commands`. */
   readonly showMembers?: string;
-  /** The port that serves the pages below, as the product's Helm chart sets it. */
+  /** The port that serves its API or the pages below, as the product's Helm chart sets it. */
   readonly httpPort?: number;
   readonly membersPage?: string;
   readonly ingestersPage?: string;
@@ -217,6 +217,7 @@ export const NOMAD: RaftProduct = {
   onlyServersGossip: true,
   isTcpOnly: false,
   roles: { server: "nomad" },
+  httpPort: 4646,
   addressKeys: { advertise: ["advertise.serf"], bind: ["addresses.serf", "bind_addr"] },
   settings: {
     join: "server_join",
@@ -424,6 +425,11 @@ export function hasForceLeave(kind: ProductId): boolean {
 /** Whether it is the product's second pool. Nomad's only pool, or Serf's with WAN timing, is not. */
 export function isWanPool(kind: PoolKind, poolType: PoolType): boolean {
   return poolType === "wan" && hasWanPool(kind);
+}
+
+/** `dc1 LAN`. A product with only one pool needs no more than the cluster's name. */
+export function poolTitle(cluster: string, kind: PoolKind, poolType: PoolType): string {
+  return hasWanPool(kind) ? `${cluster} ${poolType.toUpperCase()}` : cluster;
 }
 
 /** The default gossip port of that pool. */

@@ -119,7 +119,7 @@ function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
 
 /** The groups of the pool, to be printed below the table. */
 export function censusPart({ census, info }: PoolView): Block[] {
-  return census === undefined ? [] : censusBlocks(census, info.name);
+  return census === undefined ? [] : censusBlocks(census, info.name, info.kind);
 }
 
 /** The names of the two sides, and the command that starts their runbook, if they are known. */

@@ -1,11 +1,11 @@
 /** The first line of a report: its worst row in a dozen words, with what is wrong and where. */
 import { worstMark, type Mark } from "../base/document.ts";
-import { listed, msg, type Message } from "../base/message.ts";
-import { hasRaft, hasWanPool } from "../base/products.ts";
+import { listed, msg, term, type Message } from "../base/message.ts";
+import { hasRaft, hasWanPool, PRODUCTS } from "../base/products.ts";
 import { titleOf, type FindingKind } from "../view/findingKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { isCompared } from "../view/report/places.ts";
-import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
+import { checkTitle, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
 import { areAllNamed, hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { isMergeInDoubt } from "./reason.ts";
@@ -15,6 +15,8 @@ type Headline = Pick<Report, "status" | "headline">;
 
 interface Words {
   readonly place: Message;
+  /** `datacenter` or `region` */
+  readonly noun: Message;
   readonly who: Message;
   readonly count: number;
   readonly isCertain: boolean;
@@ -37,7 +39,7 @@ const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
       : msg`There is probably no leader in ${place}, so writes fail`,
   leaderUnreachable: ({ place }) =>
     msg`The agent's requests don't reach the leader of ${place}, so its writes fail`,
-  forwardingFails: ({ place }) => msg`Requests from ${place} reach no other datacenter`,
+  forwardingFails: ({ place, noun }) => msg`Requests from ${place} reach no other ${noun}`,
   commitsStalled: ({ place, who, count }) =>
     msg`Writes fail in ${place}: ${who} ${count}{stands|stand} still behind the leader`,
   serversDown: ({ place, who, count }) =>
@@ -90,7 +92,7 @@ export function headlineOf(
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
-    return { status, headline: msg`${CHECK_TITLES[worst.check]} of ${place}: ${worst.facts}` };
+    return { status, headline: msg`${checkTitle(worst.check, seen)} of ${place}: ${worst.facts}` };
   return withoutTrouble(problems, rows, seen);
 }
 
@@ -139,7 +141,7 @@ function unsteady(first: Problem, problems: readonly Problem[], seen: Seen): Mes
   if (!isUnsteady) return undefined;
 
   const places = datacentersIn(subject);
-  return check === "wan"
+  return check === "wan" && hasWanPool(seen.kind)
     ? msg`Gossip over the WAN is unsteady`
     : msg`Gossip in ${places.length > 0 ? listed(places) : placeOf(seen)} is unsteady`;
 }
@@ -248,13 +250,24 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
     const title = count === 0 ? msg`${titleOf(kind)} in ${place}` : msg`${titleOf(kind)} in ${place}: ${who}`;
     if (certainty === "possible") return msg`${title}?`;
     if (check === "wan" && count > 0 && ["wanUnreachable", "serversDown", "cutOff"].includes(kind))
-      return msg`${who} ${count}{is|are} down, or out of reach over the WAN`;
+      return hasWanPool(seen.kind)
+        ? msg`${who} ${count}{is|are} down, or out of reach over the WAN`
+        : msg`${who} ${count}{is|are} down, or out of reach`;
 
     const isLeaderless = seen.servers.some(
       ({ cluster, leader, mayHaveLeader }) =>
         places.includes(cluster) && leader === "" && mayHaveLeader !== true,
     );
-    return FINDINGS[kind]?.({ place, who, count, isCertain, isLeaderless }) ?? title;
+    return (
+      FINDINGS[kind]?.({
+        place,
+        noun: term(PRODUCTS[seen.kind].clusterNoun),
+        who,
+        count,
+        isCertain,
+        isLeaderless,
+      }) ?? title
+    );
   }
 
   if (kind === "serverLeft" && count > 1) return msg`Several servers of ${place} have just left`;

@@ -1,10 +1,10 @@
 /** The one step below a report. `diagnose/steps/steps.ts` has the words of those that findings bring along. */
 import { listed, msg, type Message } from "../base/message.ts";
-import { PRODUCTS } from "../base/products.ts";
+import { hasForceLeave, PRODUCTS } from "../base/products.ts";
 import { isMerge } from "../view/findingKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
-import { CHECK_TITLES, type Problem } from "../view/report/report.ts";
+import { checkTitle, type Problem } from "../view/report/report.ts";
 import { placeOf, type Seen } from "../view/seen.ts";
 import { isMergeInDoubt } from "./reason.ts";
 import { PLAIN_NAME, remediesFor } from "./remedies.ts";
@@ -41,7 +41,7 @@ export function nextStep(
     ...step,
     ...(first.kind === "failed"
       ? aboutFailed(first, seen, isCleanUp, commands)
-      : withoutFinding(first, commands)),
+      : withoutFinding(first, seen, commands)),
   ];
 }
 
@@ -60,10 +60,16 @@ function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
-function withoutFinding({ kind, check, status, step }: Problem, { toSettle, toWait }: Hints): Step {
+function withoutFinding(
+  { kind, check, status, step }: Problem,
+  seen: Seen,
+  { toSettle, toWait }: Hints,
+): Step {
   if (step !== undefined) return [];
   if (status === "unchecked")
-    return toSettle ?? [{ text: msg`Fix what the ${CHECK_TITLES[check]} row names, and check again.` }];
+    return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, seen)} row names, and check again.` }];
+  if (kind === "split" && !hasForceLeave(seen.kind))
+    return [{ text: msg`Check routes and firewalls between the two sides.` }];
   if (kind === "split")
     return [
       {

@@ -1,6 +1,14 @@
 /** Interprets a typed address, lists the kinds of pool, and finds seeds in the workspace. No VS Code here. */
 import { portIn } from "../../engine/base/hostPort.ts";
-import { CONSUL, gossipPortOf, NOMAD, PRODUCTS, raftProductOf, SERF } from "../../engine/base/products.ts";
+import {
+  CONSUL,
+  gossipPortOf,
+  NOMAD,
+  poolTitle,
+  PRODUCTS,
+  raftProductOf,
+  SERF,
+} from "../../engine/base/products.ts";
 import {
   coveringRanges,
   formatAddress,
@@ -60,7 +68,7 @@ export function poolName(
 ): string {
   const own = report?.datacenters[0]?.name ?? "";
   if (own === "") return t`${PRODUCTS[choice.kind].name} at ${seedText(seed)}`;
-  return `${own} ${choice.poolType.toUpperCase()}`;
+  return poolTitle(own, choice.kind, choice.poolType);
 }
 
 export type SourceKind = "gossip" | "consulHttp" | "serfRpc";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The report's checks as one strip of marks. A click opens a check's facts and findings. */
   import { RANGES_NAMED_MAX } from "../../engine/view/poolStatus.ts";
-  import { CHECK_TITLES, type Report } from "../../engine/view/report/report.ts";
+  import { checkTitle, type Report } from "../../engine/view/report/report.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -97,7 +97,7 @@
 {#if row !== undefined}
   <div class="check-facts">
     {#if row.ownFacts !== ""}<p>
-        <strong>{textOf(CHECK_TITLES[row.check])}</strong>
+        <strong>{textOf(checkTitle(row.check, report.seen))}</strong>
         <Sentence text={row.ownFacts} />
       </p>{/if}
     <Problems problems={row.problems} />

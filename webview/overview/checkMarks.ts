@@ -1,6 +1,12 @@
 /** The marks of a report's headline and checks, and the buttons beside them. Pure. */
 import { NAMED_MAX } from "../../engine/view/poolStatus.ts";
-import { CHECK_TITLES, toneOf, type CheckRow, type Report } from "../../engine/view/report/report.ts";
+import {
+  CHECK_TITLES,
+  checkTitle,
+  toneOf,
+  type CheckRow,
+  type Report,
+} from "../../engine/view/report/report.ts";
 import { ownServers } from "../../engine/view/seen.ts";
 import { isLeaderRead } from "../../engine/view/servers.ts";
 import { isTest } from "../../engine/view/view.ts";
@@ -46,7 +52,7 @@ function titleOf({ check, status }: CheckRow, { seen }: Report): string {
 
   const all = check === "leader" && status === "unchecked" ? ownServers(seen) : [];
   const unread = all.filter((each) => !isLeaderRead(each)).map(({ cluster }) => cluster);
-  if (unread.length === 0 || unread.length === all.length) return textOf(CHECK_TITLES[check]);
+  if (unread.length === 0 || unread.length === all.length) return textOf(checkTitle(check, seen));
   return unread.length === 1 ? t`Leader of ${unread.join()}` : t`${unread.length} leaders`;
 }
 

@@ -159,7 +159,7 @@ export class PoolWords {
   private howToPing(view: PoolView): string {
     const { place, access } = this;
     const hasKey = (access.keyFile ?? view.info.testCluster?.real?.keyFile) !== undefined;
-    const needsKey = place === undefined && !hasKey && view.info.encrypted !== false;
+    const needsKey = place === undefined && !hasKey && view.info.encrypted !== false && !isRingView(view);
     // A tunnel carries no UDP.
     const words = joined(
       new PoolWords(place, { ...access, via: undefined }).checking(view),

@@ -15,6 +15,7 @@ import {
 } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
+import { poolKindOf, PRODUCTS, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { makeReport } from "../../judge/makeReport.ts";
@@ -213,12 +214,13 @@ function censusSection({ censuses }: Diagnosis): Block[] {
   const shown = censuses
     .filter(({ groups }) => groups.length > 0)
     .sort((a, b) => Number(b.question !== undefined) - Number(a.question !== undefined));
-  return shown.slice(0, CENSUSES_MAX).flatMap((census) => censusBlocks(census, census.pool.from));
+  return shown
+    .slice(0, CENSUSES_MAX)
+    .flatMap((census) => censusBlocks(census, census.pool.from, census.pool.program));
 }
 
 const TRAITS: Readonly<Partial<Record<string, Message>>> = {
   origin: msg`the pool that they joined first`,
-  datacenter: msg`datacenter`,
   release: msg`namespace and release`,
   raft: msg`Raft configuration`,
   tag: msg`tag`,
@@ -227,9 +229,16 @@ const TRAITS: Readonly<Partial<Record<string, Message>>> = {
   version: msg`version`,
 };
 
+/** A census calls all of these `datacenter`. */
+function clusterTrait(product: ProductId): Message {
+  if (poolKindOf(product) === "ring") return msg`product`;
+  return PRODUCTS[product].clusterNoun === "region" ? msg`region` : msg`datacenter`;
+}
+
 /** A title, and one line for each group. */
-export function censusBlocks({ by, groups }: CensusView, from: string): Block[] {
-  const traits = [...new Set(by.map((trait) => TRAITS[trait] ?? TRAITS["name"] ?? ""))];
+export function censusBlocks({ by, groups }: CensusView, from: string, product: ProductId): Block[] {
+  const words: typeof TRAITS = { ...TRAITS, datacenter: clusterTrait(product) };
+  const traits = [...new Set(by.map((trait) => words[trait] ?? TRAITS["name"] ?? ""))];
   const heading = by.length === 0 ? msg`Members of ${from}` : msg`Members of ${from}, by ${listed(traits)}`;
   const nameWidth = Math.max(...groups.map(({ label }) => textOf(label).length)) + 2;
   const all = groups.map(({ label, description }): Row => [label, unbroken(description)]);

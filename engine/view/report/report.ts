@@ -17,6 +17,7 @@ import {
   type Mark,
 } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Condition } from "../background.ts";
 import { isMerge } from "../findingKinds.ts";
 import type { Seen } from "../seen.ts";
@@ -108,6 +109,11 @@ export const CHECK_TITLES: Readonly<Record<Check, Message>> = {
   network: msg`Network`,
 };
 
+/** Nomad has regions, but no WAN pool. */
+export function checkTitle(check: Check, { kind }: Seen): Message {
+  return check === "wan" && PRODUCTS[kind].clusterNoun === "region" ? msg`Regions` : CHECK_TITLES[check];
+}
+
 /** The tone of a report, a row, or any other selection of problems in the report's order. */
 export function toneOf(problems: readonly Pick<Problem, "tone">[]): Tone {
   const [first] = problems;
@@ -160,11 +166,11 @@ export function shareOf(report: Report, { info }: PoolView): Report {
 }
 
 /** The report for a terminal, a pipe, an assistant or a page. */
-export function reportDocument({ status, headline, rows, backgroundLines, step }: Report): Document {
+export function reportDocument({ status, headline, rows, backgroundLines, step, seen }: Report): Document {
   return [
     marked(status, headline),
     rows.flatMap(({ check, status, facts, moreErrors }) =>
-      [facts, ...moreErrors].map((line) => marked(status, line, CHECK_TITLES[check])),
+      [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, seen))),
     ),
     [backgroundLines.leftovers, backgroundLines.accepted]
       .filter((line) => line !== "")

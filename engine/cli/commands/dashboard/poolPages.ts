@@ -1,6 +1,6 @@
 /** Feeds a watched cluster to browser pages: a snapshot on request, then what changes. */
 import { assert } from "../../../base/assert.ts";
-import { PRODUCTS } from "../../../base/products.ts";
+import { poolTitle, PRODUCTS } from "../../../base/products.ts";
 import { ok, type Result } from "../../../base/result.ts";
 import { preflightReport } from "../../../io/network/attach.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
@@ -148,7 +148,7 @@ export class PoolPages {
 function shownInfo(view: PoolView): PoolInfo {
   const { datacenters, kind, poolType } = preflightReport(view);
   const own = datacenters[0]?.name ?? "";
-  const name = own === "" ? `${PRODUCTS[kind].name} at ${view.info.name}` : `${own} LAN`;
+  const name = own === "" ? `${PRODUCTS[kind].name} at ${view.info.name}` : poolTitle(own, kind, "lan");
   return { ...view.info, name: poolType === "wan" ? "WAN" : name, kind };
 }
 

@@ -1,5 +1,6 @@
 /** One run of `observe`. It gives each pool of the watch its printer, metrics and recording, once that pool answers. */
 import { t } from "../../../base/message.ts";
+import { hasWanPool } from "../../../base/products.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import type { ApiFlags } from "../../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
@@ -168,7 +169,7 @@ export class Observation {
     }
 
     const { whole, report } = pool.cluster();
-    if (options.federation === true && wanAddressesOf(whole.own).length === 0)
+    if (options.federation === true && hasWanPool(report.seen.kind) && wanAddressesOf(whole.own).length === 0)
       warn(t`No alive server of this pool advertises a WAN pool.`);
     printFirst(pool, options);
     if (options.once === true) this.codes.push(toObserveCode(report, options.alarmOn));

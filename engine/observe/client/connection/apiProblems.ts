@@ -6,6 +6,7 @@ import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/prod
 import type { PathFault } from "../../../view/servers.ts";
 import type { PoolProblem } from "../../../view/view.ts";
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
+import { checkHttpPort } from "./usualPorts.ts";
 
 type TlsFailure = "plainServer" | "untrusted" | "wrongName" | "expired" | "clientCertificate";
 
@@ -28,7 +29,7 @@ export type HostFailure =
  */
 export function apiFailure(address: string, failure: HostFailure, detail: Message): PoolProblem {
   const hostAndPort = hostPort(address);
-  const checkPort = address.includes("://") ? CHECK_API_PORT : CHECK_RPC_PORT;
+  const checkPort = address.includes("://") ? checkHttpPort(hostAndPort) : CHECK_RPC_PORT;
 
   switch (failure) {
     case "unresolved":
@@ -168,7 +169,10 @@ export function httpRefusal(
   if (status >= 500) return serverError(url, path, status, body);
 
   const message = msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`;
-  return { ...problem("notAgent", message, CHECK_API_PORT), ...(status !== 408 && { cause: "absent" }) };
+  return {
+    ...problem("notAgent", message, checkHttpPort(hostPort(url))),
+    ...(status !== 408 && { cause: "absent" }),
+  };
 }
 
 function serverError(url: string, path: string, status: number, body: string): PoolProblem {
@@ -220,7 +224,7 @@ function redirectOrigin(location: string): Message {
 
 /** The answer does not come from Consul. */
 export function notConsul(url: string, what: Message): PoolProblem {
-  return problem("notAgent", msg`${url} isn't a Consul HTTP API: ${what}.`, CHECK_API_PORT);
+  return problem("notAgent", msg`${url} isn't a Consul HTTP API: ${what}.`, checkHttpPort(hostPort(url)));
 }
 
 /** Adds why an address that didn't answer like an agent got no token. */
@@ -404,7 +408,6 @@ function hostPort(address: string): string {
   return address.startsWith("unix:") ? address : address.replace(/^https?:\/\//, "").replace(/\/.*$/, "");
 }
 
-const CHECK_API_PORT = msg`Check host and port: Consul's HTTP API is on 8500, HTTPS often on 8501. Nomad's is on 4646.`;
 const CHECK_RPC_PORT = msg`Check host and port: Serf's RPC listens on 7373 (-rpc-addr).`;
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the agent.`;
 const PLAIN_PORT = msg`Use its HTTPS port; or http:// for this port, and no TLS for it in CONSUL_HTTP_SSL, CONSUL_HTTP_ADDR and NOMAD_ADDR.`;

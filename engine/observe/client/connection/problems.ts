@@ -11,6 +11,7 @@ import type { Framing } from "../../../protocol/wire/packet.ts";
 import { decodeStreamMessage } from "../../../protocol/wire/streamMessage.ts";
 import { CLI } from "../../../view/commandWords.ts";
 import { keyFingerprint } from "../../../base/secret.ts";
+import { checkGossipPort } from "./usualPorts.ts";
 
 const TLS_SERVER = msg`a TLS server`;
 /** First bytes that identify other services. */
@@ -43,7 +44,11 @@ export function streamProblem(
 
   switch (reason) {
     case "refused":
-      return problem("noListener", msg`Nothing listens on ${address} (connection refused).`, CHECK_PORT);
+      return problem(
+        "noListener",
+        msg`Nothing listens on ${address} (connection refused).`,
+        checkGossipPort(address, isRing),
+      );
     case "unreachable":
       return outOfReach(
         "unreachable",
@@ -61,7 +66,7 @@ export function streamProblem(
         ? problem(
             "timeout",
             msg`${address} accepted the connection, but did not answer in time.`,
-            joinMessages([checkTunnel(address), CHECK_PORT, CHECK_TLS]),
+            joinMessages([checkTunnel(address), checkGossipPort(address, isRing), CHECK_TLS]),
           )
         : outOfReach("timeout", msg`${address} did not answer in time.`, CHECK_ROUTE);
     case "ended":
@@ -81,7 +86,8 @@ export function wireProblem(
 ): PoolProblem {
   const banner = bannerOf(head);
   if (banner !== undefined) {
-    const advice = banner === TLS_SERVER ? joinMessages([CHECK_PORT, CHECK_TLS]) : CHECK_PORT;
+    const advice =
+      banner === TLS_SERVER ? joinMessages([checkGossipPort(address), CHECK_TLS]) : checkGossipPort(address);
     return problem("notGossip", msg`${address} is ${banner}, not a gossip port.`, advice);
   }
 
@@ -95,7 +101,11 @@ export function wireProblem(
     case "labelMismatch":
       return problem("labelMismatch", msg`The label does not fit: ${error.message}.`, CHECK_LABEL);
     case "tooLarge":
-      return problem("tooLarge", msg`The answer of ${address} is refused: ${error.message}.`, CHECK_PORT);
+      return problem(
+        "tooLarge",
+        msg`The answer of ${address} is refused: ${error.message}.`,
+        checkGossipPort(address),
+      );
     case "truncated":
     case "malformed":
     case "unsupported":
@@ -105,7 +115,7 @@ export function wireProblem(
 }
 
 function notGossip(address: string, what: Message, hasKey: boolean): PoolProblem {
-  const advice = hasKey ? joinMessages([CHECK_PORT, CHECK_KEY]) : CHECK_PORT;
+  const advice = hasKey ? joinMessages([checkGossipPort(address), CHECK_KEY]) : checkGossipPort(address);
   return problem("garbage", msg`The answer of ${address} isn't gossip: ${what}.`, advice);
 }
 
@@ -197,7 +207,6 @@ export function isAboutKey({ kind }: PoolProblem): boolean {
   return kind === "wrongKey" || kind === "keyNeeded" || kind === "keyNotNeeded";
 }
 
-const CHECK_PORT = msg`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8302, Nomad 4648.`;
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the member.`;
 /** Since macOS 15, a program without this permission gets EHOSTUNREACH. */
 export const CHECK_MACOS = msg`On macOS, also allow VS Code or your terminal in System Settings > Privacy & Security > Local Network.`;
@@ -250,7 +259,7 @@ function closedAtOnce(address: string, isRing: boolean): PoolProblem {
     return problem(
       "notGossip",
       msg`${address} closed the connection without a byte; that is ${service}.`,
-      CHECK_PORT,
+      checkGossipPort(address),
     );
   }
   return problem(
@@ -260,7 +269,7 @@ function closedAtOnce(address: string, isRing: boolean): PoolProblem {
       isOnLoopback(address) ? msg`It may be a tunnel whose far end is down.` : "",
       msg`It may have another label, belong to another kind of pool, or not be a gossip port.`,
     ]),
-    joinMessages([CHECK_LABEL, isRing ? CHECK_TLS : CHECK_RING, CHECK_PORT]),
+    joinMessages([CHECK_LABEL, isRing ? CHECK_TLS : CHECK_RING, checkGossipPort(address, isRing)]),
   );
 }
 

@@ -68,7 +68,9 @@ it("ways that are stored as one cluster are one row while one has no answer, or 
 });
 
 it("a stored way that now leads into another cluster has its own row", () => {
-  expect(rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder({ areStoredAsOne: () => true }))).toHaveLength(2);
+  expect(
+    rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder({ areStoredAsOne: () => true })),
+  ).toHaveLength(2);
 });
 
 it("a datacenter without an answer stays in the row of the WAN pool that was found through it", () => {
