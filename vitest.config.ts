@@ -11,7 +11,7 @@ const SMOKE = ["test/interop/consul.test.ts", "test/netns/serfIptables.test.ts",
 
 /** What a test file mentions if it needs more than this system has: all of 127.0.0.0/8, or a Unix shell. */
 const MISSING: Partial<Record<NodeJS.Platform, RegExp>> = {
-  darwin: /\/loopback\.ts"/,
+  darwin: /\/(?:loopback|standInPeers)\.ts"/,
   win32: /\/(?:support\/shell|user)\.ts"|"(?:sh|bash|mkfifo|npm)"/,
 };
 

@@ -221,14 +221,14 @@ function readRanges(text: string): string[] {
 export function onePoolOption(): Option {
   return new Option(
     "--one-pool",
-    "the groups of members that look like two clusters are meant to share this pool",
+    "all addresses, and groups of members that look like two clusters, are meant to share this pool",
   );
 }
 
 export function acceptOption(): Option {
   return new Option(
     "--accept <condition>",
-    "don't count a known condition: leftovers=N for up to N old failed clients, the NAME of an absent member or datacenter, or a cut link DC:DC (repeatable)",
+    "don't count a known condition: leftovers=N for up to N old failed clients, the NAME of an absent member, peer or datacenter, or a cut link DC:DC (repeatable)",
   ).argParser((text: string, before: readonly Condition[] | undefined) => [
     ...(before ?? []),
     ...text.split(",").map(readCondition),

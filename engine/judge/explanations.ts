@@ -74,7 +74,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
 
   // An unhealthy member accuses healthy ones.
   {
-    causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGE_KINDS, "split", "disagreement"],
+    causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGE_KINDS, "split", "disagreement", "peersApart"],
     effects: ["unsteady"],
     share: "pool",
   },

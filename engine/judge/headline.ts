@@ -54,6 +54,10 @@ const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
   clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
   notReporting: ({ place, who }) => msg`${who} may no longer reach the servers of ${place}`,
   vanished: ({ place, who }) => msg`Peer ${who} is missing from ${place}`,
+  strayInstance: ({ place, who, count }) =>
+    count === 0
+      ? msg`A ring of ${place} has unhealthy instances`
+      : msg`${who} ${count}{is|are} unhealthy in a ring of ${place}`,
   split: ({ place }) => splitIn(place),
   cutOff: ({ place, who }) => msg`${who} runs, but is probably cut off from ${place}`,
 } satisfies Partial<Record<FindingKind, (words: Words) => Message>>;
@@ -172,6 +176,13 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   if (seen.peers !== undefined && !areAllNamed(seen))
     return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(seen.peers.named, seen) };
   if (isPartlyRead) return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+
+  // Alertmanagers without UDP still list each other, but notify twice.
+  if (areAllNamed(seen) && seen.rings === "none" && !seen.hasProbes)
+    return {
+      status: "ok",
+      headline: msg`All ${seen.alive} peers of ${place} list each other; their gossip wasn't tested`,
+    };
 
   // Nomad's links can't be pinged, so there is nothing to wait for.
   if (hasUntriedLinks(rows, seen))

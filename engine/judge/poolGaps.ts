@@ -39,6 +39,11 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     return;
   }
 
+  if (pool.isStale && hasOtherUrl(view, cluster)) {
+    yield spareUrl(pool);
+    return;
+  }
+
   const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD, route: [ownDatacenter(cluster.own)] };
   if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
 
@@ -51,7 +56,7 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   if (knowsNoServer && serversOf(view).length === 0 && !mayLackMembers(view)) yield withoutServers(view);
 
   for (const { kind, message: sentence, advice } of view.problems) {
-    if (kind === "partial" && !mayLackMembers(view))
+    if (kind === "partial" && !mayLackMembers(view) && !areVotersReadElsewhere(view))
       yield { kind: "gap", sentence, effect: effectOfGap(view) };
     if (kind === "severalAgents")
       yield {
@@ -81,6 +86,16 @@ function withoutServers(view: PoolView): Reason {
   };
 }
 
+/** A server that has lost its leader can't show the voters, but another URL of the cluster has. */
+function areVotersReadElsewhere({ raftAnswers: [own, ...others] = [] }: PoolView): boolean {
+  return (
+    own?.leader === "" &&
+    others.some(
+      ({ forwardedTo, hasOnlyAddresses }) => forwardedTo === undefined && hasOnlyAddresses === false,
+    )
+  );
+}
+
 export const NO_ANSWER = msg`No member answers, so this is the last known state.`;
 
 export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
@@ -97,6 +112,22 @@ function unheard(pool: ClusterPool): Reason {
   const { view } = pool;
   const sentence = (isSilent(pool) ? undefined : whyNoList(view)) ?? unheardSentence(view);
   return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}`, cause: causeOf(view) };
+}
+
+function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
+  const isAlike = ({ info }: PoolView): boolean =>
+    info.attach === "api" && hasRaft(info.kind) && info.poolType === view.info.poolType;
+  return (
+    isAlike(view) &&
+    pools.some(
+      (other) => !other.isStale && isAlike(other.view) && ownDatacenter(other.view) === ownDatacenter(view),
+    )
+  );
+}
+
+/** Another URL reads the same members and the same Raft, so we aren't blind. Every restart of a server looks like this. */
+function spareUrl(pool: ClusterPool): Reason {
+  return { ...unheard(pool), effect: { check: "members", status: "warning" } };
 }
 
 /** Other servers may still say who leads. Only the named agent is asked for Autopilot and the other datacenters. */

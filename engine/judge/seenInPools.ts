@@ -5,7 +5,7 @@ import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts
 import { isInPool } from "../view/memberStates.ts";
 import { namedPeers, unnamedPeers } from "../view/namedPeers.ts";
 import { isByGossip, isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
-import { ALERTMANAGER, isRingView, productIn, systemOf } from "../view/ring.ts";
+import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
 import type { Leadership } from "../view/servers.ts";
@@ -56,7 +56,11 @@ export const seenIn = memoize((view: PoolView): Seen => {
       states.some(
         (state, id) => state === alive && systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0,
       ),
-    mayHavePartitions: isRing && !states.some((_, id) => [ALERTMANAGER, "loki"].includes(systemOf(view, id))),
+    mayHavePartitions:
+      isRing &&
+      !states.some((_, id) =>
+        [ALERTMANAGER, "loki"].includes(systemOf(view, id) || systemOfName(memberName(view, id))),
+      ),
     hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
     links: view.links,
     hasLogs: false,

@@ -7,9 +7,10 @@ import type { Gap } from "../view/report/inputs.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import { stateOf, type Reporter } from "../view/view.ts";
 import type { ClusterPool, WholeCluster } from "../view/wholeCluster.ts";
-import { expectedPeers } from "./expectedPeers.ts";
 import { statesInCluster } from "./memberStates.ts";
 import { offWan } from "./offWan.ts";
+import { peersApart } from "./peers/apart.ts";
+import { missingPeers } from "./peers/missing.ts";
 import { findingsOfPools } from "./poolFindings.ts";
 import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
@@ -21,7 +22,8 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
       ...findingsOfPools(cluster),
       ...cluster.pools.flatMap(splitOf),
       ...cluster.pools.flatMap((pool) => gapsOf(pool, cluster)),
-      ...expectedPeers(cluster, gaps),
+      ...peersApart(cluster),
+      ...missingPeers(cluster, gaps),
       ...statesInCluster(cluster),
       ...offWan(cluster),
     ],

@@ -1,5 +1,6 @@
 /** Plain questions to the view of one pool: does it answer, is its list whole, who has just left or come back. */
 import { isMissed, ownDatacenter } from "./datacenters.ts";
+import { isMerge } from "./findingKinds.ts";
 import { isDown, isGone } from "./memberStates.ts";
 import { roleOf } from "./role.ts";
 import type { Leadership } from "./servers.ts";
@@ -183,4 +184,9 @@ export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
 export function mergedSides({ edges }: PoolView): string[] {
   const ends = edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
   return [...new Set(ends.filter((name) => name !== ""))];
+}
+
+/** Whether the pool shows a merge by itself, or asks whether its members belong together. */
+export function looksMerged({ findings, census }: PoolView): boolean {
+  return findings.some(isMerge) || census?.question !== undefined;
 }

@@ -113,6 +113,19 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
   return { configurations, answers };
 }
 
+/** For an API whose agent knows no leader: the answers of other APIs of the same Raft that reach one. */
+export function leadersFor(view: PoolView, apis: readonly PoolView[]): RaftAnswer[] {
+  const [own] = view.raftAnswers ?? [];
+  if (own?.leader !== "") return [];
+
+  const isOfSameRaft = ({ leader }: RaftAnswer): boolean =>
+    own.peers.some(({ address }) => address === leader);
+  return apis
+    .filter((api) => isAnswering(api) && isApiOf(view, api))
+    .flatMap(({ raftAnswers = [] }) => raftAnswers.slice(0, 1))
+    .filter((answer) => answer.proof?.outcome === "reached" && isOfSameRaft(answer));
+}
+
 /** An API that isn't shown has no other way to say that it has stopped answering. */
 export function failureFor(view: PoolView, api: PoolView): RaftAnswer[] {
   const agent = agentIn(view, api);

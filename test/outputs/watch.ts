@@ -78,7 +78,7 @@ function addressOf({ info: { id, name, kind, poolType, attach } }: PoolView): Po
   return attach === "api" ? { ...address, api: { kind: "consulHttp" } } : address;
 }
 
-function sessionOf(
+export function sessionOf(
   pool: PoolAddress,
   view: PoolView | undefined,
   { lost, unreached }: Obstacles = {},

@@ -139,7 +139,8 @@ function inKubernetes(ring: Ring): Detection[] {
         id: `${kind}/${role}`,
         kind,
         subject: aboutMembers(members),
-        certainty: members.some(({ isDown }) => isDown) ? "certain" : "possible",
+        // A rolling restart takes one instance or zone at a time.
+        certainty: members.some(({ isDown }) => isDown) || placesOf(ring).down > 1 ? "certain" : "possible",
         sentence: joinMessages([state, aboutWrites(ring)]),
         evidence: evidenceFor(members),
         members,

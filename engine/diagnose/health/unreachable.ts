@@ -82,7 +82,7 @@ function deadAddress(tally: Tally, member: string): Found {
   const address = tally.address(member);
   const probes = tally.ownProbes(member).filter(isUnanswered).length;
   const peers = reachedOverTcpBy(tally, member);
-  const isWan = tally.pool.poolType === "wan";
+  const isWan = tally.pool.poolType === "wan" && !PRODUCTS[tally.pool.kind].onlyServersGossip;
 
   return {
     kind: isWan ? "wanUnreachable" : "unreachableAddress",
@@ -136,7 +136,7 @@ function listedCuts(tally: Tally): Found[] {
       evidence: [
         far.servers.every(({ state }) => state === "failed")
           ? msg`All servers of ${far.name} are listed as failed: ${tally.described(members)}.`
-          : msg`These servers are missed over the WAN: ${tally.described(accused)}.`,
+          : msg`These servers are missed: ${tally.described(accused)}.`,
         ...(hasStopped ? [msg`Their hosts refuse connections.`] : []),
         ...running.slice(0, 1).flatMap((name) => doubtsAbout(tally, name)),
       ],

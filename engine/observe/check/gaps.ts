@@ -1,5 +1,4 @@
 /** The reasons why a check can't call a pool healthy, although the detectors may name no cause. */
-import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { datacentersAt, fails, passes } from "../../diagnose/evidence/linkTrial.ts";
 import { mayHaveGateways } from "../../diagnose/evidence/signals.ts";
@@ -14,7 +13,7 @@ import type { PoolProblem } from "../../view/view.ts";
 import { adviceWithFlags, isTransient } from "../client/connection/problems.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
-import { missingSeeds } from "./namedSeeds.ts";
+import { excusedSeeds } from "./namedSeeds.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
@@ -98,18 +97,14 @@ export function unprovedLinks({ trials }: Results, findings: readonly Finding[],
   );
 }
 
-/** A missing peer has a finding, and a host name needs only one address that answers. */
 function seedProblems(results: Results): Message[] {
-  const { exchanges, target, lists } = results;
-  const ofNames = target.seeds.filter(({ oneOf }) => oneOf !== undefined && lists.length > 0);
-  const isDown = (address: string, problem: PoolProblem): boolean =>
-    isTransient(problem) && [...missingSeeds(results), ...ofNames].map(formatAddress).includes(address);
-
-  return exchanges.flatMap(({ request, problem }) =>
-    request.to.name === "" && problem !== undefined && !isDown(request.to.endpoint.text, problem)
-      ? [msg`${problem.message} ${adviceWithFlags(problem)}`]
-      : [],
-  );
+  const excused = excusedSeeds(results);
+  return results.exchanges.flatMap(({ request: { to }, problem }) => {
+    if (to.name !== "" || problem === undefined) return [];
+    return isTransient(problem) && excused.includes(to.endpoint.text)
+      ? []
+      : msg`${problem.message} ${adviceWithFlags(problem)}`;
+  });
 }
 
 function unusable(results: Results, peer: Peer): Message {

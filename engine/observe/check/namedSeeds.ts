@@ -1,6 +1,6 @@
-/** What the addresses that the user gave say about a pool that forgets its dead. */
+/** What the addresses that the user gave say about a pool without Raft. */
 import { formatAddress } from "../../base/address.ts";
-import { hasForceLeave } from "../../base/products.ts";
+import { hasForceLeave, hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Signal } from "../../diagnose/evidence/signals.ts";
 import type { Seen } from "../../view/seen.ts";
@@ -8,10 +8,11 @@ import { isTransient } from "../client/connection/problems.ts";
 import type { Results, Seed } from "./results.ts";
 
 /** The seeds at which no member runs or answers. If no seed is a member's own address, they are tunnels or balancers. */
-export function missingSeeds(results: Results): Seed[] {
-  if (!countPeers(results)?.named) return [];
-
+function missingSeeds(results: Results): Seed[] {
   const running = runningAt(results);
+  if (hasRaft(results.kind) || !results.target.seeds.some((seed) => running.has(formatAddress(seed))))
+    return [];
+
   const silent = results.exchanges.flatMap(({ request: { to }, problem }) =>
     to.name === "" && problem !== undefined && isTransient(problem) ? to.endpoint.text : [],
   );
@@ -20,12 +21,31 @@ export function missingSeeds(results: Results): Seed[] {
   );
 }
 
+/** The seeds whose silence is no gap in the check: missing peers are reported, and a host name needs only one answer. */
+export function excusedSeeds(results: Results): string[] {
+  const ofNames = results.target.seeds.filter(({ oneOf }) => oneOf !== undefined && results.lists.length > 0);
+  return [...missingSeeds(results), ...ofNames].map(formatAddress);
+}
+
 export function missingSignals(results: Results): Signal[] {
-  return missingSeeds(results).map(({ ip, port, oneOf }) => {
+  const missing = missingSeeds(results);
+
+  // Serf lists its dead as failed, but soon without their addresses.
+  const isRemembered = hasForceLeave(results.kind);
+  if (isRemembered && missing.length <= results.members.filter(({ state }) => state === "failed").length)
+    return [];
+
+  return missing.map(({ ip, port, oneOf }) => {
     if (oneOf !== undefined) return { kind: "silentAddress", host: oneOf, ip };
 
     const sharesHost = results.target.seeds.some((other) => other.ip === ip && other.port !== port);
-    return { kind: "missing", member: sharesHost ? formatAddress({ ip, port }) : ip, ip, port, isGone: true };
+    return {
+      kind: "missing",
+      member: sharesHost ? formatAddress({ ip, port }) : ip,
+      ip,
+      port,
+      isGone: !isRemembered,
+    };
   });
 }
 

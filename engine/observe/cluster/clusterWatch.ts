@@ -5,7 +5,14 @@ import { asOnePool } from "../../view/meant.ts";
 import { isByGossip } from "../../view/poolFacts.ts";
 import type { PoolTitle } from "../../view/poolStatus.ts";
 import type { LiveReadings } from "../../view/report/inputs.ts";
-import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
+import {
+  failureFor,
+  forwardedFor,
+  isApiOf,
+  leadersFor,
+  raftFor,
+  type SharedRaft,
+} from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
@@ -102,7 +109,9 @@ export class ClusterWatch<Own extends Session> {
     const apis = sessions
       .filter((api) => !api.hasEnded && isNamed(api.pool) && isReachedAlike(api.pool, pool))
       .flatMap((api) => api.view ?? []);
-    const own = isByGossip(view) ? raftFor(view, apis) : NOTHING_SHARED;
+    const own = isByGossip(view)
+      ? raftFor(view, apis)
+      : { ...NOTHING_SHARED, answers: leadersFor(view, apis) };
     if (own.answers.length > 0) return own;
     if (isNamed(pool)) {
       const unshown = apis.filter((api) => this.host.raftReaders().some((reader) => reader.view === api));

@@ -2,8 +2,8 @@
  * Decides which addresses of a product without Raft are peers of one cluster. Such members have no IDs, so a source's
  * first answer decides for good: peers that part later are a split, and clusters that meet later are a merge.
  */
-import { isMerge } from "../../view/findingKinds.ts";
 import { runningPeers, unnamedPeers } from "../../view/namedPeers.ts";
+import { looksMerged } from "../../view/poolFacts.ts";
 import { isRingView, productIn } from "../../view/ring.ts";
 import { showSamePool } from "../../view/sameCluster.ts";
 import { mayBeOne, type Session, type SessionHost } from "./session.ts";
@@ -60,7 +60,7 @@ export class PeerGroups {
     if (a.view === undefined || b.view === undefined || !mayBeOne(a.pool, b.pool)) return false;
     if (this.host.namedAs === "oneCluster")
       return showSamePool(a.view, b.view) || productIn(a.view) === productIn(b.view);
-    if (!showSamePool(a.view, b.view) || a.view.findings.some(isMerge)) return false;
+    if (!showSamePool(a.view, b.view) || looksMerged(a.view)) return false;
     if (a.pool.api !== undefined || b.pool.api !== undefined) return true;
 
     // Two gossip addresses are the way to ask whether two pools have merged. Nobody names all members for that.

@@ -4,6 +4,7 @@ import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
 import { asOnePool } from "../../../view/meant.ts";
+import { looksMerged } from "../../../view/poolFacts.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
 import type { Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/view.ts";
@@ -134,5 +135,9 @@ export class ClusterReports {
 /** Pools in Kubernetes, and the gossip addresses of a federation, each get a table of their own. */
 function isShownWith(main: LocalSession, { pool }: LocalSession): boolean {
   if (!isNamed(pool) || !isNamed(main.pool) || pool.api?.kind === "kubernetes") return false;
-  return pool.api !== undefined || main.view?.named !== undefined;
+  if (main.view?.named !== undefined) return true;
+
+  // Two URLs may be those of a merge's sides, which only comparing them makes certain.
+  const mayBeSides = main.pool.api !== undefined && main.view !== undefined && looksMerged(main.view);
+  return pool.api !== undefined && !mayBeSides;
 }

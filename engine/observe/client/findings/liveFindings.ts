@@ -94,6 +94,9 @@ export class LiveFindings {
 
   /** Takes the current addresses of the host that the user has named. */
   handleName(nowMs: number, named: NamedHost): void {
+    // Without a current list, new addresses would make us forget which peer was there.
+    if (this.contact.isSilent) return;
+
     this.viewBuilder.set("named", named);
     this.hurry();
     this.evaluate(nowMs);

@@ -120,7 +120,8 @@ describe("an instance in the ring", () => {
     { states: "ACTIVE,ACTIVE,UNHEALTHY", replicas: 3, fail: false },
     { states: "ACTIVE,ACTIVE,UNHEALTHY", replicas: 2, fail: true },
     { states: "ACTIVE,ACTIVE,UNHEALTHY", replicas: 1, fail: true },
-    { states: "ACTIVE,JOINING,UNHEALTHY", replicas: 0, fail: true },
+    { states: "ACTIVE,JOINING,UNHEALTHY", replicas: 3, fail: true },
+    { states: "ACTIVE,JOINING,UNHEALTHY", replicas: 0, fail: false },
     { states: "ACTIVE,ACTIVE,ACTIVE,UNHEALTHY,UNHEALTHY", replicas: 3, fail: true },
     { states: "ACTIVE,ACTIVE,ACTIVE,UNHEALTHY,UNHEALTHY", replicas: 5, fail: false },
     { states: "ACTIVE a,ACTIVE b,UNHEALTHY c,UNHEALTHY c", replicas: 3, fail: false },
@@ -135,7 +136,9 @@ describe("an instance in the ring", () => {
     const pages = replicas === 0 ? {} : { "/metrics": `loki_distributor_replication_factor ${replicas}\n` };
     const { found, text } = await watch(members, { ring: instances, pages }).round();
     expect(found.includes("ringUnusable")).toBe(fail);
-    expect(text.includes("still have enough replicas")).toBe(!fail && states.includes("UNHEALTHY"));
+    expect(text.includes("still have enough replicas")).toBe(
+      !fail && replicas > 0 && states.includes("UNHEALTHY"),
+    );
   });
 
   it.each([
@@ -147,7 +150,8 @@ describe("an instance in the ring", () => {
       const pods = ALL.map((_, n) =>
         pod("loki", `prod/loki-write-${n}`, `10.1.0.1${n}`, { isReady: n < running }),
       );
-      expect((await watch(ALL.slice(0, running), { pods, ring: ALL }).round()).found).toEqual([kind]);
+      const pages = { "/metrics": "loki_distributor_replication_factor 3\n" };
+      expect((await watch(ALL.slice(0, running), { pods, ring: ALL, pages }).round()).found).toEqual([kind]);
     },
   );
 
@@ -160,13 +164,14 @@ describe("an instance in the ring", () => {
   });
 
   it.each(["ACTIVE,UNHEALTHY", "ACTIVE,ACTIVE,UNHEALTHY", "ACTIVE,PENDING,PENDING"])(
-    "of Tempo is named among %s, without a word about writes",
+    "of Tempo is named among %s, without a guess at the replication factor",
     async (states) => {
       const instances = states.split(",").map((state, n) => `tempo-ingester-${n} 10.1.0.1${n} ${state}`);
       const pods = instances.map((_, n) => pod("tempo", `prod/tempo-ingester-${n}`, `10.1.0.1${n}`));
       const { found, text } = await watch(instances, { pods }, "prod/tempo").round();
       expect(found).toEqual(["strayInstance"]);
-      expect(text).not.toMatch(/writes|replica/i);
+      expect(text).toContain("the replication factor wasn't read");
+      expect(text).not.toMatch(/Writes fail|enough replicas/);
     },
   );
 

@@ -167,7 +167,7 @@ it.each([
       false,
       false,
     ]);
-    expect(read("aa-", 60)).toBe(verdict);
+    expect(read("aa-", 900)).toBe(verdict);
     expect(read("aa-a", 60)).toBe("well");
   },
 );

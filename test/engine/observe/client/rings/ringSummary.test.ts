@@ -188,3 +188,23 @@ it("is quiet when a new zone starts, and when a zone restarts elsewhere with its
   const rolled = [[...OWN, ...zone("b", 2, DAY)], OWN, [...OWN, ...zone("b", 3, DAY, "11111111")]];
   expect(found(viewOf(...rolled.flatMap(steady)))).toEqual([]);
 });
+
+it.each([
+  [2, "strayInstance possible"],
+  [15, "strayInstance certain"],
+])("an ingester that has been leaving for %d minutes is a %s", (minutes, finding) => {
+  const [rows, store] = captured("healthy-loki-0");
+  const { instances = [] } = store ?? {};
+  const stopped = instances
+    .filter(({ key, id }) => key === "collectors/ring" && id === "loki-0")
+    .map((each) => ({
+      ...each,
+      id: "loki-3",
+      address: "10.1.0.3:9095",
+      state: "leaving" as const,
+      heartbeatMs: each.heartbeatMs - minutes * 60_000,
+    }));
+  expect(found(viewOf([rows, store && { ...store, instances: [...instances, ...stopped] }]))).toEqual([
+    finding,
+  ]);
+});

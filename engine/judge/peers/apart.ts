@@ -1,0 +1,70 @@
+/** The named peers that answer, but that other peers don't list. */
+import { listed, msg } from "../../base/message.ts";
+import { namedPeers, runningPeers } from "../../view/namedPeers.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import { peerName } from "../../view/peerName.ts";
+import { reconnectPeers } from "../../view/peerSteps.ts";
+import { hostOf, productIn } from "../../view/ring.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
+import type { MemberRow, PoolView } from "../../view/view.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
+import type { Reason } from "../reason.ts";
+import { aliasesOf, allRows, currentLists, hasJustChanged, runsIn } from "./lists.ts";
+
+export function peersApart(cluster: WholeCluster): Reason[] {
+  const lists = currentLists(cluster);
+  if (lists === undefined || lists.views.length < 2) return [];
+
+  const { views } = lists;
+  const peers = views.flatMap(answererOf);
+  const apart = mostMissed(peers, views);
+  if (apart.length === 0) return [];
+
+  // The lists are read at different moments, so they differ while a peer starts or stops.
+  const rows = allRows(lists).filter(({ address }) => apart.some((peer) => peer.address === address));
+  const isNew = hasJustChanged(rows, lists, SETTLED_MS);
+
+  const names = [...new Set(apart.map(peerName).map(hostOf))].sort(compareNames);
+  const who = listed(names);
+  const areAll = apart.length === peers.length;
+  return [
+    {
+      kind: "split",
+      subkind: "peersApart",
+      subject: { kind: "sides", datacenters: [] },
+      aliases: aliasesOf(views.flatMap((view) => runningPeers(view))),
+      sentence: areAll
+        ? msg`${who} run, but don't all list each other.`
+        : msg`${who} ${names.length}{runs, but is|run, but are} cut off from the other peers.`,
+      label: msg`${who} cut off`,
+      effect: { check: "network", status: isNew ? "warning" : "error" },
+      step: reconnectPeers(productIn(views[0]), areAll ? msg`each peer` : who, apart[0]?.port),
+    },
+  ];
+}
+
+/** The peers that the most lists lack: the smaller side of a split, or all if the sides are equal. */
+function mostMissed(peers: readonly MemberRow[], views: readonly PoolView[]): MemberRow[] {
+  const misses = peers.map(
+    (peer) => views.filter((view) => !runsIn(view, peer) || isForgottenBy(view, peer)).length,
+  );
+  const most = Math.max(1, ...misses);
+  return peers.filter((_, at) => misses[at] === most);
+}
+
+/** The peer that gave this list. If the page doesn't say, and it is behind a tunnel, any that it lists may have. */
+function answererOf(view: PoolView): readonly MemberRow[] {
+  const asked = runningPeers(view).filter(({ id }) => id === view.reporters[0]?.member);
+  return [asked, namedPeers(view)].find(({ length }) => length > 0) ?? runningPeers(view);
+}
+
+/** A guest's view has the members of all lists that it reads, so the named peer's own list may still lack one. */
+function isForgottenBy(view: PoolView, { address }: MemberRow): boolean {
+  const [own] = view.reporters;
+  if (own === undefined || own.problem !== undefined) return false;
+
+  const { id = 0, stateSinceMs = Infinity } =
+    runningPeers(view).find((peer) => peer.address === address) ?? {};
+  const isAnswering = view.reporters.some(({ member, problem }) => member === id && problem === undefined);
+  return isAnswering && !own.states[id] && own.answeredAtMs > stateSinceMs + SETTLED_MS;
+}

@@ -1,0 +1,86 @@
+/** What the commands say when the user names the peers of a product without Raft. */
+import { describe, expect, it } from "vitest";
+import { runInProcess } from "../../../support/inProcess.ts";
+import { ringPage } from "../../../support/pods.ts";
+import { alertmanagerPages, lokiPages, peerIp, servePeers } from "../../../support/standInPeers.ts";
+
+async function check(...words: string[]) {
+  const { status, stdout } = await runInProcess("check-pool", ...words);
+  return { status, stdout, headline: stdout.split("\n")[0] };
+}
+
+describe("the URLs of all Alertmanagers", () => {
+  it.each([
+    ["123 123 123", 0, "All 3 peers of alertmanager list each other"],
+    ["12 12 -", 1, `${peerIp(3)} is missing`],
+    ["- 23 23", 1, `${peerIp(1)} is missing`],
+    ["1 23 23", 1, `${peerIp(1)} runs, but is cut off`],
+    ["12 12 123", 1, `${peerIp(3)} runs, but is cut off`],
+    ["1 2 3", 1, "don't all list each other"],
+    ["123 123 -", 2, "Can't tell"],
+    ["123 123", 0, "you named only 2"],
+    ["12", 0, "the 2 peers that alertmanager lists; to notice a missing one"],
+  ])("that list %s exit with %d", async (lists, code, words) => {
+    const { status, headline, stdout } = await check(...(await servePeers(alertmanagerPages, lists)));
+    expect([status, headline]).toEqual([code, expect.stringContaining(words)]);
+    expect(stdout).not.toMatch(/01HZ|key|force-leave/);
+  });
+
+  it("are healthy without an accepted peer, but not without a second", async () => {
+    const accept = ["--accept", peerIp(3)];
+    expect((await check(...(await servePeers(alertmanagerPages, "12 12 -")), ...accept)).status).toBe(0);
+    expect((await check(...(await servePeers(alertmanagerPages, "12 12 - -")), ...accept)).status).toBe(1);
+  });
+
+  it("don't make a peer of a balancer that is down", async () => {
+    const { status, stdout } = await check(
+      ...(await servePeers(alertmanagerPages, "12 12")),
+      `http://${peerIp(9)}:1`,
+    );
+    expect([status, stdout.includes("is missing")]).toEqual([2, false]);
+  });
+
+  it.each([
+    ["123 123 123", 0],
+    ["- 23 23", 4],
+  ])("that list %s are one cluster to observe", async (lists, code) => {
+    const urls = await servePeers(alertmanagerPages, lists);
+    const { status, stdout } = await runInProcess("observe", ...urls, "--once", "--alarm-on", "trouble");
+    expect([status, stdout.match(/^NAME/gm)?.length]).toEqual([code, 1]);
+  });
+});
+
+describe("a ring that is read by URL", () => {
+  it("fails writes with one ingester of three, and names the page that forgets the others", async () => {
+    const [url = ""] = await servePeers(lokiPages, "1");
+    const { status, stdout } = await check(`${url}/ring`);
+    expect([status, stdout]).toEqual([1, expect.stringContaining("Writes fail")]);
+    expect(stdout).toContain(`curl -d forget=loki-2 ${url}/ring`);
+
+    const forget = await runInProcess("force-leave", "loki-3", "--from", url);
+    expect(forget.stdout).toBe(`curl -d forget=loki-3 ${url}/ring\n`);
+  });
+
+  it.each([
+    [{ "/metrics": "" }, "1", 1, "the replication factor wasn't read"],
+    [{ "/ring": "<html>Sign in</html>" }, "123", 2, "didn't show its ring"],
+    [{ "/ring": ringPage([`loki-1 ${peerIp(1)}`]) }, "1", 1, "a write needs 2 ingesters"],
+    [{ "/ring": ringPage(["loki-1 172.17.0.2", "loki-2 172.17.0.2"]) }, "12", 1, "172.17.0.2:9095"],
+    [
+      { "/ring": ringPage([1, 2, 3].map((n) => `loki-${n} ${peerIp(n)}`)) },
+      "12",
+      2,
+      "loki-3 takes no writes",
+    ],
+  ])("gets no all-clear with the pages %j", async (changed, lists, code, words) => {
+    const urls = await servePeers((...peer) => ({ ...lokiPages(...peer), ...changed }), lists);
+    const { status, stdout } = await check(...urls);
+    expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
+  });
+
+  it("gets no command that forgets an instance that is only cut off", async () => {
+    const { headline, stdout } = await check(...(await servePeers(lokiPages, "12 12 3")));
+    expect(headline).toContain("loki-3 runs, but is cut off");
+    expect(stdout).not.toContain("forget=");
+  });
+});

@@ -1,0 +1,121 @@
+/** Watches of Alertmanagers in virtual time. A list such as `12` has the peers at 10.1.0.1 and 10.1.0.2. */
+import { describe, expect, it } from "vitest";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { readMembersPage } from "../../../../engine/observe/client/rings/membersPage.ts";
+import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
+import type { Session } from "../../../../engine/observe/cluster/session.ts";
+import type { NamedAddress } from "../../../../engine/view/view.ts";
+import { hostOf, sessionOf } from "../../../outputs/watch.ts";
+
+const ipOf = (peer: string): string => `10.1.0.${peer}`;
+const at = (peers: string, answer?: NamedAddress["answer"]): NamedAddress[] =>
+  Array.from(peers, (peer) => ({ ip: ipOf(peer), ...(answer && { answer }) }));
+
+function source(self: string) {
+  const host = ipOf(self);
+  const pool = { id: host, name: host, kind: "ring", poolType: "lan" } as const;
+  const observer = new Observer({ ...pool, attach: "api", environment: "unknown", encrypted: undefined });
+  const session = sessionOf(
+    { ...pool, host, port: 9093, confirmedCidrs: [], api: { kind: "ringPage" } },
+    undefined,
+  );
+
+  return (nowMs: number, list: string, addresses = at(self)): Session => {
+    const nameOf = (peer: string): string => `01HZZZZZZZAAAAAAAAAAAAAAA${peer}`;
+    const peers = Array.from(list, (peer) => ({ name: nameOf(peer), address: `${ipOf(peer)}:9094` }));
+    const page = readMembersPage(host, JSON.stringify({ cluster: { name: nameOf(self), peers } }));
+
+    if (list !== "-" && page.ok) observer.handleReading(nowMs, page.value);
+    else observer.reporterFailed(nowMs, host, { kind: "noListener", message: "Refused.", advice: "" });
+    observer.findings.handleName(nowMs, { host, port: 9093, addresses });
+    return { ...session, problem: undefined, view: observer.viewBuilder.snapshot(nowMs) };
+  };
+}
+
+/** Reads one list from each URL for some seconds, and returns the problems. `dns` is what a host name resolves to. */
+function watch() {
+  const sources = ["1", "2", "3"].map(source);
+  const sessions: Session[] = [];
+  let nowMs = 1_000_000;
+  const clusters = new ClusterWatch(hostOf(sessions), () => nowMs);
+
+  return (lists: string, seconds: number, dns?: NamedAddress[]): string[] => {
+    for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 10_000)
+      sessions.splice(0, 3, ...lists.split(" ").flatMap((list, n) => sources[n]?.(nowMs, list, dns) ?? []));
+
+    const problems = clusters.clusters().flatMap(({ readings }) => makeReport(readings).problems);
+    return problems.map(({ status, subkind, finding, kind, names }) =>
+      [status, subkind ?? finding?.kind ?? kind, ...names].join(" "),
+    );
+  };
+}
+
+describe("with all URLs", () => {
+  it("a peer may restart, but stays an error until it is back", () => {
+    const read = watch();
+    expect(read("123 123 123", 10)).toEqual([]);
+    expect(read("- 23 23", 30)).toEqual(["warning peerMissing 10.1.0.1"]);
+    expect(read("- 23 23", 900)).toEqual(["error peerMissing 10.1.0.1"]);
+    expect(read("123 123 123", 10)).toEqual([]);
+  });
+
+  it("a peer that another has replaced is only a warning", () => {
+    const read = watch();
+    read("123 123 123", 10);
+    read("12 12 -", 90);
+    expect(read("124 124 -", 10)).toEqual(["warning peerMissing"]);
+  });
+
+  it("a cut is one problem, and its repair is no merge", () => {
+    const read = watch();
+    read("123 123 123", 10);
+    expect(read("12 12 3", 120)).toEqual(["error peersApart"]);
+    expect(read("123 123 123", 10)).toEqual([]);
+  });
+
+  it("two clusters that were apart and become one have merged", () => {
+    const read = watch();
+    expect(read("13 24", 10)).toEqual([]);
+    expect(read("1234 1234", 10)).toContain("error pools");
+  });
+});
+
+describe("with one address", () => {
+  it("a loss is a warning that neither an earlier restart nor time hides", () => {
+    const read = watch();
+    for (const list of ["123", "13", "123", "12", "124"]) read(list, 10);
+    expect(read("12", 900)).toEqual(["warning vanished 10.1.0.4"]);
+    expect(read("125", 10)).toEqual([]);
+  });
+
+  it("another peer's restart at a new address replaces only that peer", () => {
+    const read = watch();
+    for (const list of ["1234", "123", "12"]) read(list, 10);
+    expect(read("125", 10)).toEqual(["warning vanished 10.1.0.4"]);
+  });
+});
+
+describe("with a host name", () => {
+  it("a missing peer stays an error when it leaves DNS, until it is replaced", () => {
+    const read = watch();
+    read("123", 10, at("123"));
+    expect(read("12", 90, [...at("12"), ...at("3", "none")])).toEqual(["error vanished 10.1.0.3"]);
+    expect(read("12", 900, at("12"))).toEqual(["error vanished 10.1.0.3"]);
+    expect(read("124", 10, at("124"))).toEqual([]);
+  });
+
+  it("a peer that leaves the list and DNS together may have been scaled down", () => {
+    const read = watch();
+    read("123", 10, at("123"));
+    expect(read("12", 900, at("12"))).toEqual(["warning vanished 10.1.0.3"]);
+  });
+
+  it.each([
+    ["asPeer", ["error split"]],
+    ["none", ["warning vanished 10.1.0.3"]],
+    ["forOthers", []],
+  ] as const)("an unlisted address that answers %s gives %j", (answer, problems) => {
+    expect(watch()("12", 10, [...at("12"), ...at("3", answer)])).toEqual(problems);
+  });
+});
