@@ -1,4 +1,5 @@
 /** The findings of a cluster's pools, where no better source contradicts them. */
+import { PRODUCTS } from "../base/products.ts";
 import { NEWS_MS } from "../view/background.ts";
 import { ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { countsServers, isAboutHealth, isMerge, kindRow } from "../view/findingKinds.ts";
@@ -27,8 +28,8 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
 
   // The address that the user typed leads to another datacenter.
   const datacenter = ownDatacenter(view);
-  const isElsewhere =
-    view.info.poolType === "lan" && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
+  const readsOwnRaft = view.info.poolType === "lan" || PRODUCTS[view.info.kind].onlyServersGossip;
+  const isElsewhere = readsOwnRaft && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
   const source = urlPlaceholder(datacenter);
   const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
   const whollyFailed = reason.subkind === "datacenterCut" ? whenWhollyFailed(live, cluster) : undefined;

@@ -18,6 +18,7 @@ import { clusterName } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
+import { otherClusters } from "./sharedWords.ts";
 
 /** One finding for each cut, from pings or from the `lists`, which say more once a whole datacenter is missed. */
 export function withPingedCuts(tally: Tally, lists: readonly Found[]): readonly Found[] {
@@ -105,7 +106,7 @@ function toFound(tally: Tally, trials: readonly LinkTrial[], far: string, near?:
     .all("linkTrial")
     .flatMap(datacentersAt)
     .every((name) => name === far || ends.includes(name));
-  const others = near ?? (areAll ? msg`the other datacenters` : listed(ends));
+  const others = near ?? (areAll ? otherClusters(tally) : listed(ends));
   const misses = trials.flatMap(missesIn);
   const pairs = new Set(misses.map(({ from, to }) => `${from} → ${to}`));
 

@@ -1,5 +1,6 @@
 /** The evidence and the finding that several detectors of this folder report in the same words. */
 import { msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Found } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
 
@@ -28,4 +29,8 @@ export function thisMachine(affected: readonly string[], sentence: Message, evid
     evidence: [evidence],
     toBeCertain: msg`Try again from the host of a member.`,
   };
+}
+
+export function otherClusters({ pool }: Tally): Message {
+  return PRODUCTS[pool.kind].clusterNoun === "region" ? msg`the other regions` : msg`the other datacenters`;
 }

@@ -5,7 +5,7 @@ import { isDown } from "../../view/memberStates.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
-import { doubtsAbout } from "./sharedWords.ts";
+import { doubtsAbout, otherClusters } from "./sharedWords.ts";
 import { withPingedCuts } from "./pingedCuts.ts";
 import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
 import { isUnanswered, type Tally } from "../model/tally.ts";
@@ -149,10 +149,8 @@ function listedCuts(tally: Tally): Found[] {
   });
 }
 
-function cutSentence({ pool }: Tally, { near, far, isComplete }: WanCut, isRunning: boolean): Message {
-  const all =
-    PRODUCTS[pool.kind].clusterNoun === "region" ? msg`the other regions` : msg`the other datacenters`;
-  const others = near?.name ?? all;
+function cutSentence(tally: Tally, { near, far, isComplete }: WanCut, isRunning: boolean): Message {
+  const others = near?.name ?? otherClusters(tally);
   if (isRunning)
     return isComplete
       ? msg`${far.name} is cut off from ${others}.`

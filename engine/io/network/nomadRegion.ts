@@ -1,6 +1,6 @@
 /**
  * Reads the Raft of another region through a Nomad agent. The agent passes each request to a random server there, so
- * one that has lost its leader must not speak for all.
+ * one that is dead or has lost its leader must not speak for all.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Result } from "../../base/result.ts";
@@ -59,12 +59,13 @@ export class NomadRegion {
   }
 
   private async askWhoLeads(now: Instant): Promise<Answer<RaftStatus>> {
-    const ask = () =>
-      this.failed.ask(`leader/${this.name}`, now, () => this.http.statusIn("nomad", this.name));
-
-    let status = await ask();
-    for (let tries = 1; tries < TRIES_MAX && status.ok && status.value.leader === ""; tries += 1)
-      status = await ask();
+    const { http, failed, name } = this;
+    const status = await failed.ask(`leader/${name}`, now, () =>
+      fromAnyServer(
+        () => http.statusIn("nomad", name),
+        ({ leader }) => leader !== "",
+      ),
+    );
 
     if (!status.ok || status.value.leader === "") this.autopilot = undefined;
     return status;
@@ -83,9 +84,13 @@ export class NomadRegion {
   }
 }
 
-/** Repeats a request until one try is answered or refused. If all fail, it returns the first failure. */
-async function fromAnyServer<Value>(ask: () => Promise<Answer<Value>>): Promise<Answer<Value>> {
-  const isFinal = (answer: Answer<Value>): boolean => answer.ok || !isFailure(answer.error);
+/** Repeats a request until one try is refused or gets a good answer. Otherwise, any answer says more than a failure. */
+async function fromAnyServer<Value>(
+  ask: () => Promise<Answer<Value>>,
+  isGood: (value: Value) => boolean = () => true,
+): Promise<Answer<Value>> {
+  const isFinal = (answer: Answer<Value>): boolean =>
+    answer.ok ? isGood(answer.value) : !isFailure(answer.error);
   const first = ask();
   const tries = [first];
 
@@ -97,7 +102,7 @@ async function fromAnyServer<Value>(ask: () => Promise<Answer<Value>>): Promise<
     if (answer !== undefined) return answer;
     tries.push(ask());
   }
-  return (await firstThat(isFinal, tries)) ?? first;
+  return (await firstThat(isFinal, tries)) ?? (await firstThat(({ ok }) => ok, tries)) ?? first;
 }
 
 /** The first result that fits; undefined once all have ended without one. */

@@ -116,7 +116,9 @@ export function setReadme(policy: Policy, format: FirewallFormat): string {
     title(t`How to know that the pools are isolated`),
     paragraph(
       literal(
-        msg`The pools are isolated when **every** agent on both sides shows **every** member of the other side as \`failed\`. A ping from your machine or a firewall tool's exit code doesn't prove it.`,
+        !hasForceLeave(policy.kind)
+          ? msg`The pools are isolated when **no** member on either side lists a member of the other side any more. A ping from your machine or a firewall tool's exit code doesn't prove it.`
+          : msg`The pools are isolated when **every** agent on both sides shows **every** member of the other side as \`failed\`. A ping from your machine or a firewall tool's exit code doesn't prove it.`,
       ),
       literal(failureText(policy)),
       t`If a member of the other side stays \`alive\` or comes back, the rules don't isolate the pools. If a member becomes \`failed\` on its own side, the rules block too much: undo them at once.`,
