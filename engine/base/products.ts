@@ -427,9 +427,9 @@ export function isWanPool(kind: PoolKind, poolType: PoolType): boolean {
   return poolType === "wan" && hasWanPool(kind);
 }
 
-/** `dc1 LAN`. A product with only one pool needs no more than the cluster's name. */
+/** `dc1 LAN`. Only Consul and Serf use these words, so other products get just the cluster's name. */
 export function poolTitle(cluster: string, kind: PoolKind, poolType: PoolType): string {
-  return hasWanPool(kind) ? `${cluster} ${poolType.toUpperCase()}` : cluster;
+  return hasWanPool(kind) || kind === "serf" ? `${cluster} ${poolType.toUpperCase()}` : cluster;
 }
 
 /** The default gossip port of that pool. */

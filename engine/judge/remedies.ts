@@ -37,7 +37,9 @@ function toRetire({ subkind, finding, names }: Problem, seen: Seen): Step {
   const home = seen.home ?? seen.clusters;
   const others = home.filter((name) => name !== datacenter);
   const isAnswering =
-    seen.lists?.some((list) => list.poolType === "lan" && list.datacenter === datacenter) === true;
+    seen.lists?.some(
+      (list) => (list.poolType === "lan" || !hasWanPool(seen.kind)) && list.datacenter === datacenter,
+    ) === true;
   const mayRun = servers.length < names.length || running > 0 || leader !== "" || isAnswering;
   if (mayRun || others.length === 0) return [];
 

@@ -111,7 +111,7 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
     await workbench.reload();
     const page = await workbench.webview(".notice:has-text('is encrypted')");
     await workbench.screenshot("connect-reloaded");
-    expect(await workbench.shownText()).not.toContain("Check host and port");
+    expect(await workbench.shownText()).not.toContain("Check that it runs");
 
     await page.getByRole("button", { name: "Observe Again" }).click();
     await enterSecret("is encrypted", Buffer.alloc(32, 1).toString("base64"));
