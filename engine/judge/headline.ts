@@ -177,12 +177,7 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(seen.peers.named, seen) };
   if (isPartlyRead) return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
 
-  // Alertmanagers without UDP still list each other, but notify twice.
-  if (areAllNamed(seen) && seen.rings === "none" && !seen.hasProbes)
-    return {
-      status: "ok",
-      headline: msg`All ${seen.alive} peers of ${place} list each other; their gossip wasn't tested`,
-    };
+  if (areAllNamed(seen)) return { status: "ok", headline: allNamed(seen) };
 
   // Nomad's links can't be pinged, so there is nothing to wait for.
   if (hasUntriedLinks(rows, seen))
@@ -202,6 +197,13 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   const headline =
     seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
   return { status: "ok", headline };
+}
+
+/** It gives their number, since DNS may have dropped a dead peer. Peers without UDP still list each other. */
+function allNamed(seen: Seen): Message {
+  return seen.hasProbes || seen.rings === "read"
+    ? msg`All ${seen.alive} peers of ${placeOf(seen)} are healthy`
+    : msg`All ${seen.alive} peers of ${placeOf(seen)} list each other; their gossip wasn't tested`;
 }
 
 /** The survivors' list looks like a whole cluster. */

@@ -1,13 +1,13 @@
 /** What the views of watched pools cover, and what they count. */
 import { memoize } from "../base/collections.ts";
-import { hasForceLeave, hasWanPool, productOfRole } from "../base/products.ts";
+import { hasWanPool, productOfRole } from "../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { isInPool } from "../view/memberStates.ts";
 import { namedPeers, unnamedPeers } from "../view/namedPeers.ts";
 import { isByGossip, isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
 import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
-import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
+import { peerCount, placesOf, type DownMember, type Seen } from "../view/seen.ts";
 import type { Leadership } from "../view/servers.ts";
 import {
   countStates,
@@ -129,11 +129,11 @@ function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
   const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
   const current = views.map((view) => seenIn(view));
   const { rings } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
-  const isNamed = !hasForceLeave(joined.kind) && views.some((view) => view.named !== undefined);
+  const isNamed = views.some((view) => view.named !== undefined);
   if (!isNamed) return { ...joined, rings, servers: current[0]?.servers ?? joined.servers };
 
   const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
-  return { ...joined, rings, peers: { named, unnamed: unnamedPeers(views).length } };
+  return { ...joined, rings, peers: peerCount(joined.kind, named, unnamedPeers(views).length) };
 }
 
 function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]> {

@@ -1,6 +1,6 @@
 /** What a source has looked at, and what it has counted there. */
 import { listed, msg, type Message } from "../base/message.ts";
-import type { PoolKind, PoolType } from "../base/products.ts";
+import { hasForceLeave, hasRaft, type PoolKind, type PoolType } from "../base/products.ts";
 import { compareNames } from "./nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "./servers.ts";
 
@@ -32,7 +32,7 @@ export interface Seen {
   readonly rings: "none" | "unread" | "read";
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
-  /** In a live pool that forgets its dead: how many of the running members the user has named, and how many not. */
+  /** In a live pool without Raft: how many of the running members the user has named, and how many not. */
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
   /** Mimir or Tempo, whose data may be in partitions of Kafka. No source reads who owns those. */
   readonly mayHavePartitions?: boolean;
@@ -91,6 +91,11 @@ export function placesOf(
 export function placeOf({ clusters, unlistedAt }: Pick<Seen, "clusters" | "unlistedAt">): Message {
   if (clusters.length > 0) return listed(clusters);
   return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
+}
+
+/** Serf remembers its dead, so one address is enough there, and only several are taken for a list of its members. */
+export function peerCount(kind: PoolKind, named: number, unnamed: number): Seen["peers"] {
+  return hasRaft(kind) || (hasForceLeave(kind) && named < 2) ? undefined : { named, unnamed };
 }
 
 /** Whether the running members are exactly those that the user has named. One address names no cluster. */

@@ -3,6 +3,7 @@ import { formatAddress } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
 import { peerName } from "../../view/peerName.ts";
 import { hostOf } from "../../view/ring.ts";
+import { isPresent } from "../evidence/member.ts";
 import { aboutSides } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
@@ -51,12 +52,13 @@ export function runsApart(tally: Tally): Found[] {
   if (apart[0] === undefined) return [];
 
   const who = listed(apart.map(({ ip }) => ip).sort());
+  const isOneCutOff = apart.length === 1 && tally.pool.members.filter(isPresent).length > 1;
   return [
     {
-      kind: "split",
-      subject: aboutSides(tally.pool.members),
+      ...(isOneCutOff
+        ? { kind: "cutOff", members: [apart[0].ip] }
+        : { kind: "split", members: [], subject: aboutSides(tally.pool.members) }),
       certainty: "likely",
-      members: [],
       sentence: msg`${who} ${apart.length}{runs|run} apart from the other peers of ${apart[0].host}.`,
       evidence: [msg`Both sides answer, but one doesn't list the other.`],
       who,

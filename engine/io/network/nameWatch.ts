@@ -28,6 +28,7 @@ export class NameWatch {
 
   /** Resolves after one round, and starts the next ones. If DNS fails, the last addresses stand. */
   async look(): Promise<void> {
+    clearTimeout(this.timer);
     const { host, port } = this.access;
     const resolved = await this.access.resolve();
     if (resolved.ok) this.ips = resolved.value;

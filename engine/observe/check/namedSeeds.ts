@@ -3,7 +3,7 @@ import { formatAddress } from "../../base/address.ts";
 import { hasForceLeave, hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Signal } from "../../diagnose/evidence/signals.ts";
-import type { Seen } from "../../view/seen.ts";
+import { peerCount, type Seen } from "../../view/seen.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { Results, Seed } from "./results.ts";
 
@@ -50,11 +50,9 @@ export function missingSignals(results: Results): Signal[] {
 }
 
 export function countPeers(results: Results): Seen["peers"] {
-  if (hasForceLeave(results.kind)) return undefined;
-
   const running = runningAt(results);
   const named = results.target.seeds.filter((seed) => running.has(formatAddress(seed))).length;
-  return { named, unnamed: running.size - named };
+  return peerCount(results.kind, named, running.size - named);
 }
 
 function runningAt({ members }: Results): Set<string> {

@@ -169,10 +169,8 @@ export function httpRefusal(
   if (status >= 500) return serverError(url, path, status, body);
 
   const message = msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`;
-  return {
-    ...problem("notAgent", message, checkHttpPort(hostPort(url))),
-    ...(status !== 408 && { cause: "absent" }),
-  };
+  const advice = checkHttpPort(hostPort(url));
+  return { ...problem("notAgent", message, advice), ...(status !== 408 && { cause: "absent" }) };
 }
 
 function serverError(url: string, path: string, status: number, body: string): PoolProblem {

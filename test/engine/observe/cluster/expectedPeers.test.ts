@@ -112,7 +112,7 @@ describe("with a host name", () => {
   });
 
   it.each([
-    ["asPeer", ["error split"]],
+    ["asPeer", ["error cutOff 10.1.0.3"]],
     ["none", ["warning vanished 10.1.0.3"]],
     ["forOthers", []],
   ] as const)("an unlisted address that answers %s gives %j", (answer, problems) => {
