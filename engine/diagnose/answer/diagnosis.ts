@@ -160,6 +160,6 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
       return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }
 
-  const pair = sidesOfMerge(distinct, evidence.raft, ({ name }) => named.has(name));
+  const pair = sidesOfMerge(distinct, evidence.raft, ({ name }) => named.has(name), merge.kind);
   return pair && [pair.a.selector, pair.b.selector];
 }

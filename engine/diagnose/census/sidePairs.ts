@@ -67,8 +67,12 @@ export function sidesOfMerge(
   members: readonly Member[],
   raft: Parameters<typeof takeCensus>[1],
   isNamed: (member: Member) => boolean,
+  mergeKind?: string,
 ): SidePair | undefined {
-  const pairs = sidePairs(members, raft).filter(({ by }) => by[0] !== "version");
+  // Clusters that share Raft are in one datacenter or region, so separating two of those would repair nothing.
+  const pairs = sidePairs(members, raft).filter(
+    ({ by }) => by[0] !== "version" && !(mergeKind === "raft" && by.includes("datacenter")),
+  );
   const areBothWhole = ({ a, b }: SidePair): boolean => a.isWhole && b.isWhole;
   const fitsFinding = (pair: SidePair): boolean => {
     const areNamedOnlyOnB = !pair.a.members.some(isNamed) && pair.b.members.some(isNamed);

@@ -3,6 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.ts";
+import type { FindingRow } from "../../view/view.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
@@ -107,13 +108,13 @@ function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftC
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
 }
 
-/** `named`: the members that the finding of the merge names. */
 export function proposeSides(
   pool: Pool,
   raft: readonly RaftConfiguration[],
-  named: ReadonlySet<Member["id"]>,
+  merge: Pick<FindingRow, "kind" | "members">,
 ): Pick<CensusView, "proposed"> {
-  const pair = sidesOfMerge(pool.members, raft, ({ id }) => named.has(id));
+  const named = new Set<Member["id"]>(merge.members);
+  const pair = sidesOfMerge(pool.members, raft, ({ id }) => named.has(id), merge.kind);
   if (pair === undefined) return {};
   const labelOf = labelerFor(pair.by);
   const idsOf = ({ members }: Group): number[] => members.flatMap(({ id }) => id ?? []);

@@ -193,7 +193,7 @@ function sidesOf(results: Results, findings: readonly Finding[], { gaps }: Exami
 
   const named = new Set(merge?.members.map(({ name }) => name));
   const placed = results.members.filter(({ ip }) => ip !== "");
-  const pair = sidesOfMerge(placed, evidenceOf(results).raft, ({ name }) => named.has(name));
+  const pair = sidesOfMerge(placed, evidenceOf(results).raft, ({ name }) => named.has(name), merge?.kind);
   return pair && [pair.a.selector, pair.b.selector];
 }
 

@@ -216,7 +216,7 @@ export class LiveFindings {
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
       const census = withMemberIds(censusOf(pool, evidence), pool);
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);
-      const sides = merge && proposeSides(pool, evidence.raft, new Set(merge.members));
+      const sides = merge && proposeSides(pool, evidence.raft, merge);
       this.show("census", { ...census, ...sides });
       this.isCensusStale = false;
       this.censusDueAtMs = nowMs + 2 * count;

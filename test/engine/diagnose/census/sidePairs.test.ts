@@ -100,3 +100,9 @@ it.each([
 ])("a side of %s", (_, side, rest, kind) => {
   expect([tornBy([side, rest])?.kind, tornBy([rest, side])?.kind]).toEqual([kind, kind]);
 });
+
+it("doesn't propose two regions as the sides of a stray server in one of them", () => {
+  const strays = some("laptop", 1, 3, SERVER);
+  const members = [...SERVERS, ...strays, ...some("consul", 3, 2, { ...SERVER, datacenter: "dc2" })];
+  expect(sidesOfMerge(members, [], (one) => strays.includes(one), "raft")?.b.members).toEqual(strays);
+});

@@ -76,6 +76,7 @@ it("reads who the agent is and how many members it counts in each pool", () => {
       printedPeers: "",
       lan: { members: 12, isEncrypted: true },
       wan: undefined,
+      disabled: { coordinates: false, connect: false, peering: false },
     },
   });
   expect(readSelf('{"member":{}}').ok).toBe(false);
