@@ -15,7 +15,9 @@ const LOOKS: Readonly<Record<Tone, { icon: string; background?: "error" | "warni
   outage: { icon: "error", background: "error" },
   silent: { icon: "warning" },
   trouble: { icon: "warning", background: "warning" },
+  recovering: { icon: "sync" },
   doubt: { icon: "question" },
+  known: { icon: "info" },
   well: { icon: "broadcast" },
 };
 

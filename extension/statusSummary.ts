@@ -50,6 +50,8 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   const names = distinctSeries(alike.map(({ pool }) => pool.name));
   const labels = distinctSeries(alike.map(({ problem }) => textOf(problem.label)));
 
+  if (tone === "recovering") return { text: labels, tone: worst.pool.tone, poolId: worst.pool.id };
+
   const labelsOf = (wanted: Tone): string[] =>
     troubled
       .flatMap(({ pool }) => pool.problems.filter((each) => isShown(each) && each.tone === wanted))
@@ -81,7 +83,8 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   const text =
     texts[kind]?.() ?? (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);
   const isCalm = pools.every((pool) => pool.isCalm || pool.tone === "well");
-  return { text, tone: isCalm ? "well" : toneOf(worst.pool.problems.filter(isShown)), poolId: worst.pool.id };
+  const shown = worst.pool.problems.filter(isShown);
+  return { text, tone: isCalm ? "known" : toneOf(shown), poolId: worst.pool.id };
 }
 
 /** No sum for several pools, because a server is a member of two. */

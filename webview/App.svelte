@@ -65,7 +65,6 @@
   });
   const ageMs = $derived(Math.max(0, nowMs - (status?.answeredAtMs ?? 0)));
   const isStale = $derived(status !== undefined && hasProblem(status, "silent"));
-  const areAllListsOld = $derived(dashboard.whole?.pools.every((each) => each.isStale) === true);
   const Shown = $derived(COMPONENTS[page]);
 
   dashboard.connect();
@@ -160,7 +159,7 @@
       <Later><Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} /></Later>
     {/if}
   </div>
-  {#if view !== undefined}<Foot {view} isStale={areAllListsOld} />{/if}
+  {#if view !== undefined && dashboard.whole !== undefined}<Foot whole={dashboard.whole} />{/if}
 </div>
 {#if remedy.sheet !== undefined}
   <CommandSheet subject={remedy.sheet} onclose={() => (remedy.sheet = undefined)} />

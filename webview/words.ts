@@ -2,26 +2,20 @@
  * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts and times.
  */
 import { isAboutHealth } from "../engine/view/findingKinds.ts";
+import { STATE_NAMES } from "../engine/view/memberStates.ts";
 import { edgeOfFinding } from "../engine/view/remediation.ts";
+import type { Look } from "../engine/view/report/memberMarks.ts";
 import { isRingView } from "../engine/view/ring.ts";
 import { isLastElected, raftRoleOf, type RaftRole } from "../engine/view/role.ts";
 import type { RuleScope } from "../engine/view/rules.ts";
 import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
 import { wholeText } from "../engine/view/formatting.ts";
-import { t } from "./l10n.ts";
+import { t, textOf } from "./l10n.ts";
 import type { Page } from "./protocol.ts";
 
-export const STATE_WORDS: Readonly<Record<MemberState, string>> = {
-  unknown: t`unknown`,
-  alive: t`alive`,
-  suspect: t`suspect`,
-  failed: t`failed`,
-  leaving: t`leaving`,
-  left: t`left`,
-  reaped: t`reaped`,
-};
-
-export const CRASHED = t`failed, then left`;
+export const STATE_WORDS = Object.fromEntries(
+  Object.entries(STATE_NAMES).map(([state, name]) => [state, textOf(name)]),
+) as Readonly<Record<MemberState, string>>;
 
 export const CERTAINTY_LABELS: Readonly<Record<FindingRow["certainty"], string>> = {
   certain: t`certain`,
@@ -76,7 +70,7 @@ const RAFT_WORDS: Readonly<Record<RaftRole, string>> = {
 export function raftText(view: PoolView, id: MemberId): string {
   const role = raftRoleOf(view, id);
   if (role !== undefined) return RAFT_WORDS[role];
-  return isLastElected(view, id) ? t`last leader heard of` : "";
+  return isLastElected(view, id) ? t`last elected` : "";
 }
 
 /** The label for a member that doesn't belong in this pool. Members of a ring have no datacenter. */
@@ -126,7 +120,10 @@ export function selectedText(count: number): string {
 }
 
 /** A shape for each state, for readers who can't tell the colours apart. */
-export const STATE_SHAPES: Readonly<Record<MemberState, string>> = {
+export const STATE_SHAPES: Readonly<Record<Look, string>> = {
+  warned: "▲",
+  recovering: "◆",
+  known: "×",
   unknown: "◌",
   alive: "●",
   suspect: "◐",

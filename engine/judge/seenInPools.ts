@@ -93,6 +93,7 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
   const joined = {
     ...seenIn(view),
     links,
+    wan: currentWan(pools),
     lists: currentLists(pools),
     poolTypes: pools.map((pool) => pool.view.info.poolType),
   };
@@ -134,6 +135,15 @@ function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
 
   const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
   return { ...joined, rings, peers: peerCount(joined.kind, named, unnamedPeers(views).length) };
+}
+
+function currentWan(pools: readonly ClusterPool[]): Seen["wan"] {
+  const views = pools.flatMap(({ view, isStale }) => (view.info.poolType === "wan" && !isStale ? view : []));
+  const [view] = views;
+  if (view === undefined) return undefined;
+
+  const alive = idsWith(view, view.columns.state, stateCode("alive")).map((id) => shownDatacenter(view, id));
+  return { alive: [...new Set(alive)], passing: views.flatMap(({ passingLinks = [] }) => passingLinks) };
 }
 
 function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]> {

@@ -113,6 +113,7 @@ function toneFor(reason: Reason, status: Mark): Tone {
 
   const isSplit = (finding?.kind ?? kind) === "split";
   if (status === "error") return kind !== "doubt" && (isSplit || isOutage(reason)) ? "outage" : "trouble";
+  if (reason.subkind === "leftovers" && kind === "failed") return "known";
 
   const missing = ["failed", "suspect", "offWan", "wanUnreachable", "serverCrashed", "serverLeft"];
   return missing.includes(finding?.kind ?? kind) ? "trouble" : "doubt";

@@ -61,8 +61,10 @@ export function isServer(view: PoolView, id: MemberId): boolean {
 
 /** Whether a server is missing without a name, and one of these members has lost its tags. */
 function mayHoldServer({ view, ids }: MemberGroup): boolean {
-  const isUnnamed = view.servers?.some(({ size, running, gone = [] }) => running + gone.length < size);
-  return isUnnamed === true && ids.some((id) => roleOf(view, id) === "");
+  const short = view.servers?.filter(({ size, running, gone = [] }) => running + gone.length < size) ?? [];
+  return short.some(({ cluster }) =>
+    ids.some((id) => roleOf(view, id) === "" && shownDatacenter(view, id) === cluster),
+  );
 }
 
 /** Whether a finding counts the member as a missing server. */
@@ -76,6 +78,8 @@ export interface MemberGroup {
   readonly ids: readonly MemberId[];
   /** State codes by member id, to use instead of the view's. */
   readonly states?: Uint8Array;
+  /** Words such as `1 cut off` for some of these members, to use instead of the counts of their states. */
+  readonly countMarks?: (ids: readonly MemberId[]) => string[];
 }
 
 /** `3 of 3 servers · 12 clients, 1 failed · leader a-1 · 1 server to spare`, or without servers `5 members`. */
@@ -84,7 +88,7 @@ export function datacenterLine(group: MemberGroup): string {
   return [counts, leader, spare].filter((text) => text !== "").join(" · ");
 }
 
-/** The parts of `datacenterLine`, for the sidebar, where they don't fit in one row. Unknown parts are "". */
+/** The parts of `datacenterLine`, for screens that have no room for all. Unknown parts are "". */
 export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" | "spare", string> {
   const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
@@ -121,7 +125,16 @@ function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number
 
 /** `12 clients`, followed by how many of them aren't alive: `1 failed`, `2 have left`. */
 export function headCount(group: MemberGroup, noun: "member" | "client"): string[] {
-  const { view, ids, states = view.columns.state } = group;
+  const { ids, countMarks } = group;
+  const others = countMarks?.(ids) ?? countNotAlive(group);
+
+  const all = wholeText(ids.length);
+  if (noun === "member") return [t`${all} ${ids.length}{member|members}`, ...others];
+  if (mayHoldServer(group)) return [t`${all} ${ids.length}{other member|other members}`, ...others];
+  return [t`${all} ${ids.length}{client|clients}`, ...others];
+}
+
+function countNotAlive({ view, ids, states = view.columns.state }: MemberGroup): string[] {
   const texts = {
     failed: (count: number) => t`${wholeText(count)} failed`,
     suspect: (count: number) => t`${wholeText(count)} suspect`,
@@ -131,13 +144,8 @@ export function headCount(group: MemberGroup, noun: "member" | "client"): string
   };
   const alive = stateCode("alive");
   const notAlive = ids.filter((id) => states[id] !== alive);
-  const others = Object.entries(texts).flatMap(([state, text]) => {
+  return Object.entries(texts).flatMap(([state, text]) => {
     const count = notAlive.filter((id) => stateOf(states[id]) === state).length;
     return count === 0 ? [] : text(count);
   });
-
-  const all = wholeText(ids.length);
-  if (noun === "member") return [t`${all} ${ids.length}{member|members}`, ...others];
-  if (mayHoldServer(group)) return [t`${all} ${ids.length}{other member|other members}`, ...others];
-  return [t`${all} ${ids.length}{client|clients}`, ...others];
 }

@@ -10,7 +10,18 @@
  *   isGone                                x      x      x
  *   hasLeft                                      x      x
  */
+import { msg, type Message } from "../base/message.ts";
 import type { MemberState } from "./view.ts";
+
+export const STATE_NAMES: Readonly<Record<MemberState, Message>> = {
+  unknown: msg`unknown`,
+  alive: msg`alive`,
+  suspect: msg`suspect`,
+  failed: msg`failed`,
+  leaving: msg`leaving`,
+  left: msg`left`,
+  reaped: msg`reaped`,
+};
 
 type Listed = MemberState | undefined;
 

@@ -20,7 +20,7 @@ const EXAMINED_AFTER_MS = 15_000;
 /** The largest pools are read about once a minute, so a member's older answer says nothing about now. */
 const OLD_AFTER_MS = 150_000;
 /** A member that stays for longer has restarted. One that keeps failing becomes a finding. */
-const RETURNED_WITHIN_MS = 45_000;
+export const RETURNED_WITHIN_MS = 45_000;
 /** No member is declared failed after a shorter suspicion. Source: memberlist config.go, DefaultLocalConfig. */
 const SUSPICION_MS_MIN = 3_000;
 

@@ -1,6 +1,7 @@
 /** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { t, textOf } from "../base/message.ts";
 import type { Background } from "./background.ts";
+import type { Lead } from "./incidents/lead.ts";
 import type { StoryEntry } from "./incidents/story.ts";
 import { CERTAINTIES } from "./kindRow.ts";
 import type { MeantPool } from "./meant.ts";
@@ -39,9 +40,10 @@ export interface PoolStatus {
   readonly pings?: EarlierPings | undefined;
   /** What has happened to its cluster; only the main pool has it. */
   readonly story?: readonly StoryEntry[];
+  readonly lead?: Lead | undefined;
   readonly tone: Tone;
   readonly isCalm: boolean;
-  /** The first of each kind and every error, in the report's order. */
+  /** The first of each kind and every error, in the report's order. Leftovers and the traces of a repair give way to all else. */
   readonly problems: readonly BriefProblem[];
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
@@ -69,6 +71,7 @@ export type PoolTitle = Pick<
   | "gaps"
   | "pings"
   | "story"
+  | "lead"
   | "partOf"
   | "leftOut"
   | "unread"
@@ -94,6 +97,7 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
     tone: toneOf(problems),
     isCalm,
     problems: problems
+      .filter(({ tone }, at) => at === 0 || (tone !== "recovering" && tone !== "known"))
       .filter(
         (problem) =>
           problem.status === "error" || problem === problems.find(({ kind }) => kind === problem.kind),

@@ -42,7 +42,16 @@ export interface Seen {
   /** What a check has proved, if all its pings were answered. */
   readonly pinged?: Message | undefined;
   readonly links?: LinkCount | undefined;
+  /** Only in a watch whose WAN pool answers. */
+  readonly wan?: CurrentWan | undefined;
   readonly hasLogs: boolean;
+}
+
+interface CurrentWan {
+  /** The datacenters of which it lists a server as alive. */
+  readonly alive: readonly string[];
+  /** The links on which the last ping was answered. */
+  readonly passing: readonly (readonly [string, string])[];
 }
 
 interface CurrentList {
@@ -137,8 +146,9 @@ export function isKnownClient(
   if (isClient === true) return true;
 
   const { size = 0, running = 0 } = leadershipOf(datacenter, seen);
-  const gone =
-    seen.servers.find((each) => each.cluster === datacenter && each.gone !== undefined)?.gone ?? [];
+  // An answer that was forwarded lists no server, neither running nor gone.
+  const { gone = [] } =
+    seen.servers.find((each) => each.cluster === datacenter && (each.running || each.gone?.length)) ?? {};
   return size > 0 && running + gone.length >= size;
 }
 

@@ -291,6 +291,8 @@ export interface PoolView {
   readonly named?: NamedHost;
   /** Present while a ring is read. Absent in recordings. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
+  /** The pairs of datacenters between whose servers the last ping was answered. Absent in recordings. */
+  readonly passingLinks?: readonly (readonly [string, string])[];
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */
   readonly kube?: KubePlace;
 }

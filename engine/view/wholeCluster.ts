@@ -249,12 +249,14 @@ export class WholeCluster {
     return isAtHome ? RANKS.ownLan : RANKS.otherLan;
   }
 
+  /** Whether no pool gives a list any more, so that all states are only the last known ones. */
+  get isOld(): boolean {
+    return this.pools.every(({ isStale }) => isStale);
+  }
+
   /** Whether the pool is silent while another one answers. */
   isOutdated(view: PoolView): boolean {
-    return (
-      this.pools.some((pool) => pool.view === view && pool.isStale) &&
-      this.pools.some(({ isStale }) => !isStale)
-    );
+    return this.pools.some((pool) => pool.view === view && pool.isStale) && !this.isOld;
   }
 
   private withoutOutdated(view: PoolView): PoolView {

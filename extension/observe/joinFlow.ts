@@ -1,6 +1,7 @@
 /**
  * Joining a pool as an observer: checks that joining is allowed, asks for a name, explains the
- * consequences, and has the user type the pool's name as consent. Only then does a member replace the guest.
+ * consequences, and has the user type the pool's name as consent. Only then does a member replace the guest. A test cluster
+ * needs no consent.
  */
 import { hostname } from "node:os";
 import * as vscode from "vscode";
@@ -50,7 +51,8 @@ async function joinPool(sessions: Sessions, pool: KnownPool, hasWan: boolean): P
   if (answer === undefined) return;
   if (!answer.ok) throw new Error(t`${answer.problem.message} ${answer.problem.advice}`);
   const { planned } = answer;
-  if (await hasConsent(cluster, planned.plan, hasWan)) await sessions.join(pool, planned);
+  const isTest = pool.testCluster !== undefined;
+  if (isTest || (await hasConsent(cluster, planned.plan, hasWan))) await sessions.join(pool, planned);
   else await planned.drop();
 }
 

@@ -155,6 +155,9 @@ async function askToCheck(pools: readonly KnownPool[]): Promise<boolean> {
   const [refusal] = pools.flatMap((pool) => refusalToCheck({ ...pool, seeds: [pool], keys: [] }) ?? []);
   if (refusal !== undefined) throw new Error(t`${refusal.message} ${refusal.advice}`);
 
+  // The members of a test cluster are the user's own.
+  if (pools.every(({ testCluster }) => testCluster !== undefined)) return true;
+
   const seeds = pools.map(seedText).join(", ");
   const ranges = [...new Set(pools.flatMap(({ confirmedCidrs }) => confirmedCidrs))];
   const contacted =

@@ -5,6 +5,7 @@
 import * as vscode from "vscode";
 import { parseCondition } from "../../engine/view/background.ts";
 import type { IncidentEvent } from "../../engine/view/incidents/incident.ts";
+import { shownReport } from "../../engine/view/incidents/shownReport.ts";
 import { msg, t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
@@ -87,6 +88,11 @@ export class PoolStatuses implements vscode.Disposable {
     return this.clusters.find(({ main, parts }) => [main, ...parts].some(({ pool }) => pool.id === poolId));
   }
 
+  /** The cluster's report for a screen, where an open incident keeps the headline. */
+  shownReportOf(cluster: ObservedCluster): Report {
+    return shownReport(cluster.report, this.stories.leadOf(namedIn(cluster).pool.id), timeOf(cluster));
+  }
+
   /** Makes a health check part of the report of the cluster that has this main pool. */
   keepPings(poolId: string, pings: EarlierPings): void {
     this.pings.set(poolId, pings);
@@ -146,12 +152,11 @@ export class PoolStatuses implements vscode.Disposable {
   private continueStories(): ClusterEvent[] {
     const idsOf = (sessions: readonly PoolSession[]): string[] => sessions.map(({ pool }) => pool.id);
     const events = this.clusters.flatMap((cluster) => {
-      const { main, parts, report, whole } = cluster;
-      const nowMs = whole?.pools[0]?.nowMs ?? Date.now();
+      const { main, parts, report } = cluster;
       const named = namedIn(cluster);
       const others = [main, ...parts].filter((session) => session !== named);
       return this.stories
-        .follow(named.pool.id, idsOf(others), report, nowMs)
+        .follow(named.pool.id, idsOf(others), report, timeOf(cluster))
         .map((event) => ({ cluster, event }));
     });
 
@@ -180,7 +185,7 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
-    const { main, whole, report } = cluster;
+    const { main, whole } = cluster;
     const name = this.nameOf(cluster);
     const isNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === name);
 
@@ -190,9 +195,15 @@ export class PoolStatuses implements vscode.Disposable {
       address: seedText(session.pool),
       pings: this.pings.get(main.pool.id),
       story: session === main ? this.stories.entriesOf(namedIn(cluster).pool.id) : [],
+      lead: this.stories.leadOf(namedIn(cluster).pool.id),
     };
-    return poolStatus(title, whole, report);
+    return poolStatus(title, whole, this.shownReportOf(cluster));
   }
+}
+
+/** A simulated cluster has a clock of its own. */
+function timeOf({ whole }: ObservedCluster): number {
+  return whole?.pools[0]?.nowMs ?? Date.now();
 }
 
 function hostOf(

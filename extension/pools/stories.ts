@@ -25,6 +25,10 @@ export class Stories {
     return this.stories.get(mainId)?.entries ?? [];
   }
 
+  leadOf(mainId: string): Story["lead"] {
+    return this.stories.get(mainId)?.lead;
+  }
+
   /** `ways` are the ids of all ways into one cluster. Its story is with whichever was the main one last. */
   backgroundOf(ways: readonly string[]): Background {
     return backgroundOf(
@@ -62,7 +66,9 @@ export class Stories {
       if (!remembered.includes(id)) this.stories.delete(id);
     }
 
-    const kept = [...this.stories].filter(([id]) => remembered.includes(id));
+    const kept = [...this.stories]
+      .filter(([id]) => remembered.includes(id))
+      .map(([id, { lead: _lead, ...story }]) => [id, story] as const);
     const news = JSON.stringify(kept.map(([id, { entries, tracking }]) => [id, entries, tracking.accepted]));
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };

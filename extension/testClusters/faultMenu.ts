@@ -38,7 +38,6 @@ function faultsOf(who: string, others: readonly string[], isDatacenter: boolean)
     { kind: "kill", targets },
     { kind: "pause", targets },
     { kind: "slow", targets, ...USUAL_TURNS.slow },
-    { kind: "clockSlow", targets, rate: 0.25 },
     { kind: "leave", targets },
     ...(others.length === 0 ? [] : betweenFaults(link)),
     { kind: "wrongKey", targets },
@@ -82,7 +81,5 @@ function betweenFaults(link: {
     { kind: "loss", probability: 0.2, ...link },
     { kind: "loss", probability: 0.5, ...link },
     { kind: "delay", delayMs: 300, jitterMs: 200, ...link },
-    { kind: "duplicate", probability: 0.3, ...link },
-    { kind: "reorder", probability: 0.3, byMs: 300, ...link },
   ];
 }

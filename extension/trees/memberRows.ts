@@ -11,24 +11,24 @@ import {
   type PoolView,
   type WholeCluster,
 } from "../../engine/index.ts";
-import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
-import { hasCrashed } from "../../engine/view/poolFacts.ts";
-import { marksOf, rowsNamedBy } from "../../engine/view/report/places.ts";
+import { isMerge } from "../../engine/view/findingKinds.ts";
+import { isOffWan, memberMarks, TROUBLED, type MemberMarks } from "../../engine/view/report/memberMarks.ts";
+import { rowsNamedBy } from "../../engine/view/report/places.ts";
 import { mergesIn, type Problem, type Report } from "../../engine/view/report/report.ts";
-import { t, textOf } from "../../webview/l10n.ts";
-import { CRASHED, raftText, STATE_WORDS } from "../../webview/words.ts";
+import { t } from "../../webview/l10n.ts";
+import { raftText, STATE_WORDS } from "../../webview/words.ts";
 import { openDashboard, plainRow, TONE_ICONS, type RowIcon, type TreeRow } from "./treeRow.ts";
 
 /** At most this many members are below one row; the dashboard has all of them. */
 export const MEMBERS_MAX = 200;
 
-/** Those that have failed or have a warning. Suspicions don't count, because they last only seconds. */
+/** Those that are down or have a warning. Leftovers don't count. */
 export function inTrouble(whole: WholeCluster, report: Report, rows: readonly MemberId[]): MemberId[] {
-  const warnings = warningsOf(whole, report);
-  return rows.filter((row) => warnings.has(row) || stateOf(whole.view.columns.state[row]) === "failed");
+  const { members, wan } = memberMarks(whole, report);
+  return rows.filter((row) => TROUBLED.includes(members.get(row)?.look ?? "alive") || isOffWan(wan.get(row)));
 }
 
-/** Members in trouble come first. */
+/** Members in trouble come first. A suspicion moves no row, because it lasts only seconds. */
 export function memberRows(
   whole: WholeCluster,
   report: Report,
@@ -37,17 +37,15 @@ export function memberRows(
 ): TreeRow[] {
   const { view, own } = whole;
 
-  const warnings = warningsOf(whole, report);
+  const marks = memberMarks(whole, report);
   const [merge] = mergesIn(report);
-  const warningAt = (row: MemberId): Problem | undefined => {
-    const place = whole.placeOf(row);
-    return merge !== undefined && isForeign(place.view, place.id) ? merge : warnings.get(row);
-  };
-  const first = new Set(inTrouble(whole, report, rows));
+  const first = new Set(
+    inTrouble(whole, report, rows).filter((row) => marks.members.get(row)?.look !== "suspect"),
+  );
   const shown = sortedByName(view, [...rows])
     .sort((a, b) => Number(first.has(b)) - Number(first.has(a)))
     .slice(0, MEMBERS_MAX)
-    .map((row) => memberItem(whole, row, warningAt(row), parentId));
+    .map((row) => ({ ...memberItem(whole, row, parentId), ...lookOf(whole, row, marks, merge) }));
   if (rows.length === shown.length) return shown;
 
   const more = plainRow(
@@ -63,47 +61,33 @@ export function memberRows(
   ];
 }
 
-/** Merges are excluded, because each has a row of its own. */
-function warningsOf(whole: WholeCluster, { problems }: Report): Map<MemberId, Problem> {
-  return marksOf(
-    problems.filter(
-      (each) => !isAboutMerge(each) && each.kind !== "returned" && each.subject.kind !== "link",
-    ),
-    whole,
-  );
-}
-
 export function isAboutMerge({ kind, finding }: Problem): boolean {
   return kind === "merge" || kind === "pastMerge" || (finding !== undefined && isMerge(finding));
 }
 
 /** The number in the badge: members that need attention, and findings and errors that name none. */
 export function attentionCount(whole: WholeCluster, report: Report, areMergesShown: boolean): number {
-  const down = report.problems.filter(({ kind }) => kind === "failed" || kind === "suspect");
-  const rows = new Set([
-    ...warningsOf(whole, report).keys(),
-    ...down.flatMap((each) => rowsNamedBy(each, whole)),
-  ]);
+  const rows = inTrouble(whole, report, [...Array(whole.view.count).keys()]);
   const isNameless = (problem: Problem): boolean =>
     problem.subject.kind === "link" ||
     ((problem.finding !== undefined || problem.status === "error") &&
       rowsNamedBy(problem, whole).length === 0);
   return (
-    rows.size +
-    report.problems.filter((each) => (isAboutMerge(each) ? areMergesShown : isNameless(each))).length
+    rows.length +
+    report.problems.filter((each) =>
+      isAboutMerge(each) ? areMergesShown : each.tone !== "recovering" && isNameless(each),
+    ).length
   );
 }
 
 function memberItem(
   whole: WholeCluster,
   row: MemberId,
-  warning: Problem | undefined,
   parentId: string,
-): TreeRow {
+): Omit<TreeRow, "icon" | "description"> {
   const { view, id: member } = whole.placeOf(row);
   const poolId = view.info.id;
   return {
-    ...stateOrWarning(whole, row, warning),
     id: `${parentId}/${member} ${poolId}`,
     label: shownName(view, member),
     contextValue: `member.${stateOf(view.columns.state[member])}`,
@@ -113,34 +97,30 @@ function memberItem(
   };
 }
 
-function stateOrWarning(
+function lookOf(
   whole: WholeCluster,
   row: MemberId,
-  warning: Problem | undefined,
+  { members, wan }: MemberMarks,
+  merge: Problem | undefined,
 ): { icon: RowIcon; description: string } {
   const { view, id } = whole.placeOf(row);
-  const { state, stateSinceMs } = memberRow(view, id);
-  const word = STATE_WORDS[state];
+  const mark = members.get(row);
 
-  if (whole.pools.some((pool) => pool.view === view && pool.isStale))
-    return { icon: "unknown", description: t`was ${word}` };
-  if (hasCrashed(view, id)) return { icon: "failed", description: CRASHED };
-  // Show a time instead of an age, which would need refreshes: each refresh closes the row's tooltip.
-  if (state !== "alive")
+  if (mark !== undefined) {
+    // Show a time instead of an age, which would need refreshes: each refresh closes the row's tooltip.
+    const { state, stateSinceMs } = memberRow(view, id);
+    const hasTime = mark.look === state && stateSinceMs !== 0;
     return {
-      icon: state,
-      description: stateSinceMs === 0 ? word : t`${word} at ${momentText(stateSinceMs, view.atMs)}`,
+      icon: mark.look === "warned" ? "problem" : mark.look,
+      description: hasTime ? t`${mark.word} at ${momentText(stateSinceMs, view.atMs)}` : mark.word,
     };
-  return warning === undefined
-    ? { icon: state, description: raftText(view, id) }
-    : { icon: TONE_ICONS[warning.tone], description: warningText(warning) };
-}
+  }
 
-function warningText(problem: Problem): string {
-  const { kind, finding, label } = problem;
-  if (isAboutMerge(problem)) return t`other side`;
-  if (kind === "offWan") return t`out of reach over the WAN`;
-  return textOf(finding === undefined ? label : titleOf(finding.kind));
+  const inWan = wan.get(row) ?? "well";
+  if (isOffWan(inWan)) return { icon: TONE_ICONS[inWan], description: t`out of reach over the WAN` };
+  if (merge !== undefined && isForeign(view, id))
+    return { icon: TONE_ICONS[merge.tone], description: t`other side` };
+  return { icon: "alive", description: raftText(view, id) };
 }
 
 /**

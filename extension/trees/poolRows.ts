@@ -1,4 +1,4 @@
-/** The rows of the *Pools* tree: a cluster, its datacenters, and its WAN pool. No VS Code here. */
+/** The rows of the *Pools* tree: a cluster, its datacenters, and its broken links. No VS Code here. */
 import {
   distinctProblems,
   foreignDatacenters,
@@ -19,13 +19,9 @@ import { datacentersOf, type Datacenter } from "../../engine/view/clusterDatacen
 import { datacenterTexts, headCount, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
 import { titleOf } from "../../engine/view/findingKinds.ts";
 import { isRaftOnly } from "../../engine/view/poolFacts.ts";
-import {
-  isCompared,
-  placesOf,
-  problemsAt,
-  problemsOfWan,
-  unreadIn,
-} from "../../engine/view/report/places.ts";
+import { linkMark } from "../../engine/view/report/linkMarks.ts";
+import { markCounts, marksAt, memberMarks } from "../../engine/view/report/memberMarks.ts";
+import { isCompared, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
 import { hasProblem, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { isObserver } from "../../engine/view/role.ts";
 import { t, textOf } from "../../webview/l10n.ts";
@@ -77,7 +73,7 @@ export function poolRow(facts: MainFacts, report: Report): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: report.isCalm ? "well" : iconOf(report.problems),
+    icon: report.isCalm ? "note" : iconOf(report.problems),
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
@@ -145,7 +141,17 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
   if (!hasDatacenterRows)
     return [...merges, ...reading, ...memberRows(whole, report, rows, `${facts.pool.id}/members`)];
   const datacenters = all.map((each) => datacenterRow(whole, report, each, pools, all.length === 1));
-  return [...merges, ...datacenters, ...reading].sort(outagesFirst);
+  return [...merges, ...linkRows(whole, report), ...datacenters, ...reading].sort(outagesFirst);
+}
+
+/** A link has a row only while a problem is about it. */
+function linkRows({ own }: WholeCluster, report: Report): TreeRow[] {
+  const links = report.problems.flatMap(({ subject }) => (subject.kind === "link" ? [subject.between] : []));
+  const byName = new Map(links.map((ends) => [[...ends].sort().join(" ↔ "), linkMark(report, ends)]));
+  return [...byName].map(([name, { tone, word }]) => ({
+    ...plainRow(own.info.id, `link/${encodeURIComponent(name)}`, TONE_ICONS[tone], name, word),
+    click: openDashboard(own.info.id, { page: "overview" }),
+  }));
 }
 
 export function outagesFirst(a: TreeRow, b: TreeRow): number {
@@ -161,13 +167,20 @@ function datacenterRow(
 ): TreeRow {
   const { name, view } = datacenter;
   const problems = problemsAt(report, name, view);
+  const news = problems.filter(({ tone }) => tone !== "known");
   const isOpen =
-    isOnly || hasProblem({ problems }, "problem", "failed", "serverCrashed", "serverLeft", "offWan");
+    isOnly || hasProblem({ problems: news }, "problem", "failed", "serverCrashed", "serverLeft", "offWan");
   const isForeign = foreignDatacenters(view).has(name);
 
-  const { counts, spare } = datacenterTexts(datacenter);
-  const isSilent = hasProblem(report, "silent");
-  const text = isSilent ? t`last known: ${counts}` : counts;
+  const countMarks = (ids: readonly number[]): string[] =>
+    countsAt(
+      whole,
+      report,
+      ids.flatMap((id) => whole.rowOf({ view, id }) ?? []),
+    );
+  const text = whole.isOld
+    ? t`last known: ${datacenterTexts(datacenter).counts}`
+    : datacenterTexts({ ...datacenter, countMarks }).counts;
 
   // VS Code opens a row by itself only if its id is new.
   const key = `dc/${encodeURIComponent(name)}/${isOpen ? "open" : "closed"}`;
@@ -178,16 +191,16 @@ function datacenterRow(
     datacenterText(name),
     joined(text, isForeign ? t`other datacenter` : ""),
   );
-  const notes =
-    spare === "" || hasProblem({ problems }, "silent", "merge")
-      ? []
-      : [plainRow(view.info.id, `spare/${key}`, "note", spare, "")];
   return {
     ...row,
     contextValue: datacenterMenu(datacenter, pools),
     expansion: isOpen ? "expanded" : "collapsed",
-    below: () => [...serversAndClients(whole, report, datacenter, row), ...notes],
+    below: () => serversAndClients(whole, report, datacenter, row),
   };
+}
+
+function countsAt(whole: WholeCluster, report: Report, rows: readonly number[]): string[] {
+  return markCounts(marksAt(memberMarks(whole, report).members, rows));
 }
 
 /** The menu of a datacenter: the pool's if it is a whole LAN pool, or a side's if it is one of several in a pool. */
@@ -223,8 +236,11 @@ function serversAndClients(
   const serverRows = memberRows(whole, report, servers, parent.id);
   const troubled = new Set(inTrouble(whole, report, clients).slice(0, TROUBLED_CLIENTS_MAX));
   const rest = clients.filter((row) => !troubled.has(row));
-  const [count = "", ...states] = headCount({ view: whole.view, ids: rest }, "client");
-  const restRow = { ...folded("clients", count, rest), description: states.join(", ") };
+  const [count = ""] = headCount({ view: whole.view, ids: rest }, "client");
+  const restRow = {
+    ...folded("clients", count, rest),
+    description: countsAt(whole, report, rest).join(", "),
+  };
   const observerRows = memberRows(whole, report, observers, parent.id);
   if (troubled.size === 0) return [...serverRows, restRow, ...observerRows];
 
@@ -238,7 +254,7 @@ function serversAndClients(
   ];
 }
 
-/** The WAN pool, or a way into the cluster that has stopped answering, so that it can be detached. */
+/** A pool or a way into the cluster that has stopped answering, so that it can be detached. */
 function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow | undefined {
   const { pool, view, problem } = part;
   if (view === undefined && problem === undefined) return undefined;
@@ -246,8 +262,7 @@ function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow 
   const isSilent =
     view === undefined || hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
   const isWan = view?.info.poolType === "wan";
-  if (!isWan && !isSilent) return undefined;
-  const problems = isWan ? problemsOfWan(report, view, whole) : [];
+  if (!isSilent) return undefined;
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
   // Without a leader, an agent that runs may refuse its list.
@@ -258,19 +273,13 @@ function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow 
     ...plainRow(
       pool.id,
       "part",
-      isSilent ? "silent" : iconOf(problems),
+      "silent",
       isWan && whole.own.info.poolType === "lan" ? t`WAN` : name,
-      isSilent ? silence : partText(problems),
+      silence,
     ),
     contextValue: menuOf(part),
     click: openDashboard(pool.id),
   };
-}
-
-function partText([worst]: readonly Problem[]): string {
-  if (worst === undefined) return "";
-  const places = worst.subject.kind === "members" ? placesOf(worst.subject) : [];
-  return places.length === 0 ? textOf(worst.label) : t`${places.join(", ")} degraded`;
 }
 
 function problemsOf({ view, problem }: PoolFacts): Omit<PoolProblem, "kind">[] {

@@ -38,6 +38,8 @@ export interface TreeRow extends BaseRow<RowIcon> {
 export type RowIcon =
   | MemberState
   | "well"
+  | "recovering"
+  | "known"
   | "detached"
   | "outage"
   | "group"
@@ -59,7 +61,9 @@ export const TONE_ICONS: Readonly<Record<Tone, RowIcon>> = {
   outage: "outage",
   silent: "silent",
   trouble: "problem",
+  recovering: "recovering",
   doubt: "unsure",
+  known: "note",
   well: "well",
 };
 

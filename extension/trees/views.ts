@@ -83,9 +83,10 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
 /** Also sets the context keys that depend on the same things. */
 function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   const { sessions, statuses, runbooks, ruleSets } = services;
-  const real = statuses.clusters.flatMap(({ whole, report }) =>
-    whole && !isTest(whole.own) ? { whole, report } : [],
-  );
+  const real = statuses.clusters.flatMap((cluster) => {
+    const { whole } = cluster;
+    return whole && !isTest(whole.own) ? { whole, report: statuses.shownReportOf(cluster) } : [];
+  });
   setContext(CONTEXTS.isAttached, sessions.list().length > 0);
   setContext(CONTEXTS.hasSeenPool, real.length > 0);
   setContext(CONTEXTS.hasRunbook, runbooks.list().length > 0);
@@ -99,10 +100,8 @@ function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function observedRow(
-  { statuses, recordings }: Services,
-  { main, parts, whole, report }: ObservedCluster,
-): TreeRow {
+function observedRow({ statuses, recordings }: Services, cluster: ObservedCluster): TreeRow {
+  const { main, parts, whole } = cluster;
   const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,
     problem,
@@ -111,7 +110,7 @@ function observedRow(
     recording: recordings.running.get(pool.id),
     status: statuses.get(pool.id),
   });
-  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) }, report);
+  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) }, statuses.shownReportOf(cluster));
 }
 
 /** The lanes that the workspace's configs describe. */
@@ -139,6 +138,8 @@ function badgeOf(value: number, tooltip: string): vscode.ViewBadge | undefined {
 
 const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   well: ["check", COLOURS.alive],
+  recovering: ["sync", COLOURS.leaving],
+  known: ["close", COLOURS.left],
   detached: ["debug-disconnect"],
   outage: ["error", COLOURS.failed],
   group: ["server-environment"],

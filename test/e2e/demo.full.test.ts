@@ -72,7 +72,6 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
 
     await dashboard.getByRole("tab", { name: "Overview" }).click();
     await button("Check Pool Health…").click();
-    await page.locator(".monaco-dialog-box").getByRole("button", { name: "Send Pings" }).click();
     await dashboard.getByText("Checked 9 of 9 members").first().waitFor({ state: "attached" });
     await workbench.screenshot("demo-check");
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);

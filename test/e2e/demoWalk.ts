@@ -70,7 +70,7 @@ export async function walkDemo(
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
     while (says === "Watch the link" && (await guide.getByText(says).isVisible())) {
-      expect(await dashboard.locator(".foot").innerText()).toContain("14 alive · 0 suspect · 0 failed");
+      expect(await dashboard.locator(".foot").innerText()).toMatch(/^14 alive(?!.*(suspect|failed))/);
       await page.waitForTimeout(1_000);
     }
     if (says.startsWith("Watch") || name === "isolated") continue;

@@ -67,7 +67,13 @@ function observeOnce(...words: string[]): Promise<{ code: number; text: string }
 }
 
 const isAsked = (name: string): boolean => agents.get(name)?.log().includes(`from=${HERE}`) === true;
-const foot = (text: string): Promise<void> => page.locator(".foot", { hasText: text }).waitFor();
+async function expectSpareServer(where: Pick<Frame, "getByRole">): Promise<void> {
+  await where.getByRole("button", { name: "east", exact: true }).click();
+  await where.getByRole("complementary").getByText("1 server to spare").waitFor();
+  await where.getByRole("button", { name: "Close details" }).click();
+}
+
+const foot = (text: string | RegExp): Promise<void> => page.locator(".foot", { hasText: text }).waitFor();
 const topRows = () => workbench.page.locator('.monaco-list-row[aria-level="1"]', { hasText: "east" });
 
 /** Every text that these elements have from now on, however briefly. */
@@ -142,7 +148,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await tab.locator("h1", { hasText: "east, north and west" }).waitFor();
     await tab.locator(".foot", { hasText: "6 alive" }).waitFor();
     await tab.getByRole("button", { name: "west-s1: leader" }).waitFor();
-    await tab.getByText("1 server to spare").waitFor();
+    await expectSpareServer(tab);
     await tab.screenshot({ path: ".vscode-test/screenshots/federation-browser.png" });
   });
 
@@ -154,7 +160,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.answer();
     page = await workbench.webview(".drawing");
     await page.locator(".headline h2", { hasText: "east is healthy" }).waitFor();
-    await foot("6 alive · 0 suspect · 0 failed");
+    await foot(/^6 alive[^·]*$/);
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
@@ -176,7 +182,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("takes the voters from an API of the same cluster, in the same row", async () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `http://${EAST}.2:8500`);
-    await page.getByText("1 server to spare").waitFor();
+    await expectSpareServer(page);
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
       .toEqual([expect.stringContaining("east, north and west")]);
@@ -186,7 +192,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("counts a dead datacenter in headline, footer, findings, recent changes and Members", async () => {
     await agents.get("west-s1")?.stop();
     await page.locator(".headline.kind-broken", { hasText: "west" }).waitFor();
-    await foot("5 alive · 0 suspect · 1 failed");
+    await foot(/^5 alive.* · 1 failed/);
     await page.getByRole("button", { name: "WAN: failed" }).click();
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
     await page.locator(".swimlanes").waitFor();
@@ -250,8 +256,8 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await topRows().filter({ hasText: "west unreachable" }).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
-    await foot("4 alive · 0 suspect · 1 failed · 1 left");
-    await page.getByText("1 server to spare").waitFor();
+    await foot(/^4 alive.* · 1 failed · 1 left/);
+    await expectSpareServer(page);
     expect([
       await topRows().count(),
       await page.getByRole("button", { name: /^Contact Members in/ }).count(),
@@ -275,14 +281,14 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     expect(await preview.locator(".rules").innerText()).toContain("8302");
   });
 
-  it("has one dashboard with one name, also after those rules and for its WAN row", async () => {
+  it("has one dashboard with one name, also after those rules", async () => {
     const tabs = () => workbench.page.locator(".tab", { hasText: "east" }).allInnerTexts();
     const one = [expect.stringContaining("east, north and west")];
     await expect.poll(tabs, { timeout: PATIENCE_MS }).toEqual(one);
 
     await (await workbench.webview(".rules pre")).getByRole("tab", { name: "Overview" }).click();
     await workbench.webview(".drawing");
-    await workbench.row(/^WAN/).click();
+    await topRows().filter({ hasText: "north and west" }).click();
     page = await workbench.webview(".drawing");
     await expect.poll(tabs, { timeout: PATIENCE_MS }).toEqual(one);
   });

@@ -102,7 +102,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     const dashboard = await workbench.webview(".head h1:text-is('dc1 LAN')");
     await dashboard.locator(".next-step", { hasText: "Don't force-leave any member yet." }).waitFor();
     await dashboard.getByRole("button", { name: /^Merges/ }).click();
-    await dashboard.locator(".findings", { hasText: /since before observing began.*First step/s }).waitFor();
+    await dashboard.locator(".findings", { hasText: "since before observing began" }).waitFor();
     await dashboard.getByRole("button", { name: /^Merges/ }).click();
     await dashboard.locator(".join-lines", { hasText: /dc2.serf.json:7.*which is dc1-1 of dc1/s }).waitFor();
     await dashboard.getByRole("button", { name: "Who Changed It" }).click();

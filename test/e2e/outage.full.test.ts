@@ -160,6 +160,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
 
   it("checks the health of all its pools", async () => {
     await workbench.run("Lanekeeper: Check Pool Health…");
+    await workbench.page.locator(".monaco-dialog-box", { hasText: "at most 50 requests a second" }).waitFor();
     await workbench.page.getByRole("button", { name: "Send Pings" }).click();
     const result = page.locator(".result");
     await result.scrollIntoViewIfNeeded();
@@ -255,7 +256,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     agents.get("ams-web-2")?.signal("SIGCONT");
     await start("fra-server-2");
     await eventually("a write", canWrite);
-    await headline("come back");
+    await headline(/recovering|come back/);
     await statusBar().getByText("8 alive").waitFor();
     await look("7-back", "3 of 3 servers");
   });
@@ -280,6 +281,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
     await look("9-reloaded", "0 of 3 servers");
     expect(await clusterRows().count()).toBe(1);
+    await page.getByRole("tab", { name: "Timeline" }).click();
     await page.locator(".incidents", { hasText: /Server down|Quorum lost/ }).waitFor();
   });
 

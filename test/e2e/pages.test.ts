@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { allocateColumns } from "../../engine/view/columns.ts";
 import { pageHandlers } from "../../engine/cli/commands/dashboard/pageHandlers.ts";
 import { PoolWords } from "../../engine/cli/input/accessArguments.ts";
 import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
@@ -170,7 +171,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     const wan = poolOf("wan", { ...servers, ams: "ams-s1:failed ams-s2 ams-s3" }, now);
     const subject = { kind: "link", between: ["fra", "sfo"] } as const;
     await post(page, snapshot(withFinding(wan, "wanUnreachable", /sfo/, { subject })));
-    const link = page.getByRole("button", { name: /^fra ↔ sfo: unreachable/ });
+    const link = page.getByRole("button", { name: /^fra ↔ sfo: broken/ }).first();
     await link.waitFor();
     expect(await places()).toEqual(before);
 
@@ -184,6 +185,44 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await details.getByTitle("More actions for this link").click();
     expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Members", "Timeline"]);
     await look(page, "link");
+  });
+
+  it("has a line for each link of four datacenters, and no label covers another", async () => {
+    const servers = Object.fromEntries(
+      ["ams", "fra", "nyc", "sfo"].map((name) => [name, numbered(`${name}-s`, 3)]),
+    );
+    const page = await open("a", [snapshot(poolOf("wan", servers, now))], "light");
+    await page.setViewportSize(NARROW);
+    await page.locator(".link-state").nth(5).waitFor();
+    for (const label of await page.locator(".link-state").all()) await label.click({ trial: true });
+    await look(page, "four");
+  });
+
+  it("no longer says healthy once its updates arrive late", async () => {
+    const view = poolOf("lan", { fra: "fra-s1 fra-c1" }, now);
+    const page = await open("a", [snapshot(view)], "dark");
+    const rows = { ids: new Uint32Array(), columns: allocateColumns(0) };
+    const update = async (step: number, delayMs: number): Promise<void> => {
+      await page.clock.setFixedTime(now + delayMs);
+      await post(page, {
+        kind: "delta",
+        delta: {
+          revision: view.revision + step,
+          atMs: now,
+          count: view.count,
+          strings: [],
+          tagSets: [],
+          rows,
+        },
+      });
+    };
+
+    await update(1, 0);
+    await page.locator(".headline", { hasText: "Gossip in fra is healthy" }).waitFor();
+    await update(2, 84_000);
+    await page.locator(".headline", { hasText: "Can't tell" }).waitFor();
+    expect(await page.locator(".drawing .layer-alive").count()).toBe(0);
+    await look(page, "late");
   });
 
   it("selects one of many small dots by keys, and returns to it", async () => {

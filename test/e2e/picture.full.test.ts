@@ -114,11 +114,17 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     const flapping = page.locator(".headline h2", { hasText: /(Flapping|Slow member) in east: east-c2/ });
     for (let round = 0; round < 6 && (await flapping.count()) === 0; round += 1) {
       agents.get("east-c2")?.signal("SIGSTOP");
-      await page.getByRole("button", { name: /^east-c2: (suspect|failed)/ }).waitFor();
+      await page
+        .getByRole("button", { name: /^east-c2: (suspect|failed)/ })
+        .or(flapping)
+        .waitFor();
       await workbench.screenshot("picture-suspicion");
-      await page.getByRole("button", { name: /^east-c2: failed/ }).waitFor();
+      await page
+        .getByRole("button", { name: /^east-c2: failed/ })
+        .or(flapping)
+        .waitFor();
       agents.get("east-c2")?.signal("SIGCONT");
-      await page.getByRole("button", { name: /^east-c2: alive/ }).waitFor();
+      await page.getByRole("button", { name: /^east-c2: (?!failed)/ }).waitFor();
       await pause(5_000);
     }
     await flapping.waitFor();
@@ -167,7 +173,9 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
         await page.getByRole("button", { name: /^Contact Members in/ }).click();
         await serf.lab.exec("rt", "sysctl", ["-qw", "net.ipv4.ip_forward=0"]);
         await headline(page, "east is split in two");
-        await page.locator(".group", { hasText: /2 members.*b1: alive.*b2: alive/s }).waitFor();
+        await page
+          .locator(".group", { hasText: /2 members.*b1: (alive|split off).*b2: (alive|split off)/s })
+          .waitFor();
         await page.locator(".next-step", { hasText: "between the two sides" }).waitFor();
         await look(page, "split");
       } finally {

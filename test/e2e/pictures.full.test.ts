@@ -104,7 +104,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     const dashboard = await workbench.webview(".drawing");
     await dashboard.locator(".link-label:not(.kind-well)").first().waitFor();
     await dashboard.locator(".link-label.kind-broken .link-state").first().click();
-    await dashboard.locator(".incidents", { hasText: "nyc unreachable; ongoing" }).waitFor();
+    await dashboard.locator(".last-minutes", { hasText: "nyc unreachable; ongoing" }).waitFor();
     await workbench.page.mouse.move(0, 0);
     await workbench.screenshot("readme-federation");
   });

@@ -87,7 +87,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await page.getByRole("columnheader", { name: "Suspected By" }).waitFor();
     await workbench.screenshot("sidebar-300");
     const clipped = await page
-      .locator(".table, .table-head > *")
+      .locator(".table, .table-head > *, [role=gridcell]")
       .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
     expect(clipped).toBe(0);
 

@@ -63,7 +63,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.row("until you clear it").first().waitFor();
     // A look elsewhere leaves the question open.
     const dashboard = await workbench.webview(".foot");
-    await dashboard.locator(".foot .quiet").click();
+    await dashboard.locator(".foot").click();
     await workbench.row("until you clear it").first().click();
     await workbench
       .row(/is (stopped|cut off)/)
@@ -77,7 +77,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.screenshot("cluster-failed");
     await workbench.run("Lanekeeper: Clear Faults");
     await workbench
-      .row(/loopback\S+ came back · 33 alive/)
+      .row(/loopback\S+ (is recovering|came back) · 33 alive/)
       .first()
       .waitFor();
   });
@@ -144,8 +144,8 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
       const box = dashboard.getByRole("group", { name: `site${at}`, exact: true });
       await box.getByText(`3 of 3 servers · ${count} clients`, { exact: true }).waitFor();
     }
-    expect(await dashboard.locator(".link-label.kind-well").count()).toBe(9);
-    await dashboard.locator(".foot", { hasText: "1,000 alive · 0 suspect · 0 failed · 0 left" }).waitFor();
+    expect(await dashboard.locator("button.cell").count()).toBe(90);
+    await dashboard.locator(".foot", { hasText: /^1,000 alive\s*$/ }).waitFor();
     await workbench.screenshot("cluster-1000");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     expect(await dashboard.getByRole("grid").getAttribute("aria-rowcount")).toBe("1001");

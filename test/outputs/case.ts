@@ -22,6 +22,8 @@ export interface Truth {
   readonly nearEnd?: string | undefined;
   /** One client is down, and nothing else: the side bar and the status bar stay calm. */
   readonly isOneClient?: boolean;
+  /** No link of the victims works, and there has been time to see that. */
+  readonly isCut?: boolean;
   /** The least that the readings show by now. Undefined if it is too early, or if the fault is out of their sight. */
   readonly shows: "nothing wrong" | "failed client" | "trouble" | "outage" | "merge" | undefined;
 }

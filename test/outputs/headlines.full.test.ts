@@ -24,8 +24,7 @@ const RESTLESS: Readonly<Record<string, number>> = {
 };
 
 /** Gossip takes these in its stride. A datacenter's members all pause at once, so they don't miss each other. */
-const HARMLESS =
-  /runs slow|arrive twice|out of order|over 400 bytes|client-1 leaves|^sfo is overloaded|^(20 % of the )?packets between sfo and/;
+const HARMLESS = /over 400 bytes|client-1 leaves|^sfo is overloaded|^(20 % of the )?packets between sfo and/;
 
 /** It shows only when two members have picked that one for a push/pull, which can take many minutes. */
 const BY_CHANCE = /^TCP to/;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Fault } from "../../engine/view/cluster.ts";
-import { headlinesAfter } from "./headlines.ts";
+import { USUAL_TURNS, type Fault } from "../../engine/view/cluster.ts";
+import { headlinesAfter, pageScreen } from "./headlines.ts";
 
 const DATACENTERS = ["fra", "ams", "sfo"].map((name) => ({ name, servers: 3, clients: 2 }));
 const targets = ["sfo-server-1"];
@@ -41,4 +41,22 @@ it.each<Fault>([
   const headlines = headlinesAfter({ fault, forMs: 120_000 }, DATACENTERS, 300);
   expect(headlines.at(-1)).toBe("ams, fra and sfo are healthy");
   expect(headlines.join()).not.toContain("blocked");
+});
+
+it("on a page, a repaired cut is recovering, and then healthy", () => {
+  const fault = { kind: "partition", from: ["sfo"], to: ["fra", "ams"], isOneWay: false } as const;
+  const headlines = headlinesAfter({ fault, forMs: 100_000 }, DATACENTERS, 240, 1, pageScreen());
+  expect(headlines.slice(headlines.indexOf("sfo is cut off from the other datacenters.") + 1)).toEqual([
+    "sfo is recovering",
+    "ams, fra and sfo are healthy",
+  ]);
+});
+
+it("on a page, the headlines about an overloaded client don't alternate", () => {
+  const fault = { kind: "slow", targets: ["ams-client-2"], ...USUAL_TURNS.slow } as const;
+  expect(headlinesAfter({ fault }, DATACENTERS, 70, 1, pageScreen())).toEqual([
+    "Client ams-client-2 of ams is suspected; all else is healthy",
+    "Gossip in ams is unsteady",
+    "Flapping in ams: ams-client-2",
+  ]);
 });

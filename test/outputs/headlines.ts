@@ -3,10 +3,24 @@ import assert from "node:assert";
 import { textOf } from "../../engine/base/message.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { ClusterSpec, FaultRequest } from "../../engine/view/cluster.ts";
+import { shownReport } from "../../engine/view/incidents/shownReport.ts";
+import { continueStory, startStory } from "../../engine/view/incidents/story.ts";
+import type { Report } from "../../engine/view/report/report.ts";
 import { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { startCluster } from "./testCluster.ts";
 
 const FAULT_AT_S = 10;
+
+type Screen = (report: Report, nowMs: number) => Report;
+
+/** The editor and the dashboard, where an open incident keeps the headline. */
+export function pageScreen(): Screen {
+  let story = startStory("test");
+  return (report, nowMs) => {
+    story = continueStory(story, report, nowMs).story;
+    return shownReport(report, story.lead, nowMs);
+  };
+}
 
 /** Each headline that replaces another, read once a second. */
 export function headlinesAfter(
@@ -14,6 +28,7 @@ export function headlinesAfter(
   datacenters: ClusterSpec["datacenters"],
   watchedS: number,
   seed = 1,
+  show: Screen = (report) => report,
 ): string[] {
   const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed });
   const pools = [...cluster.pools.values()];
@@ -22,7 +37,9 @@ export function headlinesAfter(
     if (seconds % 5 === 0) for (const pool of pools) pool.renew();
     runtime.run(seconds * 1_000);
     const [own, ...others] = pools.map((pool) => ({ view: pool.snapshot() }));
-    return textOf(makeReport({ cluster: own && new WholeCluster(own, others) }).headline);
+    return textOf(
+      show(makeReport({ cluster: own && new WholeCluster(own, others) }), runtime.wallMs).headline,
+    );
   };
 
   const before = headlineAt(FAULT_AT_S);

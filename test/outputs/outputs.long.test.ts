@@ -6,6 +6,7 @@ import { CAPTURED } from "./captured.ts";
 import type { Case, Situation } from "./case.ts";
 import { allClear, outageIn } from "./madeUp.ts";
 import { outputsOf } from "./outputs.ts";
+import { pictureFailures } from "./picture.ts";
 import { placeFailures } from "./place.ts";
 import { LEGEND, releasedValues } from "./released.ts";
 import type { Outputs } from "./said.ts";
@@ -28,9 +29,12 @@ describe("all outputs agree on what is wrong, and where", () => {
     expect(answers.length).toBeGreaterThan(0);
 
     const failures = answers.flatMap(({ name, outputs, truth }) =>
-      [...severityFailures(outputs, truth), ...placeFailures(outputs, truth), ...alarmFailures(outputs)].map(
-        (failure) => `${name} | ${failure}`,
-      ),
+      [
+        ...severityFailures(outputs, truth),
+        ...placeFailures(outputs, truth),
+        ...pictureFailures(outputs, truth),
+        ...alarmFailures(outputs),
+      ].map((failure) => `${name} | ${failure}`),
     );
     if (failures.length > 0) expect.fail(["", ...failures].join("\n"));
   });
@@ -54,6 +58,7 @@ describe("all outputs follow a report that contradicts the readings", () => {
       expect([
         ...severityFailures(outputs, told),
         ...placeFailures(outputs, told),
+        ...pictureFailures(outputs, told),
         ...alarmFailures(outputs),
       ]).toEqual([]);
     }

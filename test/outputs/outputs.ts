@@ -20,14 +20,17 @@ import { poolStatus } from "../../engine/view/poolStatus.ts";
 import type { LiveReadings } from "../../engine/view/report/inputs.ts";
 import { toObserveCode } from "../../engine/view/report/released.ts";
 import type { Report } from "../../engine/view/report/report.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { interruptionFor, outageText } from "../../extension/interruptions.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolRow } from "../../extension/trees/poolRows.ts";
+import type { TreeRow } from "../../extension/trees/treeRow.ts";
+import { footText } from "../../webview/frame/footText.ts";
 import { kindOf } from "../../webview/overview/checkMarks.ts";
+import { ALIVE_MARK } from "../../webview/overview/dots.ts";
 import { pageHints } from "../../webview/overview/hints.ts";
-import { pictureOf } from "../../webview/overview/picture.ts";
+import { countsText, pictureOf } from "../../webview/overview/picture.ts";
 import { Playback } from "../engine/view/incidents/playback.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { KNOWN_POOL } from "../extension/samplePool.ts";
@@ -147,26 +150,47 @@ async function alarms(report: Report): Promise<Outputs["alarms"]> {
   return { onMerge: await pages(false), onTrouble: await pages(true), notifications };
 }
 
-function page(whole: WholeCluster, report: Report): Pick<Outputs, "page" | "boxes" | "links"> {
-  const picture = pictureOf(whole, report);
+function page(
+  whole: WholeCluster,
+  report: Report,
+): Pick<Outputs, "page" | "boxes" | "dots" | "links" | "footer"> {
+  const { cards, links } = pictureOf(whole, report);
   return {
     page: { text: textOf(report.headline), mark: kindOf(report) },
-    boxes: picture.cards.map(({ datacenter, tone, warnings }) => ({
-      datacenter,
-      isRed: tone === "outage",
-      hasWarnings: warnings.size > 0 || tone === "trouble" || tone === "merge",
-    })),
-    links: picture.links.map(({ from, to, kind }) => ({
+    boxes: cards.map((card) => ({ datacenter: card.datacenter, mark: card.tone, text: countsText(card) })),
+    dots: cards.flatMap(({ view, ids, datacenter, marks, wan }) =>
+      ids.map((id) => {
+        const row = whole.rowOf({ view, id });
+        const { look, word } = marks.get(id) ?? ALIVE_MARK;
+        const state = stateOf(whole.view.columns.state[row ?? -1]);
+        return {
+          row,
+          state,
+          name: memberName(view, id),
+          datacenter,
+          mark: look,
+          word,
+          frame: wan.get(id) ?? "unknown",
+        };
+      }),
+    ),
+    links: links.map(({ from, to, kind }) => ({
       ends: [from.datacenter, to.datacenter],
       mark: kind,
+      isWan: to.view.info.poolType === "wan",
     })),
+    footer: footText(whole, report),
   };
+}
+
+function withAllBelow(row: TreeRow): TreeRow[] {
+  return [row, ...(row.below?.() ?? []).flatMap(withAllBelow)];
 }
 
 function bars(
   whole: WholeCluster,
   report: Report,
-): Pick<Outputs, "clusterRow" | "datacenterRows" | "wanRow" | "statusBar"> {
+): Pick<Outputs, "clusterRow" | "datacenterRows" | "linkRows" | "memberRows" | "statusBar"> {
   // The title names no datacenter, so that any name in a text is one that it blames.
   const status = poolStatus({ ...whole.own.info, name: "cluster", address: "" }, whole, report);
   const about = (view: PoolView) => ({
@@ -178,15 +202,22 @@ function bars(
   const parts = whole.pools.slice(1).map(({ view }) => about(view));
   const top = poolRow({ ...about(whole.own), status, whole, parts }, report);
   const rows = top.below?.() ?? [];
-  const wan = rows.find(({ label }) => label === "WAN");
   const bar = barSummary([status], true);
 
   return {
     clusterRow: { text: top.description, mark: top.icon },
     datacenterRows: rows
       .filter(({ id }) => id.includes("/dc/"))
-      .map(({ label, icon }) => ({ datacenter: label, mark: icon })),
-    wanRow: wan && { text: wan.description, mark: wan.icon },
+      .map(({ label, icon, description }) => ({ datacenter: label, mark: icon, text: description })),
+    linkRows: rows
+      .filter(({ id }) => id.includes("/link/"))
+      .map(({ label, icon }) => ({ text: label, mark: icon })),
+    memberRows: withAllBelow(top).flatMap(({ poolId, member: id, icon, description }) => {
+      const view = whole.pools.find((pool) => pool.view.info.id === poolId)?.view;
+      return view === undefined || id === undefined
+        ? []
+        : { row: whole.rowOf({ view, id }), mark: icon, text: description };
+    }),
     statusBar: { text: bar.text, mark: bar.tone },
   };
 }

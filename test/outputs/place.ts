@@ -13,17 +13,20 @@ export function placeFailures(outputs: Outputs, truth: Truth): string[] {
 }
 
 function blamingBystanders(outputs: Outputs, { victims, bystanders, nearEnd }: Truth): string[] {
-  const { boxes, links, datacenterRows, wanRow } = outputs;
+  const { boxes, dots, links, datacenterRows, linkRows } = outputs;
   const isBystander = (name: string): boolean => bystanders.includes(name);
   const blames = (text: string): boolean =>
     namedIn(text, bystanders).some((name) => name !== nearEnd || namedIn(text, victims).length === 0);
-  const texts = { ...complaintsOf(outputs), "WAN row": wanRow && isAlarming(wanRow) ? wanRow.text : "" };
+  const texts = { ...complaintsOf(outputs), "link rows": linkRows.map(({ text }) => text).join() };
 
   return [
     ...quoted(texts, blames),
     ...boxes
-      .filter(({ datacenter, isRed, hasWarnings }) => isBystander(datacenter) && (isRed || hasWarnings))
-      .map(({ datacenter, isRed }) => (isRed ? `red box ${datacenter}` : `warning in box ${datacenter}`)),
+      .filter((box) => isAlarming(box) && isBystander(box.datacenter))
+      .map(({ datacenter }) => `box ${datacenter}`),
+    ...dots
+      .filter((dot) => isBystander(dot.datacenter) && (isAlarming(dot) || isAlarming({ mark: dot.frame })))
+      .map(({ name }) => `dot ${name}`),
     ...links
       .filter((link) => isAlarming(link) && link.ends.every(isBystander))
       .map(({ ends }) => `link ${ends.join("-")}`),
@@ -36,17 +39,17 @@ function blamingBystanders(outputs: Outputs, { victims, bystanders, nearEnd }: T
 /** Where there is a choice of datacenters, a settled fault has its place in every output. */
 function missingVictim(outputs: Outputs, { victims, bystanders, shows, isOneClient }: Truth): string[] {
   if (shows === undefined || victims.length === 0 || bystanders.length === 0) return [];
-  const { boxes, links, datacenterRows, wanRow } = outputs;
+  const { boxes, links, datacenterRows, linkRows } = outputs;
   const namesVictim = (text: string): boolean => namedIn(text, victims).length > 0;
   const missing = quoted(complaintsOf(outputs), (text) => !namesVictim(text));
   if (isOneClient === true) return missing;
 
   const isInPicture =
-    boxes.some(({ datacenter, isRed, hasWarnings }) => namesVictim(datacenter) && (isRed || hasWarnings)) ||
+    boxes.some((box) => isAlarming(box) && namesVictim(box.datacenter)) ||
     links.some((link) => isAlarming(link) && link.ends.some(namesVictim));
   const isInRows =
     datacenterRows.some((row) => isAlarming(row) && namesVictim(row.datacenter)) ||
-    (wanRow !== undefined && isAlarming(wanRow) && namesVictim(wanRow.text));
+    linkRows.some((row) => isAlarming(row) && namesVictim(row.text));
   return [...missing, ...(isInPicture ? [] : ["picture"]), ...(isInRows ? [] : ["side bar's rows"])];
 }
 

@@ -20,15 +20,18 @@ export interface Outputs {
     readonly notifications: readonly string[];
   };
   readonly page: Shown;
-  readonly boxes: readonly {
-    readonly datacenter: string;
-    readonly isRed: boolean;
-    readonly hasWarnings: boolean;
+  readonly boxes: readonly (Shown & { readonly datacenter: string })[];
+  readonly dots: readonly Dot[];
+  readonly links: readonly {
+    readonly ends: readonly string[];
+    readonly mark: string;
+    readonly isWan: boolean;
   }[];
-  readonly links: readonly { readonly ends: readonly string[]; readonly mark: string }[];
+  readonly footer: string;
   readonly clusterRow: Shown;
-  readonly datacenterRows: readonly { readonly datacenter: string; readonly mark: string }[];
-  readonly wanRow: Shown | undefined;
+  readonly datacenterRows: readonly (Shown & { readonly datacenter: string })[];
+  readonly linkRows: readonly Shown[];
+  readonly memberRows: readonly (Shown & Pick<Dot, "row">)[];
   readonly statusBar: Shown;
 }
 
@@ -53,6 +56,18 @@ interface AssessmentJson {
   readonly unchecked: readonly string[];
 }
 
+/** A member in the picture, with or without its name. */
+interface Dot {
+  /** In the cluster's list, which also has its `state`. */
+  readonly row: number | undefined;
+  readonly state: string;
+  readonly name: string;
+  readonly datacenter: string;
+  readonly mark: string;
+  readonly word: string;
+  readonly frame: string;
+}
+
 interface Shown {
   readonly text: string;
   /** The screen's own name for its icon or tone. */
@@ -60,10 +75,21 @@ interface Shown {
 }
 
 const COLORS = {
-  green: ["well"],
-  grey: ["question", "unsure", "doubt", "silent"],
-  amber: ["degraded", "problem", "trouble", "separated"],
-  red: ["broken", "outage"],
+  green: ["well", "alive"],
+  grey: [
+    "question",
+    "unsure",
+    "doubt",
+    "silent",
+    "known",
+    "note",
+    "unknown",
+    "left",
+    "leaving",
+    "recovering",
+  ],
+  amber: ["degraded", "problem", "trouble", "separated", "suspect", "warned"],
+  red: ["broken", "outage", "failed"],
   merge: ["merge"],
 };
 

@@ -75,7 +75,7 @@ export function severityFailures(outputs: Outputs, truth: Truth): string[] {
   const failures: string[] = [];
 
   const wrong = answers.filter(([, scale, value]) =>
-    isCalm && scale === "bar" ? value !== "green" : !ALLOWED[scale][level].includes(value),
+    isCalm && scale === "bar" ? value !== "grey" : !ALLOWED[scale][level].includes(value),
   );
   if (wrong.length > 0) failures.push(`severity: ${level}, but ${listed(wrong)}`);
 
@@ -87,7 +87,7 @@ export function severityFailures(outputs: Outputs, truth: Truth): string[] {
     failures.push(`truth: ${truth.shows}, but ${level}: "${outputs.page.text}"`);
 
   if (level === "well" && partsOf(outputs).some(isAlarming))
-    failures.push("severity: well, but a row or link is marked");
+    failures.push("severity: well, but a dot, row or link is marked");
   return [...failures, ...redFailures(outputs, truth)];
 }
 
@@ -130,13 +130,13 @@ function answersOf({ check, observe, json, metrics, page, clusterRow, statusBar 
 
 /** Red on one screen is red on all. Beside a merge, a screen with room for one mark may show either. */
 function redFailures(outputs: Outputs, { shows }: Truth): string[] {
-  const { page, clusterRow, statusBar, boxes, links, datacenterRows, wanRow } = outputs;
+  const { page, clusterRow, statusBar, boxes, links, datacenterRows, linkRows } = outputs;
   const screens = Object.entries({
     page: [colorOf(page)],
-    picture: [...links.map(colorOf), ...boxes.flatMap(({ isRed }) => (isRed ? "red" : []))],
+    picture: [...links, ...boxes].map(colorOf),
     "side bar": [colorOf(clusterRow)],
     ...(datacenterRows.length > 0 && {
-      "its rows": [...datacenterRows, ...(wanRow ? [wanRow] : [])].map(colorOf),
+      "its rows": [...datacenterRows, ...linkRows].map(colorOf),
     }),
     "status bar": [colorOf(statusBar)],
   });
@@ -149,8 +149,8 @@ function redFailures(outputs: Outputs, { shows }: Truth): string[] {
     : [`red: ${red.join(", ")}, but not ${others.map(([name]) => name).join(", ")}`];
 }
 
-function partsOf({ links, datacenterRows, wanRow }: Outputs): { mark: string }[] {
-  return [...links, ...datacenterRows, ...(wanRow ? [wanRow] : [])];
+function partsOf({ dots, links, datacenterRows, linkRows }: Outputs): { mark: string }[] {
+  return [...dots, ...links, ...datacenterRows, ...linkRows];
 }
 
 function worst(outcomes: readonly string[]): string {

@@ -101,6 +101,7 @@ function truthOf({ fault, names, victim }: Plan, { datacenter, way }: Reader, is
     bystanders: names.filter((name) => !victims.includes(name)),
     // Without Raft, servers that fail one by one look like the start of a cut.
     nearEnd: fault.wan || (way === "lists" && !isSettled) ? datacenter : undefined,
+    isCut: fault.wan === "cut" && isSettled,
     isOneClient: shows === "failed client",
     shows: isSettled ? shows : undefined,
   };

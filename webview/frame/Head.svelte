@@ -36,6 +36,7 @@
     const { pastMs } = pool;
     const shownMs = playback?.atMs ?? pastMs;
     if (shownMs !== undefined) return t`as of ${dateText(shownMs)} ${clockText(shownMs)}`;
+    if (view?.info.attach === "simulation" && !isStale) return t`simulated time ${clockText(view.atMs)}`;
     return isStale ? t`⚠ last answer ${durationText(ageMs)} ago` : t`updated ${durationText(ageMs)} ago`;
   });
 </script>

@@ -6,12 +6,12 @@ import type { RoundTripSample } from "../../engine/view/vitals.ts";
 import {
   isReadFromMemory,
   memberName,
+  stateOf,
   type MemberId,
   type MemberState,
   type PoolView,
 } from "../../engine/view/view.ts";
 import { t } from "../l10n.ts";
-import { countGroup } from "../overview/groups.ts";
 import { flapsOf, spanAt, swimlanesOf } from "../timeline/swimlanes.ts";
 import { datacenterText, STATE_WORDS } from "../words.ts";
 import type { HealthChart, Series } from "./series.ts";
@@ -114,7 +114,9 @@ function statesChart(datacenter: Datacenter, times: readonly number[]): HealthCh
   const lanes = new Map(swimlanesOf(log, view.atMs).map((lane) => [lane.member, lane]));
   const changed = ids.flatMap((id) => lanes.get(memberName(view, id)) ?? []);
   const unchanged = ids.filter((id) => !lanes.has(memberName(view, id)));
-  const steady = countGroup({ ids: unchanged, states: view.columns.state });
+  const steady = new Map<MemberState, number>();
+  for (const state of unchanged.map((id) => stateOf(view.columns.state[id])))
+    steady.set(state, (steady.get(state) ?? 0) + 1);
 
   const line = (state: MemberState): Series => ({
     label: STATE_WORDS[state],
@@ -122,7 +124,8 @@ function statesChart(datacenter: Datacenter, times: readonly number[]): HealthCh
     values: whileHeard(
       datacenter,
       times,
-      (atMs) => steady[state] + changed.filter((lane) => spanAt(lane, atMs)?.state === state).length,
+      (atMs) =>
+        (steady.get(state) ?? 0) + changed.filter((lane) => spanAt(lane, atMs)?.state === state).length,
     ),
   });
 

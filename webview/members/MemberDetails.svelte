@@ -21,6 +21,7 @@
   /** The most events that are listed. */
   const EVENTS_MAX = 50;
   const member = $derived(memberRow(view, id));
+  const mark = $derived(dashboard.marks?.members.get(dashboard.whole?.rowOf({ view, id }) ?? -1));
   const accusations = $derived(view.accusations.filter(({ accused }) => accused === id));
   const beliefs = $derived(beliefsOf(view, id));
   const tags = $derived(tagRows(view, id));
@@ -49,6 +50,7 @@
       state={member.state}
       suffix={member.stateSinceMs === 0 ? "" : t`for ${durationText(view.atMs - member.stateSinceMs)}`}
     />
+    {#if mark !== undefined && mark.look !== member.state}<StateBadge state={member.state} {mark} />{/if}
     {#if raftText(view, id) !== ""}<span class="chip">{raftText(view, id)}</span>{/if}
   </p>
   {#if accusations.length > 0}

@@ -142,18 +142,20 @@
         >
           {#each columns as { key, isNumber } (key)}
             {#if key === "state"}
+              {@const state = stateOf(view.columns.state[id])}
+              {@const mark = dashboard.marks?.members.get(id)}
               <div role="gridcell">
-                <StateBadge state={stateOf(view.columns.state[id])} suffix={sinceText(id)} />
+                <StateBadge {state} {mark} suffix={(mark?.look ?? state) === state ? sinceText(id) : ""} />
                 {#if isForeign(view, id)}<span
                     class="foreign"
                     title={t`A member of another datacenter or cluster, in this pool`}
                   >
                     {foreignText(view)}
-                  </span>{:else if dashboard.named.has(id)}<span
+                  </span>{:else if mark === undefined && dashboard.named.has(id)}<span
                     class="foreign"
-                    title={t`A finding names this member. See Overview.`}
+                    title={t`A finding names this member`}
                   >
-                    {t`⚠ needs attention`}
+                    {t`⚠ see Overview`}
                   </span>{/if}
               </div>
             {:else if key === "accusers"}

@@ -34,11 +34,11 @@ export interface TableColumn {
 
 export const TABLE_COLUMNS: readonly TableColumn[] = [
   { key: "name", label: t`Name`, minPx: 130, share: 2 },
-  { key: "state", label: t`State`, minPx: 190, share: 1.6 },
-  { key: "address", label: t`Address`, minPx: 150, share: 1.5 },
+  { key: "state", label: t`State`, minPx: 205, share: 1.6 },
+  { key: "address", label: t`Address`, minPx: 170, share: 1.5 },
   { key: "dc", label: t`Datacenter`, minPx: 104, share: 1 },
-  { key: "role", label: t`Role`, minPx: 94, share: 0.8 },
-  { key: "build", label: t`Version`, minPx: 80, share: 0.8 },
+  { key: "role", label: t`Role`, minPx: 110, share: 0.8 },
+  { key: "build", label: t`Version`, minPx: 104, share: 0.8 },
   { key: "inc", label: t`Incarnation`, minPx: 116, share: 0, isNumber: true, isAsked: true },
   { key: "rtt", label: t`RTT`, minPx: 80, share: 0, isNumber: true },
   { key: "accusers", label: t`Suspected By`, minPx: 136, share: 0, isNumber: true },

@@ -12,7 +12,7 @@
   import Problems from "./Problems.svelte";
   import { checkMarks, type CheckAction } from "./checkMarks.ts";
   import { connectionNotes } from "./hints.ts";
-  import { KIND_SIGNS, type LinkKind } from "./links.ts";
+  import { KIND_SIGNS, type Kind } from "./kinds.ts";
 
   let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
@@ -36,6 +36,8 @@
     ]),
   );
 
+  const hasNetworkGap = $derived(report.problems.some(({ check }) => check === "network"));
+
   let opened = $state("");
   const row = $derived(report.rows.find(({ check }) => check === opened));
 
@@ -48,7 +50,7 @@
   }
 </script>
 
-{#snippet mark(key: string, title: string, kind: LinkKind, status: string)}
+{#snippet mark(key: string, title: string, kind: Kind, status: string)}
   <button
     type="button"
     class="check-mark kind-{kind}"
@@ -66,7 +68,10 @@
 <ul class="check-strip" aria-label={t`Checks`}>
   {#each checkMarks(whole, report) as { check, title, kind, status, action } (check)}
     <li>
-      {@render mark(check, title, kind, STATUS_WORDS[status])}
+      <!-- The network is checked only on request, so until then its button stands alone. -->
+      {#if check !== "network" || status !== "unchecked" || hasNetworkGap}
+        {@render mark(check, title, kind, STATUS_WORDS[status])}
+      {/if}
       {#if action !== undefined && isLive && !isAddedAlready(action)}
         {@const [label, params] = actions[action]}
         <Button {label} look="link" needsPool onclick={() => dashboard.send("poolCommand", params)} />

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** The unnamed members of a group as small dots. They are one button, for the member at the pointer or the arrow keys. */
-  import { shownName, stateOf, type MemberId } from "../../engine/view/view.ts";
+  import { shownName, type MemberId } from "../../engine/view/view.ts";
   import { memberMenu } from "../members/memberMenu.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { STATE_WORDS } from "../words.ts";
+  import { ALIVE_MARK } from "./dots.ts";
   import type { Size } from "./layout.ts";
   import { isSelected, selectMember } from "./open.ts";
   import type { Card } from "./picture.ts";
@@ -12,12 +12,12 @@
   let { card, size }: { card: Card; size: Size } = $props();
 
   let pointedAt = $state(0);
-  const { view, crowd, states } = $derived(card);
+  const { view, crowd, marks } = $derived(card);
   const { filter } = $derived(dashboard.filter);
   const grid = $derived(gridFor(crowd.length, size.widthPx, size.heightPx));
   const at = $derived(Math.min(pointedAt, crowd.length - 1));
   const pointed = $derived({ view, id: crowd[at] ?? 0 });
-  const text = $derived(`${shownName(view, pointed.id)}: ${STATE_WORDS[stateOf(states[pointed.id])]}`);
+  const text = $derived(`${shownName(view, pointed.id)}: ${(marks.get(pointed.id) ?? ALIVE_MARK).word}`);
   const selectedAt = $derived(
     dashboard.selection.ids.size === 1 ? crowd.findIndex((id) => isSelected({ view, id })) : -1,
   );

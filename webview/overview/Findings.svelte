@@ -21,12 +21,10 @@
   interface Props {
     whole: WholeCluster;
     findings: readonly LiveProblem[];
-    /** The problem of the report's step. If it is a merge, its buttons are there. */
+    /** The problem of the headline. Its step stands there, and so do its buttons if it is a merge. */
     lead?: Problem | undefined;
-    /** Folds the evidence. */
-    isBrief?: boolean;
   }
-  let { whole, findings, lead, isBrief = false }: Props = $props();
+  let { whole, findings, lead }: Props = $props();
   const { view, own } = $derived(whole);
 
   const FINDINGS_MAX = 5;
@@ -85,12 +83,12 @@
           {#if contact?.through !== undefined}· {t`probably through ${contact.through}`}{/if}
         </span>
       </p>
-      {#if runbookStep !== undefined}
+      {#if runbookStep !== undefined && problem !== lead}
         <p>
           <strong>{t`Current step of the runbook:`}</strong>
           <Sentence text={runbookStep} />
         </p>
-      {:else if finding.firstStep !== ""}
+      {:else if finding.firstStep !== "" && problem !== lead}
         <p>
           <strong>{t`First step:`}</strong>
           <Sentence text={finding.firstStep} />
@@ -102,7 +100,7 @@
         </p>{/if}
       {#if problem !== lead || !isMerge(finding)}<FindingButtons {finding} {whole} />{/if}
       {#if evidence.length > 0}
-        <details class="quiet" open={isAboutHealth(finding) && !isBrief}>
+        <details class="quiet" open={isAboutHealth(finding)}>
           <summary>{t`Evidence`}</summary>
           <ul>
             {#each evidence as line, at (at)}<li><Sentence text={line} /></li>{/each}

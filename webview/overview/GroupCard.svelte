@@ -1,54 +1,78 @@
 <script lang="ts">
   /** One datacenter or side with its members. They are one tab stop, and the arrow keys go through them. */
   import { memberName, stateOf } from "../../engine/view/view.ts";
-  import { t, textOf } from "../l10n.ts";
+  import { t } from "../l10n.ts";
   import { memberMenu } from "../members/memberMenu.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { STATE_WORDS } from "../words.ts";
   import Crowd from "./Crowd.svelte";
-  import { dotText, isTroubled, stateText } from "./dots.ts";
+  import { dotText } from "./dots.ts";
   import Glyph from "./Glyph.svelte";
-  import { seatingOf, type Room } from "./layout.ts";
-  import { KIND_SIGNS, TONE_KINDS } from "./links.ts";
+  import { KIND_SIGNS, TONE_KINDS } from "./kinds.ts";
+  import type { Size } from "./layout.ts";
   import { isSelected, selectMember } from "./open.ts";
   import { countsText, type Card } from "./picture.ts";
 
-  let { card, room, nowMs }: { card: Card; room: Room; nowMs: number } = $props();
+  let { card, crowdSize, nowMs }: { card: Card; crowdSize: Size; nowMs: number } = $props();
 
   const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
   const { selection } = dashboard;
   const { filter } = $derived(dashboard.filter);
-  const { names, columns, isTall, isCrowdBeside, crowdSize } = $derived(seatingOf(card, room));
   const counts = $derived(countsText(card));
+  const kind = $derived(TONE_KINDS[card.tone]);
+  const isQuiet = $derived(kind === "well" || kind === "known");
+
+  let element: HTMLElement;
 
   function onkeydown(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
     const step = STEPS[event.key];
     if (step === undefined) return;
     event.preventDefault();
-    const { previousElementSibling: before, nextElementSibling: after } = event.currentTarget;
-    const next = step > 0 ? after : before;
-    if (next instanceof HTMLElement) next.focus();
+
+    const dots = [...element.querySelectorAll<HTMLElement>(".dot")];
+    dots[dots.indexOf(event.currentTarget) + step]?.focus();
   }
 </script>
+
+{#snippet members(role: "servers" | "clients")}
+  {@const dots = card.dots.filter(({ isServer }) => isServer === (role === "servers"))}
+  {#if dots.length > 0}
+    <div class="dots {role}">
+      {#each dots as dot (dot.key)}
+        {@const { view, id, name, look, word, isServer, wan, leader } = dot}
+        {@const text = `${name}: ${dotText(dot, nowMs)}`}
+        <button
+          type="button"
+          class={["dot", `is-${look}`, { "is-hidden": !filter.matches(view, id) }]}
+          tabindex={dot === card.dots[0] ? 0 : -1}
+          title={text}
+          data-dot={dot.key}
+          aria-expanded={isSelected(dot)}
+          data-vscode-context={memberMenu(dot)}
+          onclick={() => selectMember(dot)}
+          {onkeydown}
+        >
+          <Glyph {look} {isServer} {wan} {leader} />
+          <span class="unseen">{text}</span>
+          <span class="dot-name" aria-hidden="true">{name}</span>
+          {#if !["alive", "known", "unknown"].includes(look)}
+            <span class="dot-note state-{look}" aria-hidden="true">{word}</span>
+          {/if}
+        </button>
+      {/each}
+    </div>
+  {/if}
+{/snippet}
 
 <div
   class={[
     "group",
-    `is-${card.tone}`,
-    `names-${names}`,
-    {
-      "is-old": card.isStale,
-      "is-unplaced": card.by === "unplaced",
-      "is-tall": isTall,
-      "is-crowded": card.crowd.length > 0,
-      "is-crowd-beside": isCrowdBeside,
-    },
+    `kind-${kind}`,
+    { "is-quiet": isQuiet, "is-unsure": card.isStale || card.by === "unplaced" },
   ]}
   role="group"
   aria-label={card.title}
-  data-anchor={`group-${card.key}`}
-  style:--columns={columns}
-  style:--glyph={`${room.glyphPx}px`}
+  bind:this={element}
 >
   <div class="group-head">
     <button
@@ -60,49 +84,14 @@
     >
       {card.title}
     </button>
+    <span class="group-sign" aria-hidden="true">{isQuiet ? "" : KIND_SIGNS[kind]}</span>
     <span class="quiet group-counts">
-      {#if isTall}
-        {#each counts.split(/(?<= · )/) as part, at (at)}<span>{part}</span>{/each}
-      {:else}{counts}{/if}
+      {#each counts.split(/(?<= · |, )/) as part, at (at)}<span>{part}</span>{/each}
     </span>
   </div>
-  {#if card.flag !== undefined}
-    {@const kind = TONE_KINDS[card.flag.tone]}
-    <p class="group-flag kind-{kind}">
-      <span aria-hidden="true">{KIND_SIGNS[kind]}</span>
-      {textOf(card.flag.label)}
-    </p>
-  {/if}
-  {#if card.dots.length > 0}
-    <div class="dots">
-      {#each card.dots as dot, index (dot.key)}
-        {@const { view, id, name, state, warning } = dot}
-        {@const text = `${name}: ${dotText(dot, nowMs)}`}
-        {@const isWarned = state === "alive" && warning !== ""}
-        <button
-          type="button"
-          class={["dot", { "is-warned": isWarned, "is-hidden": !filter.matches(view, id) }]}
-          tabindex={index === 0 ? 0 : -1}
-          title={text}
-          data-dot={dot.key}
-          aria-expanded={isSelected(dot)}
-          data-vscode-context={memberMenu(dot)}
-          onclick={() => selectMember(dot)}
-          {onkeydown}
-        >
-          <Glyph {state} isServer={dot.isServer} leader={dot.leader} />
-          <span class="unseen">{text}</span>
-          {#if names !== "none"}
-            <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>
-            <span class="dot-note state-{isWarned ? 'suspect' : state}" aria-hidden="true">
-              {state === "alive" ? warning : stateText(dot, nowMs)}
-            </span>
-          {/if}
-        </button>
-      {/each}
-    </div>
-  {/if}
+  {@render members("servers")}
   {#if card.crowd.length > 0}<Crowd {card} size={crowdSize} />{/if}
+  {@render members("clients")}
   {#if card.observers.length > 0}
     <p class="observers">
       {#each card.observers as id (id)}

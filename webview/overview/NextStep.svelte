@@ -9,7 +9,6 @@
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import AcceptButton from "./AcceptButton.svelte";
-  import { kindOf } from "./checkMarks.ts";
   import { runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
@@ -28,20 +27,20 @@
   }
 </script>
 
-<section class="next-step kind-{kindOf(report)}" aria-label={t`What to do`}>
+<section class="next-step" aria-label={t`What to do`}>
   {#if runbookStep !== undefined}
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
     {#each step as { text, commands = [], caution, needsSource, opensPortsFor }, at (at)}
       {#if opensPortsFor !== undefined && worst !== undefined}
-        <p class="step-offer"><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
+        <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
       {:else if needsSource && lead !== undefined && dashboard.pool.isLive}
         <p>
           <Sentence {text} />
           <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
         </p>
       {:else}
-        <p class:is-first={at === 0 || caution === "urgent"}><Sentence {text} /></p>
+        <p class:is-urgent={caution === "urgent"}><Sentence {text} /></p>
         {#each commands.map((command) => textOf(command)) as line, index (index)}
           <p class="step-command">
             <code>{line}</code>

@@ -1,8 +1,6 @@
 <script lang="ts">
-  /** The lines below the step: the other errors, the leftovers, and what is accepted. */
-  import { conditionText } from "../../engine/view/background.ts";
+  /** The lines below the step: the other errors. If the headline is about what may be over, any other trouble gets a line too. */
   import type { Report } from "../../engine/view/report/report.ts";
-  import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -13,16 +11,20 @@
 
   const OTHERS_MAX = 7;
 
-  const { problems, accepted, backgroundLines } = $derived(report);
-  const leftovers = $derived(problems.find(({ subkind }) => subkind === "leftovers"));
-  const errors = $derived(
-    problems.slice(1).filter(({ status, subkind }) => status === "error" && subkind !== "leftovers"),
+  const mayBeOver = $derived(dashboard.lead?.state === "recovering" || dashboard.lead?.state === "unread");
+  const others = $derived(
+    report.problems
+      .slice(1)
+      .filter(
+        ({ status, subkind, tone }) =>
+          subkind !== "leftovers" && (status === "error" || (mayBeOver && tone === "trouble")),
+      ),
   );
 </script>
 
-{#if errors.length > 0 || leftovers !== undefined || accepted.length > 0}
-  <div class="other-lines">
-    {#each errors.slice(0, OTHERS_MAX) as problem, at (at)}
+{#if others.length > 0}
+  <div class="other-lines also">
+    {#each others.slice(0, OTHERS_MAX) as problem, at (at)}
       <p>
         <strong>{t`Also:`}</strong>
         <Sentence text={problem.label} />
@@ -30,30 +32,5 @@
         <AcceptButton {problem} />
       </p>
     {/each}
-    {#if leftovers !== undefined}
-      <p class="quiet">
-        <Sentence text={backgroundLines.leftovers} />
-        {#if dashboard.pool.isLive}<Button
-            label={t`Clean Up…`}
-            look="link"
-            needsPool
-            onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
-          />{/if}
-        <AcceptButton problem={leftovers} />
-      </p>
-    {/if}
-    {#if accepted.length > 0}
-      <p class="quiet">
-        <Sentence text={backgroundLines.accepted} />
-        {#each accepted.map(({ condition }) => conditionText(condition)) as text (text)}
-          <Button
-            label={t`Stop Accepting ${text}`}
-            look="link"
-            needsPool
-            onclick={() => dashboard.send("accept", { conditions: [text], isAccepted: false })}
-          />
-        {/each}
-      </p>
-    {/if}
   </div>
 {/if}

@@ -4,7 +4,7 @@
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { dotText, isTroubled } from "./dots.ts";
+  import { dotText } from "./dots.ts";
   import LinkLabel from "./LinkLabel.svelte";
   import { endsText, type Link } from "./links.ts";
   import { selectMember } from "./open.ts";
@@ -22,7 +22,7 @@
       </th>
       <td>{countsText(card)}</td>
       <td>
-        {#each card.dots.filter((dot) => dot.isServer || isTroubled(dot)) as dot (dot.key)}
+        {#each card.dots.filter((dot) => dot.isServer || dot.look !== "alive") as dot (dot.key)}
           <p>
             <Button label={dot.name} look="link" onclick={() => selectMember(dot)} />:
             {dotText(dot, nowMs)}

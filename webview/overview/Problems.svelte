@@ -7,7 +7,7 @@
   import Findings from "./Findings.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
 
-  let { problems, isBrief = false }: { problems: readonly Problem[]; isBrief?: boolean } = $props();
+  let { problems }: { problems: readonly Problem[] } = $props();
 
   const { whole, report } = $derived(dashboard);
   const findings = $derived(liveAmong(problems));
@@ -16,4 +16,4 @@
 {#each problems.filter(({ live }) => live === undefined) as problem, at (at)}
   <p><Sentence text={problem.sentence} /> <OpenPortsButton {problem} /></p>
 {/each}
-{#if whole && findings.length > 0}<Findings {findings} {whole} {isBrief} lead={report.problems[0]} />{/if}
+{#if whole && findings.length > 0}<Findings {findings} {whole} lead={report.problems[0]} />{/if}

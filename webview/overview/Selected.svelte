@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The details of the member, box or link that is selected in the picture. */
   import type { Snippet } from "svelte";
-  import { liveAmong, rowsNamedBy } from "../../engine/view/report/places.ts";
+  import { rowsNamedBy } from "../../engine/view/report/places.ts";
   import { stateAt } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
@@ -10,12 +10,12 @@
   import ForceLeave from "../remediation/ForceLeave.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { cardDetails, linkDetails, type PartDetails } from "./details.ts";
+  import Evidence from "./Evidence.svelte";
   import { canPing } from "./findingActions.ts";
   import type { Group } from "./groups.ts";
-  import { endsText, KIND_SIGNS, type Link } from "./links.ts";
+  import { endsText, type Link } from "./links.ts";
   import { openGroup } from "./open.ts";
   import type { Picture } from "./picture.ts";
-  import Problems from "./Problems.svelte";
   import RulesButton from "./RulesButton.svelte";
 
   let { picture, onrules }: { picture: Picture; onrules: (link: Link) => void } = $props();
@@ -43,23 +43,22 @@
   });
 </script>
 
-{#snippet part(
-  { kind, state, since, facts, accounts, problems }: PartDetails,
-  { view }: Group,
-  action: Snippet,
-)}
-  <p class="part-state kind-{kind}"><span aria-hidden="true">{KIND_SIGNS[kind]}</span> {state}</p>
-  <p class="quiet">{since}</p>
-  {#each facts as fact (fact)}<p>{fact}</p>{/each}
+{#snippet part({ facts, accounts, problems }: PartDetails, { view }: Group, action: Snippet)}
+  <dl class="part-facts">
+    {#each facts.filter(([, value]) => value !== "") as [name, value] (name)}
+      <dt>{name}</dt>
+      <dd>{value}</dd>
+    {/each}
+  </dl>
   {#if accounts.length > 0}
     <h3>{t`As seen by`}</h3>
     <ul>
       {#each accounts as account, at (at)}<li>{account}</li>{/each}
     </ul>
   {/if}
-  <Problems {problems} isBrief />
+  <Evidence {problems} />
   <div class="offers-row">
-    {#if canPing(view) && liveAmong(problems).length === 0}
+    {#if canPing(view)}
       <Button
         label={t`Check Pool Health…`}
         look="tool"
@@ -89,7 +88,7 @@
         <p>{t`Force-leave a member only if it is gone for good.`}</p>
         <p class="offers-row"><ForceLeave view={place.view} members={[place.id]} /></p>
       {:else}
-        <Problems problems={report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))} />
+        <Evidence problems={report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))} />
       {/if}
     </MemberDetails>
   {/if}

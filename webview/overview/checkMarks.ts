@@ -13,20 +13,20 @@ import { isTest } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { listed, t, textOf } from "../l10n.ts";
 import { canPing } from "./findingActions.ts";
-import { TONE_KINDS, type LinkKind } from "./links.ts";
+import { TONE_KINDS, type Kind } from "./kinds.ts";
 
 export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
 
 interface CheckMark extends Pick<CheckRow, "check" | "status"> {
   readonly title: string;
-  readonly kind: LinkKind;
+  readonly kind: Kind;
   readonly action: CheckAction | undefined;
 }
 
 const STATUS_KINDS = { error: "broken", warning: "degraded", unchecked: "question", ok: "well" } as const;
 
 /** The colour and the sign of a headline or a check. */
-export function kindOf({ problems, status }: Report | CheckRow): LinkKind {
+export function kindOf({ problems, status }: Report | CheckRow): Kind {
   return problems.length === 0 ? STATUS_KINDS[status] : TONE_KINDS[toneOf(problems)];
 }
 

@@ -1,36 +1,50 @@
-/** What the details of a box or a link say: its state, since when, and who says so. Pure. */
+/** The facts in the details of a box or a link. The verdict and the step stand above the picture. Pure. */
+import { datacenterTexts } from "../../engine/view/datacenters.ts";
 import { listed, momentText } from "../../engine/view/formatting.ts";
 import type { Problem } from "../../engine/view/report/report.ts";
 import { shownName, stateOf, tagRecord, type Reporter } from "../../engine/view/view.ts";
-import { t, textOf } from "../l10n.ts";
+import { t } from "../l10n.ts";
 import type { Group } from "./groups.ts";
-import { TONE_KINDS, type Link, type LinkKind } from "./links.ts";
+import type { Link } from "./links.ts";
 import { countsText, type Card } from "./picture.ts";
+import { roundTripText } from "./roundTrips.ts";
+
+type Fact = readonly [name: string, value: string];
 
 export interface PartDetails {
-  readonly kind: LinkKind;
-  readonly state: string;
-  readonly since: string;
-  readonly facts: readonly string[];
+  /** Those without a value aren't shown. */
+  readonly facts: readonly Fact[];
   /** What the asked members say. */
   readonly accounts: readonly string[];
   readonly problems: readonly Problem[];
 }
 
 export function cardDetails(card: Card): PartDetails {
-  const { problems, view, tone } = card;
-  const well = view.info.poolType === "wan" ? t`No problem seen among its servers` : t`No problem seen`;
+  const { problems, view, isStale } = card;
+  const { leader, spare } = datacenterTexts(card);
+  const raft = isStale ? [] : [leader, spare].filter((text) => text !== "");
   return {
-    kind: TONE_KINDS[tone],
-    state: textOf(problems[0]?.label ?? well),
-    since: sinceText(problems, [card]),
-    facts: [countsText(card)],
+    facts: [
+      [t`Members`, countsText(card)],
+      [t`Raft`, raft.join(" · ")],
+      [t`Last change`, lastChangeIn(card)],
+    ],
     accounts: accountsOf(card, view.reporters),
     problems,
   };
 }
 
-export function linkDetails({ from, to, kind, label, detail, problems = [] }: Link): PartDetails {
+const PROOFS = { pings: t`pings`, requests: t`requests`, gossip: t`gossip` };
+
+export function linkDetails({
+  from,
+  to,
+  kind,
+  label,
+  roundTripMs,
+  proofs = [],
+  problems = [],
+}: Link): PartDetails {
   const saidBy = (end: Group, other: Group): string[] => {
     const asked = end.view.reporters.filter(({ member = -1 }) => end.ids.includes(member));
     const accounts = accountsOf(other, asked);
@@ -38,25 +52,21 @@ export function linkDetails({ from, to, kind, label, detail, problems = [] }: Li
   };
   const isFederated = to.view.info.poolType === "wan" && !problems.some(({ check }) => check === "merges");
   return {
-    kind,
-    state: textOf(problems[0]?.label ?? (detail === "" ? label : `${label} · ${detail}`)),
-    since: sinceText(problems, [from, to]),
-    facts: isFederated && from.datacenter !== to.datacenter ? portsBetween(from, to) : [],
+    facts: [
+      [t`State`, label],
+      [t`Seen to pass`, proofs.map((proof) => PROOFS[proof]).join(", ")],
+      [t`Round trip`, roundTripMs === undefined ? "" : t`about ${roundTripText(roundTripMs)}`],
+      [t`A check needs`, isFederated && kind === "question" ? t`an answered ping between their servers` : ""],
+      ...(isFederated && from.datacenter !== to.datacenter ? portsBetween(from, to) : []),
+    ],
     accounts: [...saidBy(from, to), ...saidBy(to, from)],
     problems,
   };
 }
 
-function sinceText([worst]: readonly Problem[], groups: readonly Group[]): string {
-  const nowMs = groups[0]?.view.atMs ?? 0;
-  if (worst?.live !== undefined) return t`Seen since ${momentText(worst.live.finding.sinceMs, nowMs)}.`;
-
-  const changedMs = groups
-    .flatMap(({ view, ids }) => ids.map((id) => view.columns.stateSinceMs[id] ?? 0))
-    .reduce((a, b) => Math.max(a, b), 0);
-  return changedMs === 0
-    ? t`No change seen since observing began.`
-    : t`A member last changed at ${momentText(changedMs, nowMs)}.`;
+function lastChangeIn({ view, ids }: Group): string {
+  const changedMs = ids.reduce((latest, id) => Math.max(latest, view.columns.stateSinceMs[id] ?? 0), 0);
+  return changedMs === 0 ? t`none seen` : momentText(changedMs, view.atMs);
 }
 
 /** One sentence for all reporters that agree. */
@@ -79,14 +89,14 @@ function accountsOf({ view, ids, title }: Group, reporters: readonly Reporter[])
 }
 
 /** The ports that the servers advertise, which may not be the defaults. */
-function portsBetween(from: Group, { view, servers }: Group): string[] {
+function portsBetween(from: Group, { view, servers }: Group): Fact[] {
   const ids = [...from.servers, ...servers];
   const known = (ports: readonly number[]): string =>
     [...new Set(ports.filter((port) => port > 0))].join(", ");
   const gossip = known(ids.map((id) => view.columns.port[id] ?? 0));
   const rpc = known(ids.map((id) => Number(tagRecord(view, id)["port"])));
-  if (gossip === "" || rpc === "") return [];
   return [
-    t`A direct link needs these ports open between all servers, both ways: ${gossip} (TCP and UDP) and ${rpc} (TCP).`,
+    [t`Gossip port`, gossip],
+    [t`RPC port`, rpc],
   ];
 }

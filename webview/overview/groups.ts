@@ -1,16 +1,10 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
 import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
+import { shareOf, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { isObserver } from "../../engine/view/role.ts";
 import { sidesIn, type ShownSide } from "../../engine/view/sides.ts";
-import {
-  MEMBER_STATES,
-  stateCode,
-  stateOf,
-  type MemberId,
-  type PoolView,
-  type StateCounts,
-} from "../../engine/view/view.ts";
+import { stateCode, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import type { ClusterPool } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { datacenterText } from "../words.ts";
@@ -33,19 +27,22 @@ export interface Group extends Pick<ShownSide, "isUnnamed"> {
 
 type Side = Pick<Group, "by" | "title" | "ids" | "isUnnamed"> & Partial<Pick<Group, "states">>;
 
-const ALIVE = stateCode("alive");
 const LEFT = stateCode("left");
 const REAPED = stateCode("reaped");
 
-/** The pool's own datacenter first, then the others by name. */
-export function groupsOf({ view, meant }: ClusterPool): Group[] {
+/**
+ * The pool's own datacenter first, then the others by name. A datacenter has several groups only if the report speaks of a
+ * split or a merge. Without a report, it has all that its lists suggest.
+ */
+export function groupsOf({ view, meant }: ClusterPool, report?: Report): Group[] {
   const answered = meant.map(({ finding }) => finding);
   const { datacenters, observers } = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
-    const sides: readonly Side[] = withUnplaced(ids, sidesIn(view, datacenter, answered)) ?? [
-      { by: "datacenter", title: name, ids },
-    ];
+    const reported = sidesIn(view, datacenter, answered).filter(
+      (side) => report === undefined || isReported(side, view, report),
+    );
+    const sides: readonly Side[] = withUnplaced(ids, reported) ?? [{ by: "datacenter", title: name, ids }];
     return sides.map((side, index) => ({
       key: index === 0 ? datacenter : `${datacenter}\n${index}`,
       datacenter,
@@ -56,6 +53,17 @@ export function groupsOf({ view, meant }: ClusterPool): Group[] {
       ...side,
     }));
   });
+}
+
+function isReported({ by }: ShownSide, view: PoolView, report: Report): boolean {
+  if (by === "split") return splitsIn(report, view).length > 0;
+  return [...report.problems, ...report.notes].some(({ check }) => check === "merges");
+}
+
+export function splitsIn(report: Report, view: PoolView): Problem[] {
+  return shareOf(report, view).problems.filter(({ kind, finding }) =>
+    ["split", "notJoined"].includes(finding?.kind ?? kind),
+  );
 }
 
 function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; observers: MemberId[] } {
@@ -96,10 +104,4 @@ function withUnplaced(ids: readonly MemberId[], sides: readonly Side[]): Side[] 
 /** Whether all its members have left, so that it is no longer part of the pool. */
 export function hasLeft({ ids, states }: Group): boolean {
   return ids.every((id) => states[id] === LEFT);
-}
-
-export function countGroup({ ids, states }: Pick<Group, "ids" | "states">): StateCounts {
-  const notAlive = ids.filter((id) => states[id] !== ALIVE).map((id) => stateOf(states[id]));
-  const counts = MEMBER_STATES.map((state) => [state, notAlive.filter((each) => each === state).length]);
-  return { ...(Object.fromEntries(counts) as StateCounts), alive: ids.length - notAlive.length };
 }

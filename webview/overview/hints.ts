@@ -6,7 +6,7 @@ import { t } from "../l10n.ts";
 import { groupsOf, hasLeft } from "./groups.ts";
 
 export function pageHints(whole: WholeCluster, mayOpenPorts = false): Hints {
-  const [toSettle = t`Open a grey check to see what is missing.`] = connectionNotes(whole);
+  const [toSettle = t`Open a check to see what is missing.`] = connectionNotes(whole);
   return {
     leader: t`this needs an answer from a server, on its RPC port or through an agent's API`,
     wan: t`this needs a server's WAN port, or its API`,

@@ -1,5 +1,5 @@
 /** The picture's links and suspicions as SVG paths between the laid-out boxes. */
-import type { Link } from "./links.ts";
+import { linksByPair, pairKey, type Link } from "./links.ts";
 import type { Picture } from "./picture.ts";
 
 export interface Box {
@@ -9,64 +9,69 @@ export interface Box {
   readonly bottom: number;
 }
 
-/** The way of a link: out of the box `near`, along a lane of the aisle, and through its label into the box `far`. */
-interface Route {
-  readonly link: Link;
-  readonly near: string;
-  readonly far: string;
-  /** Links of one kind leave a box at the same point and share a lane, so that many look like one with branches. */
-  readonly start: string;
-  /** From the middle of the aisle. */
-  readonly lanePx: number;
+type Point = readonly [x: number, y: number];
+
+/** The straight line between two boxes. */
+interface Line {
+  readonly key: string;
+  readonly links: readonly Link[];
+  readonly path: string;
+  readonly labelAt: Point;
 }
 
-const LANES_PX = [10, -10, 16, -16];
-const CORNER_PX = 10;
+/** `boxes` are those of the picture's cards, in their order. */
+export function linesOf({ cards, links: all }: Picture, boxes: readonly Box[]): Line[] {
+  const pairs = linksByPair(all);
+  return cards.flatMap((card, at) =>
+    cards.slice(0, at).flatMap((earlier, earlierAt) => {
+      const key = pairKey(earlier, card);
+      const links = pairs.get(key);
+      const from = boxes[earlierAt];
+      const to = boxes[at];
+      if (links === undefined || from === undefined || to === undefined) return [];
 
-/** Healthy links keep the middle lane. They come first, so that the others are drawn over them. */
-export function routesOf({ cards, links }: Picture): Route[] {
-  const routes = links.map((link) => {
-    const [near, far] = link.to.key === cards[0]?.key ? [link.to, link.from] : [link.from, link.to];
-    return { link, near: near.key, far: far.key, start: `${link.kind}-${near.key}`, lanePx: 0 };
-  });
+      const [[x1, y1], [x2, y2]] = endsBetween(from, to, cards.length === 3);
+      // The diagonals of four boxes cross in the middle, so their labels stand above and below it.
+      const isDiagonal = cards.length === 4 && at + earlierAt === 3;
+      const share = isDiagonal ? 0.2 + 0.6 * earlierAt : 0.5;
+      return {
+        key,
+        links,
+        path: `M${x1} ${y1}L${x2} ${y2}`,
+        labelAt: [x1 + share * (x2 - x1), y1 + share * (y2 - y1)] as const,
+      };
+    }),
+  );
+}
 
-  const troubled = routes.filter(({ link }) => link.kind !== "well");
-  const starts = [...new Set(troubled.map(({ start }) => start))];
+/** A line ends this far from the corner of a box, which is rounded. */
+const CORNER_PX = 12;
+
+/** `to` stands to the right of `from`, or in the row below. */
+function endsBetween(from: Box, to: Box, isTriangle: boolean): readonly [Point, Point] {
+  const [fromX, y] = centerOf(from);
+  const [toX] = centerOf(to);
+  if (to.top < from.bottom)
+    return [
+      [from.right, y],
+      [to.left, y],
+    ];
+
+  const towards = (x: number, { left, right }: Box): number =>
+    Math.min(right - CORNER_PX, Math.max(left + CORNER_PX, x));
+  if (isTriangle)
+    return [
+      [towards((2 * fromX + toX) / 3, from), from.bottom],
+      [toX, to.top],
+    ];
   return [
-    ...routes.filter(({ link }) => link.kind === "well"),
-    ...troubled.map((route) => ({
-      ...route,
-      lanePx: LANES_PX[starts.indexOf(route.start) % LANES_PX.length] ?? 0,
-    })),
+    [towards(toX, from), from.bottom],
+    [towards(fromX, to), to.top],
   ];
 }
 
-export function startsAt(box: string, routes: readonly Route[]): Set<string> {
-  return new Set(routes.filter(({ near }) => near === box).map(({ start }) => start));
-}
-
-function centerOf({ left, top, right, bottom }: Box): readonly [number, number] {
+function centerOf({ left, top, right, bottom }: Box): Point {
   return [(left + right) / 2, (top + bottom) / 2];
-}
-
-/** "" until all its boxes have been measured. */
-export function routePath(route: Route, boxes: ReadonlyMap<string | undefined, Box>): string {
-  const anchors = [`group-${route.near}`, route.start, "lanes", route.link.key, `group-${route.far}`];
-  const [near, start, lanes, label, far] = anchors.map((anchor) => boxes.get(anchor));
-  if (!near || !start || !lanes || !label || !far) return "";
-
-  const x = centerOf(lanes)[0] + route.lanePx;
-  const edgeOf = ({ left, right }: Box): number => (left < x ? right : left);
-  const x1 = edgeOf(near);
-  const [, y1] = centerOf(start);
-  const x2 = edgeOf(far);
-  const [, y2] = centerOf(label);
-
-  const radius = Math.min(CORNER_PX, Math.abs(y2 - y1) / 2);
-  const towards = (from: number, to: number): number => from + radius * Math.sign(to - from);
-  const intoLane = `H${towards(x, x1)}Q${x} ${y1} ${x} ${towards(y1, y2)}`;
-  const outOfLane = `V${towards(y2, y1)}Q${x} ${y2} ${towards(x, x2)} ${y2}`;
-  return `M${x1} ${y1}${intoLane}${outOfLane}H${x2}`;
 }
 
 const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.5 };

@@ -1,53 +1,25 @@
-/** The links between the groups of one pool, and how each is doing. */
-import { ownDatacenter } from "../../engine/view/datacenters.ts";
+/** The links between the groups of one pool, as the report sees them. */
 import { clockText } from "../../engine/view/formatting.ts";
 import { hasTwoSides } from "../../engine/view/findingKinds.ts";
 import { mergeLabel } from "../../engine/view/poolStatus.ts";
 import { edgeOfFinding, mergeStart, offersRules } from "../../engine/view/remediation.ts";
-import { isOnLink, placesOf, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
-import {
-  hasProblem,
-  mergesIn,
-  shareOf,
-  type Problem,
-  type Report,
-  type Tone,
-} from "../../engine/view/report/report.ts";
-import { stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
+import { linkMark, type LinkMark } from "../../engine/view/report/linkMarks.ts";
+import { placesOf } from "../../engine/view/report/places.ts";
+import { mergesIn, toneOf, type Problem, type Report } from "../../engine/view/report/report.ts";
+import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import type { RulesSubject } from "../protocol.ts";
-import { hasLeft, type Group } from "./groups.ts";
+import { hasLeft, splitsIn, type Group } from "./groups.ts";
+import { TONE_KINDS, type Kind } from "./kinds.ts";
 import { roundTripText } from "./roundTrips.ts";
-
-/** `question`: the groups may be meant to be one pool. `separated`: a merge whose sides no longer gossip. */
-export type LinkKind = "well" | "degraded" | "broken" | "merge" | "question" | "separated";
-
-export const TONE_KINDS: Readonly<Record<Tone, LinkKind>> = {
-  merge: "merge",
-  outage: "broken",
-  silent: "question",
-  trouble: "degraded",
-  doubt: "question",
-  well: "well",
-};
-
-/** A sign for each kind, for readers who can't tell the colours apart. */
-export const KIND_SIGNS: Readonly<Record<LinkKind, string>> = {
-  well: "✓",
-  degraded: "!",
-  broken: "✕",
-  merge: "⇄",
-  question: "?",
-  separated: "∥",
-};
 
 export interface Link {
   /** The same from both ends, because the pools of both sides of a merge show the same link. */
   readonly key: string;
   readonly from: Group;
   readonly to: Group;
-  readonly kind: LinkKind;
+  readonly kind: Kind;
   /** A word or two on the line. */
   readonly label: string;
   /** Below the label; "" if there is nothing to add. */
@@ -55,48 +27,52 @@ export interface Link {
   /** The finding that the link shows. */
   readonly finding?: FindingRow | undefined;
   readonly problems?: readonly Problem[];
+  readonly proofs?: LinkMark["proofs"];
+  /** Only a good link has one. */
+  readonly roundTripMs?: number | undefined;
 }
 
 type Described = Omit<Link, "key">;
 
 /**
- * Each datacenter is linked to the first, from which the pool is seen, and each side to the first side of its
- * datacenter. Two other datacenters are linked only while the report has a problem between them.
+ * Every two datacenters have a link, but those that came into a LAN pool are linked only to its own. A side is linked
+ * to the first side of its datacenter.
  */
-export function linksOf(
-  view: PoolView,
-  groups: readonly Group[],
-  whole: WholeCluster,
-  report: Report,
-): Link[] {
-  // A WAN pool is seen from its first running member, which may not be in this page's datacenter.
-  const own = view.info.poolType === "wan" ? ownDatacenter(whole.own) : undefined;
-  const home = groups.find(({ key }) => key === own) ?? groups[0];
-  if (home === undefined) return [];
+export function linksOf(view: PoolView, groups: readonly Group[], report: Report): Link[] {
+  const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));
+  const datacenters = linked.filter(({ key, datacenter }) => key === datacenter);
 
-  const links = groups.flatMap((to) => {
-    if (to === home || to.by === "unplaced" || hasLeft(to)) return [];
-    const from = groups.find(({ key }) => key === to.datacenter) ?? to;
-    if (from !== to) return to.by === "split" ? splitLink(from, to, report) : sidesLink(from, to, report);
-    return view.info.poolType === "wan" ? wanLink(home, to, whole, report) : lanLink(home, to, report);
+  const links = linked.flatMap((to) => {
+    const first = groups.find(({ key }) => key === to.datacenter) ?? to;
+    if (first !== to) return to.by === "split" ? splitLink(first, to, report) : sidesLink(first, to, report);
+
+    const earlier = datacenters.slice(0, datacenters.indexOf(to));
+    if (view.info.poolType === "wan") return earlier.map((from) => wanLink(from, to, report));
+    return (view.edges.length > 0 ? earlier.slice(0, 1) : earlier).map((from) => lanLink(from, to, report));
   });
+  return links.map((link) => ({ ...link, key: `${view.info.poolType}\t${pairKey(link.from, link.to)}` }));
+}
 
-  if (view.info.poolType === "wan")
-    for (const { subject } of report.problems) {
-      if (subject.kind !== "link" || subject.between.includes(home.key)) continue;
-      const [from, to] = subject.between.map((name) => groups.find(({ key }) => key === name));
-      if (from && to) links.push(wanLink(from, to, whole, report));
-    }
+export function pairKey({ key: one }: Group, { key: other }: Group): string {
+  return one < other ? `${one}\t${other}` : `${other}\t${one}`;
+}
 
-  const keyOf = ({ from, to }: Described): string =>
-    [view.info.poolType, ...[from.key, to.key].sort()].join("\t");
-  const isStale = hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
-  const unknown = { kind: "question", label: t`unknown`, detail: t`no current data` } as const;
-  return links.map((link) => ({
-    ...link,
-    key: keyOf(link),
-    ...(isStale && link.kind === "well" ? unknown : {}),
-  }));
+/** Two datacenters have two links if their LAN pools have merged. The one with a problem comes first. */
+export function linksByPair(links: readonly Link[]): Map<string, Link[]> {
+  const pairs = new Map<string, Link[]>();
+  for (const link of links) {
+    const key = pairKey(link.from, link.to);
+    const others = pairs.get(key) ?? [];
+    pairs.set(key, others[0]?.problems?.length ? [...others, link] : [link, ...others]);
+  }
+  return pairs;
+}
+
+/** `fra ↔ ams: good, 8 ms` */
+export function linkText(link: Link): string {
+  const { label, detail, roundTripMs } = link;
+  const more = roundTripMs === undefined ? detail : roundTripText(roundTripMs);
+  return more === "" ? `${endsText(link)}: ${label}` : `${endsText(link)}: ${label}, ${more}`;
 }
 
 export function endsText({ from, to }: Link): string {
@@ -118,16 +94,13 @@ export function sidesOf({ from, to }: Link): RulesSubject {
 }
 
 function splitLink(from: Group, to: Group, report: Report): Described {
-  const splits = shareOf(report, to.view).problems.filter(({ kind, finding }) =>
-    ["split", "notJoined"].includes(finding?.kind ?? kind),
-  );
+  const splits = splitsIn(report, to.view);
   const [worst] = splits;
-  if (worst === undefined) return plainLink(from, to);
   return {
     from,
     to,
-    kind: TONE_KINDS[worst.tone],
-    ...(worst.finding?.kind === "notJoined"
+    kind: TONE_KINDS[toneOf(splits)],
+    ...(worst?.finding?.kind === "notJoined"
       ? { label: t`not joined`, detail: t`neither lists the other` }
       : { label: t`split`, detail: t`each lists the other as failed` }),
     problems: splits,
@@ -135,8 +108,19 @@ function splitLink(from: Group, to: Group, report: Report): Described {
   };
 }
 
-function plainLink(from: Group, to: Group): Described {
-  return { from, to, kind: "well", label: t`one pool`, detail: roundTripText(from, to) };
+/** Between two datacenters that are meant to share a pool. */
+function plainLink(from: Group, to: Group, report: Report): Described {
+  const { tone, word, problems, proofs } = linkMark(report, [from.datacenter, to.datacenter]);
+  return {
+    from,
+    to,
+    kind: TONE_KINDS[tone],
+    label: word,
+    detail: "",
+    problems,
+    proofs,
+    finding: problems[0]?.live?.finding,
+  };
 }
 
 /** A merge that names no members is placed by its subject. */
@@ -158,7 +142,7 @@ function sidesLink(from: Group, to: Group, report: Report): Described {
 function lanLink(from: Group, to: Group, report: Report): Described {
   const { view } = to;
   const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
-  if (edge === undefined) return plainLink(from, to);
+  if (edge === undefined) return plainLink(from, to, report);
 
   const merges = mergesIn(report);
   const merge =
@@ -168,9 +152,11 @@ function lanLink(from: Group, to: Group, report: Report): Described {
 }
 
 /** Two sides that no merge names are in question, unless the report has nothing to say about merges. */
-function unmergedLink(from: Group, to: Group, { problems, notes }: Report): Described {
-  const isOpen = [...problems, ...notes].some(({ check }) => check === "merges");
-  return isOpen ? { from, to, kind: "question", label: t`one pool?`, detail: "" } : plainLink(from, to);
+function unmergedLink(from: Group, to: Group, report: Report): Described {
+  const isOpen = [...report.problems, ...report.notes].some(({ check }) => check === "merges");
+  return isOpen
+    ? { from, to, kind: "question", label: t`one pool?`, detail: "" }
+    : plainLink(from, to, report);
 }
 
 function mergeLink(from: Group, to: Group, merge: Problem): Described {
@@ -184,46 +170,8 @@ function mergeLink(from: Group, to: Group, merge: Problem): Described {
   return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
 }
 
-function wanLink(from: Group, to: Group, whole: WholeCluster, report: Report): Described {
+function wanLink(from: Group, to: Group, report: Report): Described {
   const federations = mergesIn(report).filter(({ finding }) => finding?.kind === "federation");
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
-  if (merge !== undefined) return mergeLink(from, to, merge);
-
-  const problems = report.problems.filter((each) => isOnLink(each, [from.datacenter, to.datacenter]));
-  const [worst] = problems;
-  if (worst !== undefined)
-    return {
-      from,
-      to,
-      kind: TONE_KINDS[worst.tone],
-      ...wanWords(worst),
-      problems,
-      finding: worst.live?.finding,
-    };
-
-  const accepted = report.accepted.flatMap((each) => each.problems);
-  if (accepted.some((each) => isOnLink(each, [from.datacenter, to.datacenter])))
-    return { from, to, kind: "question", label: t`unreachable`, detail: t`accepted` };
-
-  const missing = [to, from].find((end) => isMissing(end, whole, report));
-  return missing === undefined
-    ? { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) }
-    : { from, to, kind: "question", label: t`unknown`, detail: t`${missing.title} is silent` };
-}
-
-/** Whether no server at this end could show that the link works. Accusations that the report dismisses don't count. */
-function isMissing({ view, ids, datacenter }: Group, whole: WholeCluster, report: Report): boolean {
-  if (whole.isOutdated(view) || problemsAt(report, datacenter, view).length === 0) return false;
-
-  const lists = [view.columns.state, whole.statesIn(view)];
-  return !ids.some((id) => lists.every((states) => stateOf(states[id]) === "alive"));
-}
-
-function wanWords({ subject, status, finding }: Problem): Pick<Link, "label" | "detail"> {
-  if (finding?.kind === "packetLoss") return { label: t`packet loss`, detail: placesOf(subject).join(" ↔ ") };
-  if (subject.kind === "sides") return { label: t`split`, detail: "" };
-  return {
-    label: status === "error" ? t`unreachable` : t`unreachable?`,
-    detail: placesOf(subject).join(" ↔ "),
-  };
+  return merge === undefined ? plainLink(from, to, report) : mergeLink(from, to, merge);
 }

@@ -1,34 +1,34 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
-import { datacenterLine } from "../../engine/view/datacenters.ts";
+import { datacenterTexts } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { marksOf, problemsAt, rowsNamedBy } from "../../engine/view/report/places.ts";
+import { markCounts, marksAt, memberMarks } from "../../engine/view/report/memberMarks.ts";
+import { problemsAt } from "../../engine/view/report/places.ts";
 import { toneOf, type Problem, type Report, type Tone } from "../../engine/view/report/report.ts";
-import type { MemberId, PoolView, StateCounts } from "../../engine/view/view.ts";
+import type { MemberId, PoolView } from "../../engine/view/view.ts";
 import type { ClusterPool, WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
-import { crowdOf, dotKey, dotsOf, warningsOf, type Dot } from "./dots.ts";
-import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
+import { crowdOf, dotKey, dotsOf, type Dot, type MarkedGroup } from "./dots.ts";
+import { groupsOf, hasLeft, type Group } from "./groups.ts";
+import { BOXES_MAX } from "./layout.ts";
 import { linksOf, type Link } from "./links.ts";
+import { RoundTrips } from "./roundTrips.ts";
 
 export interface DividedPool extends ClusterPool {
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
 }
 
-export interface Card extends Group {
-  readonly counts: StateCounts;
+export interface Card extends MarkedGroup {
   /** The members that have their names in the picture. */
   readonly dots: readonly Dot[];
   /** The others, which are small dots; servers first. */
   readonly crowd: readonly MemberId[];
-  /** No member is running, and some have failed. */
-  readonly isDown: boolean;
   readonly problems: readonly Problem[];
   readonly tone: Tone;
-  /** The problem that the box names. A link names those that have two sides. */
-  readonly flag: Problem | undefined;
-  readonly warnings: ReadonlyMap<MemberId, Problem>;
+  /** Its own pool no longer answers. */
   readonly isStale: boolean;
+  /** No pool does. */
+  readonly isLastKnown: boolean;
 }
 
 export interface Picture {
@@ -47,80 +47,73 @@ const CARDS_MAX = 40;
 /** More arrows would hide the members. The earliest accusers take priority. */
 const ARROWS_MAX = 5;
 
-export function pictureOf(whole: WholeCluster, report: Report): Picture {
-  const divided = whole.pools.map((pool) => divide(pool, whole, report));
-  const all = chooseGroups(divided);
-  const groups = all
-    .slice(0, CARDS_MAX)
-    .map((group) => (group.by === "split" ? group : { ...group, states: whole.statesIn(group.view) }));
+export function pictureOf(whole: WholeCluster, report: Report, roundTrips = new RoundTrips()): Picture {
+  const pools = whole.pools.map((pool) => divide(pool, report));
+  const all = chooseGroups(pools);
+  const cards = all.slice(0, CARDS_MAX).map((group) => cardOf(group, whole, report, all.length > BOXES_MAX));
 
-  // The members of a finding that a link shows are just a side, and none of them is at fault.
-  const onLinks = divided.flatMap((each) => each.links).map(({ finding }) => finding);
-  const marks = marksOf(
-    report.problems.filter(({ live }) => live === undefined || !onLinks.includes(live.finding)),
-    whole,
+  const links = chooseLinks(pools, cards).map((link) =>
+    link.kind === "well" ? { ...link, roundTripMs: roundTrips.of(link) } : link,
   );
-  const cards = groups.map((group): Card => {
-    const warnings = warningsOf(whole, marks, group);
-    const { isStale = false } = divided.find(({ view }) => view === group.view) ?? {};
-    const counts = countGroup(group);
-    const isDown = counts.failed > 0 && counts.alive + counts.suspect === 0;
-    const dots = dotsOf(group, warnings);
-    const problems = problemsAt(report, group.datacenter, group.view);
-    return {
-      ...group,
-      counts,
-      isDown,
-      problems,
-      tone: toneOf(problems),
-      flag: problems.find((problem) => isFlagOf(group, problem, whole)),
-      dots,
-      crowd: crowdOf(group, dots),
-      warnings,
-      isStale,
-    };
-  });
 
-  const keys = new Set(groups.map(({ key }) => key));
-  const links = divided
-    .flatMap((each) => each.links)
-    .filter(({ key }, index, others) => others.findIndex((other) => other.key === key) === index)
-    .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key))
-    .filter((link, _, others) => !isRedundant(link, others));
+  return { whole, pools, cards, hidden: all.length - cards.length, links, suspicions: suspicionsOf(cards) };
+}
 
+function cardOf(plain: Group, whole: WholeCluster, report: Report, isRow: boolean): Card {
+  const group = withMarks(plain, whole, report);
+  const dots = dotsOf(group, isRow);
+  const problems = problemsAt(report, group.datacenter, group.view);
   return {
-    whole,
-    pools: divided,
-    cards,
-    hidden: all.length - groups.length,
-    links,
-    suspicions: suspicionsOf(cards),
+    ...group,
+    problems,
+    tone: toneOf(problems),
+    dots,
+    crowd: crowdOf(group, dots),
+    isStale: whole.pools.some(({ view, isStale }) => view === group.view && isStale),
+    isLastKnown: whole.isOld,
   };
 }
 
-/** A box doesn't wear the names of another's members. In a split, each side only seems to have failed. */
-function isFlagOf({ by, view, ids }: Group, problem: Problem, whole: WholeCluster): boolean {
-  const { subject } = problem;
-  if (subject.kind !== "members") return subject.kind !== "sides" && subject.kind !== "link";
-  if (by === "datacenter") return subject.datacenters.length <= 1;
+function withMarks(group: Group, whole: WholeCluster, report: Report): MarkedGroup {
+  const { view, ids, servers } = group;
+  const { members, wan } = memberMarks(whole, report);
+  const byId = <Mark>(byRow: ReadonlyMap<MemberId, Mark>, some: readonly MemberId[]): Map<MemberId, Mark> => {
+    const marks = new Map<MemberId, Mark>();
+    for (const id of some) {
+      const mark = byRow.get(whole.rowOf({ view, id }) ?? -1);
+      if (mark !== undefined) marks.set(id, mark);
+    }
+    return marks;
+  };
 
-  const rows = new Set(rowsNamedBy(problem, whole));
-  return by !== "split" && ids.some((id) => rows.has(whole.rowOf({ view, id }) ?? -1));
+  // Each half of a split counts its members as it sees them itself.
+  const states = group.by === "split" ? group.states : whole.statesIn(view);
+  return { ...group, states, marks: byId(members, ids), wan: byId(wan, servers) };
+}
+
+/** Each link between the boxes once, from the first pool that has it. */
+function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[]): Link[] {
+  const keys = new Set(cards.map(({ key }) => key));
+  const byKey = new Map<string, Link>();
+  for (const link of pools.flatMap(({ links }) => links))
+    if (!byKey.has(link.key) && keys.has(link.from.key) && keys.has(link.to.key)) byKey.set(link.key, link);
+
+  const links = [...byKey.values()];
+  const merges = links.filter(({ kind }) => kind === "merge");
+  return links.filter((link) => !isRedundant(link, merges));
 }
 
 /** A merge replaces a question about the same sides, and the WAN pool's copy of a merge within one datacenter. */
-function isRedundant({ kind, from, to }: Link, links: readonly Link[]): boolean {
-  const merges = links.filter(
-    (link) => link.kind === "merge" && link.from.key === from.key && link.to.key === to.key,
-  );
+function isRedundant({ kind, from, to }: Link, allMerges: readonly Link[]): boolean {
+  const merges = allMerges.filter((link) => link.from.key === from.key && link.to.key === to.key);
   if (kind === "question") return merges.length > 0;
   const isWanMerge = kind === "merge" && !isLan(to);
   return isWanMerge && from.datacenter === to.datacenter && merges.some((link) => isLan(link.to));
 }
 
-function divide(pool: ClusterPool, whole: WholeCluster, report: Report): DividedPool {
-  const groups = groupsOf(pool);
-  const links = linksOf(pool.view, groups.slice(0, CARDS_MAX), whole, report);
+function divide(pool: ClusterPool, report: Report): DividedPool {
+  const groups = groupsOf(pool, report);
+  const links = linksOf(pool.view, groups.slice(0, CARDS_MAX), report);
   return { ...pool, groups, links };
 }
 
@@ -151,10 +144,12 @@ function isLan({ view }: { readonly view: PoolView }): boolean {
   return view.info.poolType === "lan";
 }
 
+/** `3 of 3 servers · 12 clients, 1 cut off` */
 export function countsText(card: Card): string {
-  return card.isStale && card.counts.unknown === 0 && !card.isDown
-    ? t`last known: ${datacenterLine(card)}`
-    : datacenterLine(card);
+  if (card.isLastKnown) return t`last known: ${datacenterTexts(card).counts}`;
+
+  const countMarks = (ids: readonly MemberId[]): string[] => markCounts(marksAt(card.marks, ids));
+  return datacenterTexts({ ...card, countMarks }).counts;
 }
 
 function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {

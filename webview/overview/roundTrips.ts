@@ -1,6 +1,6 @@
 /** The round-trip time of a link, where it is known. */
 import type { Coordinate } from "../../engine/view/view.ts";
-import { rttText } from "../words.ts";
+import { t } from "../l10n.ts";
 import type { Group } from "./groups.ts";
 
 /** The maximum number of members sampled per group. */
@@ -15,11 +15,44 @@ function estimatedMs(a: Coordinate, b: Coordinate): number {
   return 1_000 * (adjusted > 0 ? adjusted : raw);
 }
 
-/** Between the groups by Serf's coordinates; "" until those have settled. */
-export function roundTripText(from: Group, to: Group): string {
-  const far = coordinatesOf(to);
-  const between = median(coordinatesOf(from).flatMap((a) => far.map((b) => estimatedMs(a, b))));
-  return between === undefined ? "" : `≈ ${rttText(between)}`;
+/** An estimate has to move by this share before the page shows the new one. */
+const CHANGE_MIN = 0.2;
+
+/** Remembers the time of each link, because Serf's coordinates keep moving, and come and go. */
+export class RoundTrips {
+  private readonly shown = new Map<string, number>();
+
+  /** In ms. Undefined until the coordinates have settled once. */
+  of({
+    key,
+    from,
+    to,
+  }: {
+    readonly key: string;
+    readonly from: Group;
+    readonly to: Group;
+  }): number | undefined {
+    const far = coordinatesOf(to);
+    const estimate = median(coordinatesOf(from).flatMap((a) => far.map((b) => estimatedMs(a, b))));
+
+    const known = this.shown.get(key);
+    if (
+      estimate === undefined ||
+      (known !== undefined && Math.abs(estimate - known) <= Math.max(1, CHANGE_MIN * known))
+    )
+      return known;
+
+    this.shown.set(key, estimate);
+    return estimate;
+  }
+}
+
+export function roundTripFigure(ms: number): string {
+  return ms < 1 ? "<1" : String(Math.round(ms));
+}
+
+export function roundTripText(ms: number): string {
+  return t`${roundTripFigure(ms)} ms`;
 }
 
 function coordinatesOf({ view, ids }: Group): Coordinate[] {

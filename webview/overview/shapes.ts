@@ -1,16 +1,24 @@
-/** The outlines of members as SVG paths: one shape for each state, and thousands of members in a few paths. */
-import { stateOf, type MemberId, type MemberState } from "../../engine/view/view.ts";
+/** The outlines of members as SVG paths: one shape for each look, and thousands of members in a few paths. */
+import type { Look } from "../../engine/view/report/memberMarks.ts";
+import type { MemberId } from "../../engine/view/view.ts";
 import type { Card } from "./picture.ts";
 
 function circle(x: number, y: number, r: number): string {
   return `M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}a${r} ${r} 0 0 1 0 ${-2 * r}`;
 }
 
+function cross(x: number, y: number, r: number): string {
+  return `M${x - r} ${y - r}l${2 * r} ${2 * r}m0 ${-2 * r}l${-2 * r} ${2 * r}`;
+}
+
 /** The style sheet says which shapes are filled. The second half of a suspect cuts a hole into the first. */
-export function shapePath(state: MemberState, x: number, y: number, r: number): string {
-  if (state === "failed") return `M${x - r} ${y - r}l${2 * r} ${2 * r}m0 ${-2 * r}l${-2 * r} ${2 * r}`;
-  if (state === "leaving") return `M${x - r} ${y - r}l${2 * r} ${r}l${-2 * r} ${r}z`;
-  if (state === "suspect") return `${circle(x, y, r)}M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}z`;
+export function shapePath(look: Look, x: number, y: number, r: number): string {
+  if (look === "failed") return cross(x, y, 0.9 * r);
+  if (look === "known") return cross(x, y, 0.7 * r);
+  if (look === "warned") return `M${x} ${y - r}l${r} ${2 * r}h${-2 * r}z`;
+  if (look === "recovering") return `M${x} ${y - r}l${r} ${r}l${-r} ${r}l${-r} ${-r}z`;
+  if (look === "leaving") return `M${x - r} ${y - r}l${2 * r} ${r}l${-2 * r} ${r}z`;
+  if (look === "suspect") return `${circle(x, y, r)}M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}z`;
   return circle(x, y, r);
 }
 
@@ -21,9 +29,9 @@ export interface Grid {
   readonly heightPx: number;
 }
 
-/** The largest dots, of 4 to 24 px, with which all members fit into about `heightPx`. */
+/** The largest dots, of 4 to 16 px, with which all members fit into about `heightPx`. */
 export function gridFor(count: number, widthPx: number, heightPx: number): Grid {
-  const pitch = Math.max(4, Math.min(24, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
+  const pitch = Math.max(4, Math.min(16, heightPx / 2, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
   const columns = Math.max(1, Math.floor(widthPx / pitch));
   return { pitch, columns, heightPx: pitch * Math.ceil(count / columns) };
 }
@@ -47,20 +55,20 @@ const TROUBLED_RADIUS_MIN = 3;
 
 /**
  * One SVG path per layer. Members that are `alive`, or `hidden` by the filter, are drawn as dotted lines, which need
- * far less path data than one circle each. `server` and `warning` are frames around members.
+ * far less path data than one circle each. `server` has the frames around servers.
  */
 export function crowdPaths(
-  { crowd: ids, servers, states, warnings }: Pick<Card, "crowd" | "servers" | "states" | "warnings">,
+  { crowd: ids, servers, marks }: Pick<Card, "crowd" | "servers" | "marks">,
   { pitch, columns }: Grid,
   isShown: (id: MemberId) => boolean,
-): Map<MemberState | "hidden" | "server" | "warning", string> {
+): Map<Look | "hidden" | "server", string> {
   const paths: ReturnType<typeof crowdPaths> = new Map([
     ["hidden", ""],
     ["alive", ""],
   ]);
   const add = (layer: Parameters<typeof paths.get>[0], path: string) =>
     paths.set(layer, (paths.get(layer) ?? "") + path);
-  const layers = ids.map((id) => (isShown(id) ? stateOf(states[id]) : "hidden"));
+  const layers = ids.map((id) => (isShown(id) ? (marks.get(id)?.look ?? "alive") : "hidden"));
   const r = Math.max(TROUBLED_RADIUS_MIN, Math.round(0.28 * pitch));
   const xOf = (index: number): number => ((index % columns) + 0.5) * pitch;
   const yOf = (index: number): number => (Math.floor(index / columns) + 0.5) * pitch;
@@ -77,19 +85,11 @@ export function crowdPaths(
 
   const edge = pitch / 2 - 0.5;
   // Servers come first.
-  for (const index of indexesOf(new Set(servers), ids.slice(0, servers.length))) {
+  for (let index = 0; servers.includes(ids[index] ?? -1); index += 1) {
     const x = xOf(index);
     const y = yOf(index);
     add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);
   }
-  for (const index of indexesOf(warnings, ids)) add("warning", circle(xOf(index), yOf(index), r + 4));
 
   return paths;
-}
-
-function indexesOf(some: Pick<ReadonlySet<MemberId>, "has" | "size">, ids: readonly MemberId[]): number[] {
-  const indexes: number[] = [];
-  for (let at = 0; at < ids.length && indexes.length < some.size; at += 1)
-    if (some.has(ids[at] ?? 0)) indexes.push(at);
-  return indexes;
 }

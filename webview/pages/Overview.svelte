@@ -1,6 +1,5 @@
 <script lang="ts">
-  /** The Overview page: the report, then the picture. */
-  import { escapeControlChars } from "../../engine/view/formatting.ts";
+  /** The Overview page: the report, the picture, and the last minutes. */
   import { offersRules } from "../../engine/view/remediation.ts";
   import { otherFindings } from "../../engine/view/report/places.ts";
   import type { PoolView } from "../../engine/view/view.ts";
@@ -8,22 +7,24 @@
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { passFocus } from "../controls/passFocus.ts";
-  import Sentence from "../controls/Sentence.svelte";
   import Result from "../frame/Result.svelte";
-  import { t, textOf } from "../l10n.ts";
+  import { t } from "../l10n.ts";
+  import Background from "../overview/Background.svelte";
   import Checks from "../overview/Checks.svelte";
   import Drawing from "../overview/Drawing.svelte";
   import Findings from "../overview/Findings.svelte";
+  import Headline from "../overview/Headline.svelte";
+  import LastMinutes from "../overview/LastMinutes.svelte";
+  import { BOXES_MAX } from "../overview/layout.ts";
   import Legend from "../overview/Legend.svelte";
-  import { kindOf } from "../overview/checkMarks.ts";
-  import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
+  import { sidesOf, type Link } from "../overview/links.ts";
+  import Matrix from "../overview/Matrix.svelte";
   import NextStep from "../overview/NextStep.svelte";
   import { isOwn } from "../overview/open.ts";
   import OtherLines from "../overview/OtherLines.svelte";
   import { pictureOf } from "../overview/picture.ts";
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
-  import RecentChanges from "../overview/RecentChanges.svelte";
   import Selected from "../overview/Selected.svelte";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -33,10 +34,12 @@
   const { pool } = dashboard;
   const whole = $derived(dashboard.whole ?? new WholeCluster({ view }));
   const { report } = $derived(dashboard);
-  const picture = $derived(pictureOf(whole, report));
+  const picture = $derived(pictureOf(whole, report, pool.isLive ? dashboard.roundTrips : undefined));
   const result = $derived(pool.isLive && dashboard.result?.of === "health" ? dashboard.result : undefined);
   const findings = $derived(otherFindings(report));
-  const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
+  const nowMs = $derived(
+    pool.isLive ? Math.max(dashboard.nowMs - pool.clockAheadMs, whole.view.atMs) : view.atMs,
+  );
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
 
@@ -58,13 +61,10 @@
 </script>
 
 <div class="overview-page">
-  <div class="headline kind-{kindOf(report)}">
-    <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kindOf(report)]}</span>
-    <h2><Sentence text={escapeControlChars(textOf(report.headline))} /></h2>
-  </div>
-  <Checks {report} {whole} />
+  <Headline {report} {nowMs} />
   {#if report.step.length > 0}<NextStep {report} {whole} />{/if}
   <OtherLines {report} />
+  <Checks {report} {whole} />
   <Question {view} />
   {#if whole.view.count > 0}
     <div class="picture-and-details">
@@ -72,6 +72,8 @@
         <Later>
           {#if dashboard.picture.isTable}
             <PictureTable {picture} {nowMs} {onrules} />
+          {:else if picture.cards.length > BOXES_MAX}
+            <Matrix {picture} {nowMs} />
           {:else}
             <Drawing {picture} {nowMs} {onrules} />
           {/if}
@@ -98,6 +100,8 @@
       <RulesPreview {view} subject={sidesOf(rulesLink)} onclose={() => (rulesKey = "")} />
     </div>
   {/if}
+  <Background {report} />
+  <Later><LastMinutes view={whole.view} {nowMs} /></Later>
   {#if result !== undefined}<Result {result} />{/if}
   {#if findings.length > 0}
     <section aria-label={t`Other findings`}>
@@ -105,5 +109,4 @@
       <Later><Findings {findings} {whole} /></Later>
     </section>
   {/if}
-  <Later><RecentChanges view={whole.view} {nowMs} /></Later>
 </div>

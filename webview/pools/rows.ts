@@ -9,7 +9,9 @@ export const TONE_SIGNS: Readonly<Record<Tone, string>> = {
   outage: "✕",
   silent: "?",
   trouble: "◐",
+  recovering: "↻",
   doubt: "?",
+  known: "i",
   well: "✔",
 };
 
@@ -36,6 +38,9 @@ export function summaryOf(all: readonly PoolStatus[]): string {
   if (count("merge") > 0) return t`${some(count("merge"))} ${count("merge")}{is|are} merged`;
   if (silent > 0) return t`${some(silent)} ${silent}{doesn't|don't} answer`;
   if (troubled > 0) return t`${some(troubled)} ${troubled}{is|are} in trouble`;
+  if (count("recovering") > 0)
+    return t`${some(count("recovering"))} ${count("recovering")}{is|are} recovering`;
   if (count("doubt") > 0) return t`Can't tell for ${some(count("doubt"))}`;
+  if (count("known") > 0) return t`${some(count("known"))} ${count("known")}{has|have} leftovers`;
   return t`${pools.length}{1 pool|# pools}, no problems seen`;
 }

@@ -3,12 +3,16 @@
  */
 import { onMount } from "svelte";
 import { makeReport } from "../../engine/judge/makeReport.ts";
+import { followLead } from "../../engine/view/incidents/lead.ts";
+import { shownReport } from "../../engine/view/incidents/shownReport.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+import { memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { liveAmong } from "../../engine/view/report/places.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
 import { WholeCluster, type ObservedPool } from "../../engine/view/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
 import { pageHints } from "../overview/hints.ts";
+import { RoundTrips } from "../overview/roundTrips.ts";
 import {
   pageOf,
   type Page,
@@ -50,6 +54,7 @@ class Dashboard {
   readonly federation = new FederationState();
   readonly filter = new FilterState();
   readonly picture = new PictureState();
+  readonly roundTrips = new RoundTrips();
   /** Uses the member ids of `whole`. */
   readonly selection = new SelectionState((ids) =>
     this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) }),
@@ -80,7 +85,7 @@ class Dashboard {
       ),
   );
   /** Made from the same inputs as the extension's report, but for the moment that is shown. */
-  readonly report = $derived.by(() => {
+  private readonly plainReport = $derived.by(() => {
     const { whole: cluster, pool } = this;
     const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
     return makeReport(
@@ -88,6 +93,16 @@ class Dashboard {
       cluster && pageHints(cluster, pool.isLive && this.remedy.current.isSeparating !== true),
     );
   });
+  private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));
+  private readonly poolMs = $derived(this.whole?.pools[0]?.nowMs ?? 0);
+  /** The trouble that has the headline. The host follows it, but a view may get here before the host's status does. */
+  readonly lead = $derived(
+    this.pool.isLive && this.ownStatus?.lead
+      ? followLead(this.ownStatus.lead, this.plainReport, this.poolMs)
+      : undefined,
+  );
+  readonly report = $derived(shownReport(this.plainReport, this.lead, this.poolMs));
+  readonly marks = $derived(this.whole && memberMarks(this.whole, this.report));
   /** The report's findings, also those that are out of date. */
   readonly findings = $derived(liveAmong([...this.report.problems, ...this.report.notes]));
   /** The members of `whole` that they name. */
@@ -101,7 +116,6 @@ class Dashboard {
       this.whole?.pools.map(({ view }) => view) ?? [],
     ),
   );
-  private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));
   readonly story = $derived(this.ownStatus?.story ?? []);
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(
@@ -128,7 +142,7 @@ class Dashboard {
       meant,
       compared: pool.isLive ? compared : [],
       nowMs,
-      isFailing: isDetached || (isFailing && pool.isLive),
+      isFailing: isDetached || ((isFailing || pool.isBehind) && pool.isLive),
     };
   }
 

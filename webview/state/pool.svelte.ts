@@ -8,6 +8,9 @@ import { decodeView } from "../channel.ts";
 import type { DashboardSettings, PostedPush } from "../protocol.ts";
 import { MomentQueue, unknownOf, withLater } from "../recording/playback.ts";
 
+/** An update that is this much later than others no longer shows the present. */
+const BEHIND_MS = 30_000;
+
 export class PoolState {
   view = $state.raw<PoolView | undefined>();
   /** The events; a new object after each change. */
@@ -23,8 +26,10 @@ export class PoolState {
   lastMs = $state(0);
   /** Why there is no current view, if there is none. */
   lack = $state.raw<Extract<PostedPush, { kind: "detached" | "waiting" }> | undefined>();
-  /** How far this browser's clock is ahead of the observer's, which may run on another machine, ms. */
-  clockAheadMs = 0;
+  /** Updates arrive late, because a machine on their way is overloaded. */
+  isBehind = $state(false);
+  /** The least time that an update took to get here, by the two clocks, ms. */
+  private leastDelayMs: number | undefined;
   private knownUntilMs = -Infinity;
   private readonly mirror: PoolMirror;
 
@@ -36,6 +41,8 @@ export class PoolState {
     if (push.kind === "snapshot") {
       this.settings = push.settings;
       this.pastMs = push.pastMs;
+      this.leastDelayMs = undefined;
+      this.isBehind = false;
       const { log, untilMs } = withLater(push.log, this.playback === undefined ? NO_EVENTS : this.log);
       this.knownUntilMs = untilMs;
       this.log = log;
@@ -44,13 +51,18 @@ export class PoolState {
     } else if (push.kind === "delta") {
       if (this.mirror.handle(push) === undefined) return;
       this.show();
-      this.clockAheadMs = Math.max(0, Date.now() - this.lastMs);
+      this.noteDelay(Math.max(0, Date.now() - this.lastMs));
     } else if (push.kind === "events") {
       this.mirror.handle({ ...push, events: unknownOf(push.events, this.knownUntilMs) });
       this.log = this.mirror.events.log();
     } else if (push.kind === "detached" || push.kind === "waiting") this.lack = push;
     else if (push.kind === "playback") this.playback = push.playback;
     else if (push.kind === "settings") this.settings = push.settings;
+  }
+
+  /** How far this browser's clock is ahead of the observer's, which may run on another machine, ms. */
+  get clockAheadMs(): number {
+    return this.leastDelayMs ?? 0;
   }
 
   get isLive(): boolean {
@@ -61,6 +73,13 @@ export class PoolState {
   get shownMs(): number | undefined {
     if (this.playback === undefined) return this.pastMs;
     return this.playback.speed > 0 ? undefined : this.playback.atMs;
+  }
+
+  /** An update that took longer than others is old, and must look old. Only a simulated clock can fall behind. */
+  private noteDelay(delayMs: number): void {
+    const isSimulated = this.view?.info.attach === "simulation";
+    this.leastDelayMs = isSimulated ? delayMs : Math.min(delayMs, this.leastDelayMs ?? Infinity);
+    this.isBehind = delayMs - this.leastDelayMs > BEHIND_MS;
   }
 
   private show(): void {

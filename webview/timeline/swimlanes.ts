@@ -124,7 +124,8 @@ export function marksWithStory(events: readonly PoolEvent[], story: readonly Sto
   return [...marksOf(others), ...told].sort((a, b) => a.fromMs - b.fromMs);
 }
 
-function endOf(entry: StoryEntry): number | undefined {
+/** Undefined while it lasts. */
+export function endOf(entry: StoryEntry): number | undefined {
   if (entry.kind === "leader") return entry.fromMs;
   return entry.kind === "incident" && ["lasting", "unread"].includes(entry.state) ? undefined : entry.toMs;
 }

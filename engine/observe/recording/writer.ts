@@ -33,6 +33,7 @@ const NOT_RECORDED = {
   named: undefined,
   kube: undefined,
   links: undefined,
+  passingLinks: undefined,
   raftAnswers: undefined,
 };
 

@@ -21,6 +21,7 @@ import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/t
 import type { FaultNote } from "../../view/event.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { complaintsIn } from "./complaints.ts";
+import { noteProbedLink } from "./probedLinks.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 
 /** Limits for the number of reporting members, and for the rows of all their tables together. */
@@ -237,6 +238,8 @@ export class ClusterPool extends FedPool implements PoolSource {
       const answer: ProbeAnswer = rttMs === undefined ? { kind: "notReached" } : { kind: "reached", rttMs };
       return this.pings.get(`${member.node.name}\0${name}`)?.(answer);
     }
+
+    if (noteProbedLink(this.observer.viewBuilder, member.node.name, event)) this.notify();
 
     // A connection from before a fault was undone times out long after it.
     if (

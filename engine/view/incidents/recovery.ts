@@ -1,10 +1,12 @@
 /** Whether a symptom is over. That it is missing from a report proves nothing: what showed it must have been read again. */
 import { kindRow } from "../findingKinds.ts";
+import { lastAnswerMs, RETURNED_WITHIN_MS } from "../poolFacts.ts";
 import type { Check } from "../report/parts.ts";
 import { placesOf } from "../report/places.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf, type Seen } from "../seen.ts";
 import { isLeaderRead, type Leadership } from "../servers.ts";
+import { stateOf } from "../view.ts";
 import {
   arePlacedAlike,
   isOneTrouble,
@@ -71,6 +73,31 @@ export function recoveryOf(
     current.some(([other, at]) => other === fact && (place === "" || at === place)) ||
     isRemoved(place, current, report);
   return symptom.needs.every(isRead) ? "good" : "unread";
+}
+
+/** A LAN pool waits this long for the answer to a ping. Source: memberlist config.go, DefaultLANConfig. */
+const LATE_MS = 500;
+
+/**
+ * Since when a slow or flapping member has been alive without a suspicion, if that is a while ago. Its finding counts the last
+ * ten minutes, and so outlasts the repair. Screens call that time recovering, but the incident stays open.
+ */
+export function steadySinceMs(problem: Problem | undefined): number | undefined {
+  if (problem?.live === undefined) return undefined;
+  const { view, finding } = problem.live;
+  if (finding.kind !== "flapping" && finding.kind !== "slowMember") return undefined;
+
+  const { state, stateSinceMs, rttMs } = view.columns;
+  const isAnyUnwell = finding.members.some(
+    (id) => stateOf(state[id]) !== "alive" || (rttMs[id] ?? 0) > LATE_MS,
+  );
+  const sinceMs = Math.max(...finding.members.map((id) => stateSinceMs[id] ?? 0));
+
+  // If the finding came without further suspicions, their absence proves nothing.
+  const wasSuspected = finding.kind === "flapping" ? sinceMs > 0 : sinceMs >= finding.sinceMs;
+  return !isAnyUnwell && wasSuspected && lastAnswerMs(view) - sinceMs >= RETURNED_WITHIN_MS
+    ? sinceMs
+    : undefined;
 }
 
 /** The symptom itself, or a weaker sign of it: the merge is still possible, or the slow member has now failed. */

@@ -14,7 +14,9 @@ import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
 import { withoutDatacenter } from "../subject.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
-import { isOutage, isSame, symptomOf, type Symptom } from "./symptom.ts";
+import { followLead, type Lead } from "./lead.ts";
+import { steadySinceMs } from "./recovery.ts";
+import { isOneTrouble, isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
   backgroundOf,
   inherit,
@@ -31,6 +33,8 @@ export interface Story {
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
   readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
+  /** The trouble that has the headline. It doesn't outlast a reload. */
+  readonly lead?: Lead | undefined;
   /** When the cluster was last read; undefined before its first answer. */
   readonly readAtMs?: number | undefined;
 }
@@ -110,8 +114,10 @@ export function continueStory(
     leaders.set(place, leader);
   }
 
+  const lead = followLead(story.lead, report, nowMs);
   return {
     story: {
+      lead: lead && { ...lead, sinceMs: startOf(lead, tracking, entries) },
       tracking,
       entries: latest(entries),
       leaders: [...leaders],
@@ -121,13 +127,25 @@ export function continueStory(
   };
 }
 
+/** Once the lead is an incident, the headline has the start that the timeline has, also after a reload. */
+function startOf(
+  { problem, sinceMs, state }: Lead,
+  { open }: Tracking,
+  entries: readonly StoryEntry[],
+): number {
+  if (state !== "lasting") return sinceMs;
+
+  const symptom = symptomOf(problem);
+  const id = open.find(({ symptoms }) => symptoms.some((known) => isOneTrouble(known, symptom)))?.id;
+  const own = entries.filter(
+    (each) => each.kind === "incident" && each.incident === id && each.state === "lasting",
+  );
+  return own.at(-1)?.fromMs ?? sinceMs;
+}
+
 /** More than what pages: a cut that only pings show stays a warning, however long it lasts. */
 function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
   return opensIncident(problem, rowsRead) || isPossibleCut(problem);
-}
-
-function isPossibleCut({ finding, subject, status }: Problem): boolean {
-  return finding?.kind === "wanUnreachable" && subject.kind !== "members" && status === "warning";
 }
 
 /** Then the outage takes over its entry and its start. */
@@ -180,12 +198,13 @@ function followed(
   const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
   if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
 
-  const toMs = Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
+  const steadyMs = entry.isOutage ? undefined : steadySinceMs(problemOf(incident, report));
+  const toMs = steadyMs ?? Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
   if (toMs < Infinity)
     return {
       ...entry,
       state: "recovering",
-      toMs,
+      toMs: Math.max(entry.fromMs, entry.state === "recovering" ? (entry.toMs ?? toMs) : toMs),
       isAccepted: isAccepted(incident, report),
       ...(wasAway && { isEndUnseen: true }),
     };

@@ -49,6 +49,10 @@ export function isWaveKind(kind: string): boolean {
   return kind === "clientsDown" || kind === "networkDown";
 }
 
+export function isPossibleCut({ finding, subject, status }: Problem): boolean {
+  return finding?.kind === "wanUnreachable" && subject.kind !== "members" && status === "warning";
+}
+
 function topicOf(problem: Problem): Topic {
   const { kind, finding, status, check } = problem;
   if (kind === "merge" || kind === "pastMerge") return "merge";

@@ -15,7 +15,7 @@ import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
 import { readingsBehind, recoveryOf } from "./recovery.ts";
 import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
-import { followsRepair, mayBeAftermath, WAIT_MS, waitFor } from "./waits.ts";
+import { followsRepair, GOOD_MS, mayBeAftermath, WAIT_MS, waitFor } from "./waits.ts";
 
 export interface Tracking {
   /** Tells this cluster from others, also after a restart. */
@@ -35,8 +35,6 @@ interface Pending extends Symptom {
   readonly isAftermath?: boolean;
 }
 
-/** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
-const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 /** While a source is unread, symptoms can only add up. */
 const SYMPTOMS_MAX = 50;
 /** Sources that fail in the same way within this time are one incident. */

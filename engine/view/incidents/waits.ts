@@ -1,4 +1,4 @@
-/** How long a problem must last before it counts as a part of an incident. */
+/** How long a problem must last before it counts as a part of an incident, and how long it must be gone. */
 import { countsServers } from "../findingKinds.ts";
 import type { Problem, Report } from "../report/report.ts";
 import type { Incident } from "./incident.ts";
@@ -14,6 +14,9 @@ export const WAIT_MS = {
   lostSource: 25_000,
   aftermath: 90_000,
 } as const;
+
+/** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
+export const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 
 /** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
 export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
@@ -36,7 +39,7 @@ export function followsRepair(
   });
 }
 
-function isOfWanGossip({ kind, live }: Problem): boolean {
+export function isOfWanGossip({ kind, live }: Problem): boolean {
   return kind === "offWan" || live?.view.info.poolType === "wan";
 }
 

@@ -17,7 +17,9 @@ export function outcomeOf(report: Report): Outcome {
   if (hasProblem(report, "merge")) return "merged";
 
   // A server that has just left may be restarting.
-  const isTrouble = report.problems.some(({ kind, tone }) => tone === "trouble" && kind !== "serverLeft");
+  const isTrouble = report.problems.some(
+    ({ kind, tone }) => ["trouble", "known"].includes(tone) && kind !== "serverLeft",
+  );
   if (isTrouble || report.status === "error") return "trouble";
   return reasonsOf(report).length > 0 ? "unknown" : "well";
 }

@@ -54,8 +54,20 @@ export interface Report {
   readonly shares: ReadonlyMap<string, Report>;
 }
 
-/** The colour and the icon of a problem on every screen. Clusters are listed in this order, since a merge can last hours. */
-export const TONES = ["outage", "merge", "silent", "trouble", "doubt", "well"] as const;
+/**
+ * The colour and the icon of a problem on every screen. Clusters are listed in this order, since a merge can last hours.
+ * `known` is no news, like a few leftovers. Only `incidents/shownReport.ts` says `recovering`.
+ */
+export const TONES = [
+  "outage",
+  "merge",
+  "silent",
+  "trouble",
+  "recovering",
+  "doubt",
+  "known",
+  "well",
+] as const;
 export type Tone = (typeof TONES)[number];
 
 export interface Problem extends Effect {

@@ -35,15 +35,14 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
     "    [group] 1 more:",
     "  [well] ams: 1 of 1 server · 1 client",
     "  [well] lon: 1 of 1 server · only servers seen",
-    "  [problem] WAN: fra degraded",
   ]);
   const withCommands = below(top).filter(({ contextValue }) => contextValue.startsWith("pool.attached"));
-  expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN", "ams WAN"]);
+  expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN"]);
 });
 
 it("shows a failed client without a click, folds what is healthy, and keeps the cluster's mark calm", () => {
   const [top, ...rows] = drawn(topOf(poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1 a-c2:failed a-c3" })));
-  expect(top).toMatch(/^\[well\] a LAN: a-c2 failed/);
+  expect(top).toMatch(/^\[note\] a LAN: a-c2 failed/);
   expect(rows).toEqual([
     "  [problem] a: 3 of 3 servers · 3 clients, 1 failed",
     "    [group] 3 servers:",
@@ -64,11 +63,11 @@ it("keeps a crashed server red after Autopilot has marked it as left, for as lon
   );
 });
 
-it("keeps a datacenter's row short, and says below it how many servers may fail", () => {
+it("keeps a datacenter's row short, and has only members below it", () => {
   const servers = [{ cluster: "a", size: 3, running: 3, leader: "a-s1", mayFail: 1, areFollowersRead: true }];
   const rows = drawn(topOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1" }), servers }));
   expect(rows).toContain("  [well] a: 3 of 3 servers · 1 client");
-  expect(rows.at(-1)).toBe("    [note] 1 server to spare:");
+  expect(rows.at(-1)).toBe("    [group] 1 client:");
 });
 
 it("lists the members of a pool without datacenters directly, and moves none for a suspicion", () => {
@@ -188,7 +187,7 @@ const icons = (top: TreeRow): string[] => below(top).map(({ label, icon }) => `$
 
 it("gives no tick to a datacenter whose own pool is silent", () => {
   const ams = { view: poolOf("lan", { ams: "ams-s1" }), isFailing: true };
-  expect(icons(topOf(FRA, ams, WAN))).toEqual(["fra well", "ams silent", "WAN well"]);
+  expect(icons(topOf(FRA, ams, WAN))).toEqual(["fra well", "ams silent"]);
 });
 
 it("shows an outage where the report places it, whatever the pools say", () => {
@@ -197,8 +196,14 @@ it("shows an outage where the report places it, whatever the pools say", () => {
     WAN,
   );
   const top = poolRow(factsOf([withFinding(FRA, "quorumLost", /s1/), WAN]), report);
-  expect(icons(top)).toEqual(["ams outage", "WAN outage", "fra well"]);
-  expect(below(top)[1]?.description).toBe("No leader in ams");
+  expect(icons(top)).toEqual(["ams outage", "fra well"]);
+});
+
+it("has a row for a link while it is broken", () => {
+  const subject = { kind: "link", between: ["fra", "ams"] } as const;
+  expect(drawn(topOf(FRA, withFinding(WAN, "wanUnreachable", /ams/, { subject })))[1]).toBe(
+    "  [outage] ams ↔ fra: broken",
+  );
 });
 
 it("shows a joined observer in its datacenter, and its suspicions although an API knows none", () => {
@@ -221,8 +226,8 @@ it("shows a joined observer in its datacenter, and its suspicions although an AP
 
   expect(drawn(topOf(member, api)).slice(1)).toEqual([
     "  [problem] fra: 1 of 1 server · 1 client, 1 suspect",
-    "    [alive] fra-s1:",
-    "    [group] 1 client: 1 suspect",
+    "    [group] 1 server:",
+    "    [suspect] fra-c1: suspect",
     "    [alive] observer:",
   ]);
 });

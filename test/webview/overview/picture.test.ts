@@ -3,7 +3,7 @@ import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
 import { otherFindings } from "../../../engine/view/report/places.ts";
 import type { Subject } from "../../../engine/view/subject.ts";
-import type { Coordinate } from "../../../engine/view/view.ts";
+import type { Coordinate, PoolView } from "../../../engine/view/view.ts";
 import { kindOf } from "../../../webview/overview/checkMarks.ts";
 import { linkDetails } from "../../../webview/overview/details.ts";
 import { dotText } from "../../../webview/overview/dots.ts";
@@ -11,6 +11,7 @@ import { textOf } from "../../../webview/l10n.ts";
 import { pageHints } from "../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
+import { RoundTrips } from "../../../webview/overview/roundTrips.ts";
 import { startCluster } from "../../outputs/testCluster.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
@@ -29,9 +30,7 @@ function read(...pools: Parameters<typeof wholeOf>) {
     links: picture.links.map(({ from, to, kind, detail }) =>
       `${from.title} ${to.title} ${kind} ${detail}`.trim(),
     ),
-    dots: picture.cards.flatMap(({ dots }) =>
-      dots.map((dot) => `${dot.name}: ${dotText(dot, SAMPLE_MS)}`.replaceAll("\u00a0", " ")),
-    ),
+    dots: picture.cards.flatMap(({ dots }) => dots.map((dot) => `${dot.name}: ${dotText(dot, SAMPLE_MS)}`)),
   };
 }
 
@@ -70,26 +69,27 @@ describe("a federation", () => {
     const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed" });
     expect(read(EAST, wan)).toMatchObject({
       headline: "degraded: west-s1.west has failed",
-      links: ["east west question west is silent"],
+      links: ["east west question"],
     });
-    expect(read(EAST, withFinding(wan, "wanUnreachable", /west/)).links).toEqual(["east west broken west"]);
+    expect(read(EAST, withFinding(wan, "wanUnreachable", /west/)).links).toEqual(["east west broken"]);
   });
 
   it.each<[Subject, string, string]>([
-    [{ kind: "datacenter", name: "west" }, "outage", "west"],
-    [{ kind: "link", between: ["east", "west"] }, "doubt", "east ↔ west"],
-  ])("colours only what is cut off: %o", (subject, west, detail) => {
+    [{ kind: "datacenter", name: "west" }, "outage", "broken"],
+    [{ kind: "link", between: ["east", "west"] }, "doubt", "question"],
+  ])("colours only what is cut off: %o", (subject, west, third) => {
     const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1:failed" });
     const { picture, links } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
     expect(picture.cards.map(({ tone }) => tone)).toEqual(["well", "well", west]);
-    expect(links).toEqual(["east north well", `east west broken ${detail}`]);
+    expect(links).toEqual(["east north well", "east west broken", `north west ${third}`]);
   });
 
-  it("draws a cut between two other datacenters, and marks none of their servers", () => {
-    const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1" });
+  it("draws a cut between two other datacenters, marks none of their servers, and calls only a pinged link good", () => {
+    const servers = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1" });
+    const wan: PoolView = { ...servers, passingLinks: [["north", "east"]] };
     const subject = { kind: "link", between: ["north", "west"] } as const;
     const { links, dots } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
-    expect(links).toEqual(["east north well", "east west well", "north west broken north ↔ west"]);
+    expect(links).toEqual(["east north well", "east west question", "north west broken"]);
     expect(dots).toContain("west-s1: server, alive");
   });
 
@@ -106,7 +106,7 @@ describe("a federation", () => {
     const lost = withFinding(withFinding(wan, "quorumLost", /s[23]/), "noLeader", /west/);
     const { picture, links, report } = read(withFinding(EAST, "flapping", /c2/), lost);
     expect(links).toEqual(["east west well"]);
-    expect(picture.cards.map(({ flag }) => flag?.finding?.kind)).toEqual(["flapping", "quorumLost"]);
+    expect(picture.cards.map(({ tone }) => tone)).toEqual(["trouble", "outage"]);
     expect(otherFindings(report).map(({ finding }) => finding?.kind)).toEqual(["flapping"]);
   });
 
@@ -121,21 +121,21 @@ describe("a federation", () => {
       poolOf("wan", { east: "east-s1", west: "west-s1:failed" }),
     );
     expect(headline).toBe("degraded: west-s1 runs, but is out of reach over the WAN.");
-    expect(dots).toContain("west-s1: server, alive, Down in WAN");
+    expect(dots).toContain("west-s1: server, alive, out of reach over the WAN");
   });
 
-  it("has a healthy link while a server at each end is alive, and none to a datacenter that left", () => {
+  it("has a healthy link between the only two datacenters that gossip, and none to a datacenter that left", () => {
     const wan = poolOf("wan", {
       a: "a-s1",
       b: "b-s1:suspect",
       c: "c-s1 c-s2:failed c-s3:left",
       d: "d-s1:left",
     });
-    expect(read(wan).links).toEqual(["a b question b is silent", "a c well"]);
+    expect(read(wan).links).toEqual(["a b question", "a c well", "b c question"]);
   });
 
   it("has no healthy link in a pool that no longer answers", () => {
-    expect(read(EAST, { view: WAN, isFailing: true }).links).toEqual(["east west question no current data"]);
+    expect(read(EAST, { view: WAN, isFailing: true }).links).toEqual(["east west question"]);
   });
 
   it("shows a datacenter from its own pool once its members have left this one", () => {
@@ -144,24 +144,47 @@ describe("a federation", () => {
     expect(links).toEqual(["east west well"]);
   });
 
-  it("gives a round-trip time only from settled coordinates, and never this machine's", () => {
+  it("gives a steady round-trip time only from settled coordinates, and never this machine's", () => {
     const at = (seconds: number, error: number): Coordinate => ({
       vec: [seconds],
       error,
       adjustment: 0,
       height: 0,
     });
-    const placed = (error: number) => ({
-      ...WAN,
-      coordinates: new Map([at(0, 0.1), at(0.04, error)].entries()),
-    });
-    expect(read(placed(0.2)).links).toEqual(["east west well ≈ 40 ms"]);
-    expect(read(placed(1.5)).links).toEqual(["east west well"]);
-    const columns = { ...WAN.columns, rttMs: Float32Array.of(1, 12) };
-    expect(read({ ...placed(1.5), columns }).links).toEqual(["east west well"]);
+    const roundTrips = new RoundTrips();
+    const shown = (seconds: number, error: number) => {
+      const columns = { ...WAN.columns, rttMs: Float32Array.of(1, 12) };
+      const cluster = wholeOf({
+        ...WAN,
+        columns,
+        coordinates: new Map([at(0, 0.1), at(seconds, error)].entries()),
+      });
+      return pictureOf(cluster, makeReport({ cluster }), roundTrips).links[0]?.roundTripMs;
+    };
+    expect([
+      shown(0.04, 1.5),
+      shown(0.04, 0.2),
+      shown(0.043, 0.2),
+      shown(0.5, 1.5),
+      shown(0.08, 0.2),
+    ]).toEqual([undefined, 40, 40, 40, 80]);
   });
 
-  it("of 20 datacenters has 19 links, and flags only the one in trouble", () => {
+  it("of built-in members has a good link only where their probes pass", () => {
+    const datacenters = ["a", "b", "c"].map((name) => ({ name, servers: 1, clients: 0 }));
+    const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed: 1 });
+    const goodAt = (ms: number) => {
+      runtime.run(ms);
+      const wan = cluster.pools.get("wan")?.snapshot();
+      return wan && read(wan).links.filter((link) => link.endsWith("well"));
+    };
+
+    expect(goodAt(30_000)).toHaveLength(3);
+    cluster.inject({ fault: { kind: "partition", from: ["b"], to: ["c"], isOneWay: false } });
+    expect(goodAt(60_000)).toEqual(["a b well", "a c well"]);
+  });
+
+  it("of 20 datacenters has 190 links, and colours only the one in trouble", () => {
     const names = numbered("dc", 20).split(" ");
     const wan = poolOf("wan", {
       ...Object.fromEntries(names.map((name) => [name, numbered(`${name}-s`, 3)])),
@@ -169,18 +192,43 @@ describe("a federation", () => {
     });
     const { picture } = read(wan);
     expect(picture.cards.map(({ title }) => title)).toEqual(names);
-    expect(picture.links).toHaveLength(19);
-    expect(picture.cards.flatMap(({ flag }) => (flag ? textOf(flag.label) : []))).toEqual([
-      "dc7-s2.dc7 failed",
-    ]);
+    expect(picture.links).toHaveLength(190);
+    expect(picture.cards.filter(({ tone }) => tone !== "well")).toMatchObject([{ title: "dc7" }]);
   });
 });
 
 describe("members", () => {
+  it("that are cut off stay in their datacenter's box, and aren't green", () => {
+    const view = { ...withSplit(poolOf("lan", { east: "east-s1 east-c1 east-c2:failed" })), findings: [] };
+    const { cards, links, dots } = read(withFinding(view, "cutOff", /c2/));
+    expect([cards, links, dots.at(-1)]).toEqual([
+      ["east: 1 of 1 server · 2 clients, 1 cut off"],
+      [],
+      "east-c2: cut off",
+    ]);
+  });
+
+  it("that are leftovers stay so while another datacenter's answer lists no servers", () => {
+    const counts = { cluster: "west", size: 3, leader: "", mayFail: undefined, areFollowersRead: false };
+    const west = poolOf("lan", { west: "west-s1 west-s2:failed west-s3:failed west-c1:failed" });
+    west.columns.stateSinceMs[3] = 0;
+    west.columns.tags[3] = west.tagSets.length;
+
+    const { dots } = read(
+      { ...EAST, servers: [{ ...counts, running: 0, gone: [] }] },
+      { ...west, servers: [{ ...counts, running: 1, gone: ["west-s2", "west-s3"] }] },
+    );
+    expect(dots).toContain("west-c1: leftover");
+  });
+
+  it("of a pool that no longer answers aren't green", () => {
+    expect(read({ view: EAST, isFailing: true }).dots).toContain("east-c1: was alive");
+  });
+
   it("that flap are marked and named while they are alive", () => {
     const { headline, dots } = read(withFinding(EAST, "flapping", /c2/));
     expect(headline).toBe("degraded: Flapping in east: east-c2");
-    expect(dots).toContain("east-c2: alive, Flapping");
+    expect(dots).toContain("east-c2: flapping");
   });
 
   it("that came back from a failure keep the headline from an all-clear for five minutes", () => {
@@ -196,7 +244,7 @@ describe("members", () => {
   it("that came back are marked, as the headline names them", () => {
     const view = poolOf("lan", { east: "east-c1 east-c2" });
     view.columns.returnedAtMs[1] = SAMPLE_MS;
-    expect(read(view).dots).toEqual(["east-c1: alive", "east-c2: alive, Came back"]);
+    expect(read(view).dots).toEqual(["east-c1: alive", "east-c2: came back"]);
   });
 
   it("with a random name go by that of their pod", () => {
@@ -255,16 +303,16 @@ describe("members", () => {
     expect(read(withFinding(view, "slowMember", /^web-77$/)).dots).toEqual([
       "east-s1: server, alive",
       "db-1: failed 6 s",
-      "web-77: alive, Slow member",
+      "web-77: slow member",
     ]);
   });
 });
 
-it("a split is two groups whose members are alive, with a broken link", () => {
+it("a split is two groups whose members run, with a broken link", () => {
   const view = withSplit(poolOf("lan", { east: "a-1 a-2 a-3 b-1:failed b-2:failed" }));
   expect(read(view)).toMatchObject({
     headline: "broken: Gossip in east is split in two",
-    cards: ["a-*: 3 members", "b-*: 2 members"],
+    cards: ["a-*: 3 members", "b-*: 2 members, 2 split off"],
     links: ["a-* b-* broken each lists the other as failed"],
   });
 });

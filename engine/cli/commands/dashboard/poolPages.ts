@@ -5,6 +5,7 @@ import { ok, type Result } from "../../../base/result.ts";
 import { preflightReport } from "../../../io/network/attach.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { federationName } from "../../../view/clusterDatacenters.ts";
+import { shownReport } from "../../../view/incidents/shownReport.ts";
 import { continueStory, startStory, type Story } from "../../../view/incidents/story.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { poolStatus, type PoolStatus } from "../../../view/poolStatus.ts";
@@ -132,12 +133,13 @@ export class PoolPages {
         for (const named of this.cluster.named) this.cluster.trackings.set(named, this.story.tracking);
       }
 
+      const lead = main === this.main ? this.story.lead : undefined;
       return sessions.map((session) => {
         const story = session === this.main ? this.story.entries : [];
         return poolStatus(
-          { ...watch.titleOf(session, { ...cluster, main, parts }), name, address: "", story },
+          { ...watch.titleOf(session, { ...cluster, main, parts }), name, address: "", story, lead },
           whole,
-          report,
+          shownReport(report, lead, Date.now()),
         );
       });
     });

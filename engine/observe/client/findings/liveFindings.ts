@@ -4,7 +4,7 @@ import { deadInstances, ringsIn } from "../../../diagnose/evidence/rings.ts";
 import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
 import { censusOf } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
-import { countLinks, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
+import { countLinks, datacentersAt, passes, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
 import { configurationsOf } from "../../../diagnose/evidence/raft.ts";
@@ -106,6 +106,7 @@ export class LiveFindings {
   handleLinks(nowMs: number, trials: readonly LinkTrial[]): void {
     this.signals.trials = trials;
     this.viewBuilder.set("links", countLinks(trials));
+    this.viewBuilder.set("passingLinks", trials.filter(passes).map(datacentersAt));
     this.hurry();
     this.evaluate(nowMs);
   }

@@ -1,0 +1,62 @@
+/** What the report says about the link between two datacenters. A link is good only if something was seen to cross it. */
+import { t } from "../../base/message.ts";
+import { leadershipOf, type Seen } from "../seen.ts";
+import { placesOf } from "./places.ts";
+import { hasProblem, toneOf, type Problem, type Report, type Tone } from "./report.ts";
+
+type Ends = readonly [string, string];
+
+export interface LinkMark {
+  readonly tone: Tone;
+  /** Such as `good`, `broken` or `not checked`. */
+  readonly word: string;
+  readonly problems: readonly Problem[];
+  /** What has crossed a good link. */
+  readonly proofs: readonly ("pings" | "requests" | "gossip")[];
+}
+
+/** The findings about a datacenter that concern all its links. */
+const ON_LINKS = ["wanUnreachable", "forwardingFails", "packetLoss"];
+
+export function linkMark(report: Report, ends: Ends): LinkMark {
+  const problems = report.problems.filter((each) => isOnLink(each, ends));
+  if (problems.length > 0) return { tone: toneOf(problems), word: wordFor(problems), problems, proofs: [] };
+
+  if (report.accepted.some((each) => each.problems.some((problem) => isOnLink(problem, ends))))
+    return { tone: "known", word: t`accepted`, problems, proofs: [] };
+
+  const proofs = hasProblem(report, "silent") ? [] : proofsOf(report.seen, ends);
+  return proofs.length > 0
+    ? { tone: "well", word: t`good`, problems, proofs }
+    : { tone: "doubt", word: t`not checked`, problems, proofs };
+}
+
+/** Whether the problem lies between two datacenters, rather than within one of them. */
+function isOnLink({ subject, finding, check }: Problem, ends: Ends): boolean {
+  if (subject.kind === "datacenter")
+    return ON_LINKS.includes(finding?.kind ?? "") && ends.includes(subject.name);
+  return (
+    subject.kind !== "members" && check !== "merges" && ends.every((end) => placesOf(subject).includes(end))
+  );
+}
+
+function wordFor(problems: readonly Problem[]): string {
+  const worst = problems.find(({ tone }) => tone !== "recovering");
+  if (worst === undefined) return t`recovering`;
+  if (worst.finding?.kind === "packetLoss") return t`packet loss`;
+  return worst.status === "error" ? t`broken` : t`broken?`;
+}
+
+function proofsOf(seen: Seen, ends: Ends): LinkMark["proofs"] {
+  const { wan, home = [] } = seen;
+  const far = ends.filter((name) => !home.includes(name));
+  const doBothRun = wan !== undefined && ends.every((name) => wan.alive.includes(name));
+
+  const crossed = {
+    pings: doBothRun && wan.passing.some((between) => ends.every((name) => between.includes(name))),
+    requests: home.length === 1 && far.length === 1 && leadershipOf(far.join(), seen).proof === "reached",
+    // With a third datacenter, gossip could go around the link.
+    gossip: doBothRun && wan.alive.length === 2,
+  };
+  return (["pings", "requests", "gossip"] as const).filter((proof) => crossed[proof]);
+}

@@ -1,0 +1,185 @@
+/** How each member looks on every screen: its state in the lists, coloured and worded by what the report says about it. */
+import { groupBy, memoize } from "../../base/collections.ts";
+import { t, textOf } from "../../base/message.ts";
+import { shownDatacenter } from "../datacenters.ts";
+import { countsServers, hasTwoSides, titleOf } from "../findingKinds.ts";
+import { wholeText } from "../formatting.ts";
+import { isDown, STATE_NAMES } from "../memberStates.ts";
+import { hasCrashed, opposingReporters } from "../poolFacts.ts";
+import { whereIs } from "../subject.ts";
+import { stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view.ts";
+import { stateAt, type Place, type WholeCluster } from "../wholeCluster.ts";
+import { rowsNamedBy } from "./places.ts";
+import { suspectedSplit, toneOf, type Problem, type Report, type Tone } from "./report.ts";
+
+/**
+ * Each look has a shape and a colour. `warned`: the member runs, but a problem names it.
+ * `known`: it is down, but that is no news, as for a leftover.
+ */
+export type Look = MemberState | "warned" | "recovering" | "known";
+
+/** The looks that need attention, the worst last. */
+export const TROUBLED: readonly Look[] = ["warned", "suspect", "failed"];
+
+export interface MemberMark {
+  readonly look: Look;
+  /** Such as `failed`, `cut off` or `leftover`. */
+  readonly word: string;
+}
+
+export interface MemberMarks {
+  /** By row of the cluster's list. Members that are alive and well have no entry. */
+  readonly members: ReadonlyMap<MemberId, MemberMark>;
+  /** The state of each server in the WAN pool. It has no entry if that isn't known. */
+  readonly wan: ReadonlyMap<MemberId, Tone>;
+}
+
+/** The members of these findings run, whatever the lists say at the moment. */
+const RUNNING = ["cutOff", "flapping", "slowMember"];
+/** These name a whole side, or all servers of a datacenter. A link or a box shows them. */
+const OF_GROUPS = ["split", "notJoined", "federation", "noLeader"];
+
+const ALIVE = stateCode("alive");
+
+const cached = memoize((whole: WholeCluster) =>
+  memoize((report: Report) => ({ members: ofMembers(whole, report), wan: inWan(whole, report) })),
+);
+
+export function memberMarks(whole: WholeCluster, report: Report): MemberMarks {
+  return cached(whole)(report);
+}
+
+function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMark> {
+  const { view, isOld } = whole;
+  const isSplit = suspectedSplit(report) !== undefined;
+  const named = problemsByRow(report.problems, whole);
+  const explained = problemsByRow(report.explained, whole);
+  const accepted = problemsByRow(
+    report.accepted.flatMap(({ problems }) => problems),
+    whole,
+  );
+
+  const markOf = (row: MemberId): MemberMark | undefined => {
+    const state = hasCrashed(view, row) ? "failed" : stateOf(view.columns.state[row]);
+    if (state === "reaped") return undefined;
+    if (isOld) return { look: state === "failed" ? "known" : "unknown", word: t`was ${stateWord(state)}` };
+
+    const problems = named.get(row) ?? [];
+    if (state === "alive") return ofAlive(problems);
+    if (!isDown(state)) return { look: state, word: stateWord(state) };
+    if (isSplit && runsOnItsSide(whole.placeOf(row))) return { look: "warned", word: t`split off` };
+    if (problems.length > 0 && hasCrashed(view, row)) return { look: state, word: t`failed, then left` };
+    if (problems.length > 0) return ofDown(state, problems);
+    if (accepted.has(row)) return { look: "known", word: t`accepted` };
+
+    // A datacenter that is cut off accuses all others. The report believes only what is said about that one.
+    const [effect] = explained.get(row) ?? [];
+    if (effect?.explainedBy === undefined) return { look: "known", word: stateWord(state) };
+    const look = whereIs(effect.explainedBy.subject).includes(shownDatacenter(view, row)) ? state : "unknown";
+    return { look, word: stateWord(look) };
+  };
+
+  const marks = new Map<MemberId, MemberMark>();
+  for (let row = 0; row < view.count; row += 1) {
+    const isWell = view.columns.state[row] === ALIVE && !isOld && !named.has(row);
+    const mark = isWell ? undefined : markOf(row);
+    if (mark !== undefined) marks.set(row, mark);
+  }
+  return marks;
+}
+
+const halvesOf = memoize((view: PoolView) => opposingReporters(view, view.atMs) ?? []);
+
+function runsOnItsSide({ view, id }: Place): boolean {
+  return halvesOf(view).some(({ states }) => states[id] === ALIVE);
+}
+
+function ofAlive(problems: readonly Problem[]): MemberMark | undefined {
+  const own = problems.filter((each) => !isOfWan(each) && !isOfGroup(each));
+  const problem = own.find(({ tone }) => tone !== "recovering");
+  if (problem?.kind === "returned") return { look: "recovering", word: t`came back` };
+  if (problem !== undefined) return { look: "warned", word: warningWord(problem) };
+  return own.length === 0 ? undefined : { look: "recovering", word: t`recovering` };
+}
+
+function ofDown(state: MemberState, problems: readonly Problem[]): MemberMark {
+  const current = problems.filter(({ tone }) => tone !== "recovering");
+  const cause = current.find(
+    ({ kind, finding }) =>
+      RUNNING.includes(finding?.kind ?? "") || (kind === "unsteady" && state === "suspect"),
+  );
+
+  if (cause !== undefined) return { look: "warned", word: warningWord(cause) };
+  return toneOf(current) === "known"
+    ? { look: "known", word: t`leftover` }
+    : { look: state, word: stateWord(state) };
+}
+
+function inWan(whole: WholeCluster, { problems }: Report): Map<MemberId, Tone> {
+  const tones = new Map<MemberId, Tone>();
+  const view = whole.pools.find((pool) => pool.view.info.poolType === "wan" && !pool.isStale)?.view;
+  if (view === undefined) return tones;
+
+  const named = problemsByRow(problems, whole);
+  for (let id = 0; id < view.count; id += 1) {
+    const row = whole.rowOf({ view, id });
+    if (row === undefined) continue;
+
+    // Gossip goes around a single cut link, so that leaves a server in the pool.
+    const isAlive = stateAt({ view, id }) === "alive";
+    const own = (named.get(row) ?? []).filter(
+      (each) => !isAlive || (isOfWan(each) && each.subject.kind !== "link"),
+    );
+    if (own.length > 0 || (isAlive && whole.view.columns.state[row] === ALIVE)) tones.set(row, toneOf(own));
+  }
+  return tones;
+}
+
+function problemsByRow(problems: readonly Problem[], whole: WholeCluster): Map<MemberId, Problem[]> {
+  const byRow = new Map<MemberId, Problem[]>();
+  for (const problem of problems)
+    for (const row of rowsNamedBy(problem, whole)) byRow.set(row, [...(byRow.get(row) ?? []), problem]);
+  return byRow;
+}
+
+function isOfWan({ kind, finding, subject }: Problem): boolean {
+  return kind === "offWan" || finding?.kind === "wanUnreachable" || subject.kind === "link";
+}
+
+function isOfGroup({ finding }: Problem): boolean {
+  return finding !== undefined && (hasTwoSides(finding) || OF_GROUPS.includes(finding.kind));
+}
+
+function warningWord({ kind, finding, label }: Problem): string {
+  if (kind === "unsteady") return t`unsteady`;
+  if (kind === "gap" || (finding !== undefined && countsServers(finding))) return t`not ready`;
+  if (finding === undefined) return textOf(label);
+
+  // "Cut off" goes on in a line, but "UDP blocked" keeps its capitals.
+  return textOf(titleOf(finding.kind)).replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase());
+}
+
+function stateWord(state: MemberState): string {
+  return textOf(STATE_NAMES[state]);
+}
+
+/** `1 cut off`, `2 leftovers`: how many members have each mark, the worst first. */
+export function markCounts(marks: readonly MemberMark[]): string[] {
+  const urgencyOf = ([, [first]]: [string, MemberMark[]]): number => TROUBLED.indexOf(first?.look ?? "alive");
+  return [...groupBy(marks, ({ word }) => word)]
+    .sort((a, b) => urgencyOf(b) - urgencyOf(a))
+    .map(([word, { length }]) =>
+      word === t`leftover`
+        ? t`${wholeText(length)} ${length}{leftover|leftovers}`
+        : `${wholeText(length)} ${word}`,
+    );
+}
+
+export function marksAt(members: MemberMarks["members"], rows: readonly MemberId[]): MemberMark[] {
+  return rows.filter((row) => members.has(row)).flatMap((row) => members.get(row) ?? []);
+}
+
+/** Whether a server with this state in the WAN pool is out of reach there. */
+export function isOffWan(tone: Tone | undefined): boolean {
+  return tone === "outage" || tone === "trouble";
+}

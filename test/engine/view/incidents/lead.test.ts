@@ -1,0 +1,122 @@
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { shownReport } from "../../../../engine/view/incidents/shownReport.ts";
+import { continueStory, entryText, startStory } from "../../../../engine/view/incidents/story.ts";
+import { toneOf, type Report } from "../../../../engine/view/report/report.ts";
+import type { FindingRow, PoolView } from "../../../../engine/view/view.ts";
+import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
+import { SAMPLE_MS } from "../../../webview/samplePool.ts";
+import { reportOn, wholeOf } from "../judged.ts";
+
+class Page {
+  story = startStory("watch");
+  shown: Report | undefined;
+  private nowMs = SAMPLE_MS;
+
+  /** Shows the report once a second, and returns the different headlines. */
+  see(report: Report, seconds: number): string[] {
+    const lines = Array.from({ length: seconds }, () => {
+      this.nowMs += 1_000;
+      this.story = continueStory(this.story, report, this.nowMs).story;
+      this.shown = shownReport(report, this.story.lead, this.nowMs);
+      return `${toneOf(this.shown.problems)}: ${textOf(this.shown.headline)}`;
+    });
+    return lines.filter((line, at) => line !== lines[at - 1]);
+  }
+}
+
+function after(report: Report): Page {
+  const page = new Page();
+  page.see(report, 10);
+  return page;
+}
+
+const plain = (report: Report): string[] => new Page().see(report, 1);
+
+const FRA = poolOf("lan", { fra: "fra-s1 fra-c1 fra-c2" });
+const WAN = poolOf("wan", { fra: "fra-s1", ams: "ams-s1", nyc: "nyc-s1" });
+const cutOff = (name: string, more: Partial<FindingRow> = {}): PoolView =>
+  withFinding(WAN, "wanUnreachable", new RegExp(name), {
+    subject: { kind: "datacenter", name },
+    sentence: `${name} is cut off`,
+    firstStep: "Check the route.",
+    ...more,
+  });
+const WELL = reportOn(FRA, WAN);
+const CUT = reportOn(FRA, cutOff("nyc"));
+const RECOVERING = "recovering: nyc is recovering";
+
+it("an outage is recovering for a while, with its start and without its advice", () => {
+  const page = after(CUT);
+  expect(page.see(WELL, 20)).toEqual([RECOVERING]);
+  expect(page.shown?.step).toEqual([]);
+  expect(page.story.lead).toMatchObject({ sinceMs: SAMPLE_MS + 1_000, goodSinceMs: SAMPLE_MS + 11_000 });
+  expect(page.see(WELL, 20)).toEqual([RECOVERING, ...plain(WELL)]);
+});
+
+it("it keeps its start through a relapse and a reload", () => {
+  const page = after(CUT);
+  page.see(WELL, 5);
+  page.story = startStory("watch", [page.story]);
+  expect(page.see(CUT, 1)).toEqual(["outage: nyc is cut off"]);
+  expect(page.story.lead?.sinceMs).toBe(SAMPLE_MS + 1_000);
+});
+
+it("lists that are catching up are part of the recovery, unless they last", () => {
+  const lagging = reportOn(FRA, withFinding(WAN, "cutOff", /ams/));
+  const page = after(CUT);
+  expect(page.see(lagging, 80)).toEqual([RECOVERING]);
+  expect(page.see(lagging, 20)).toEqual([RECOVERING, ...plain(lagging)]);
+});
+
+it("a weaker sign keeps the headline for a minute", () => {
+  const subject = { kind: "link", between: ["ams", "nyc"] } as const;
+  const rest = reportOn(FRA, cutOff("nyc", { subject, certainty: "possible", sentence: "One link?" }));
+  expect(after(CUT).see(rest, 70)).toEqual(["outage: nyc is cut off", "trouble: One link?"]);
+});
+
+it.each([
+  ["another outage", reportOn(FRA, cutOff("ams"))],
+  ["another error", reportOn(withFinding(FRA, "udpBlocked", /c1/), WAN)],
+  ["a merge", reportOn(withFinding(FRA, "pools", /c1/), WAN)],
+  ["silence", reportOn({ view: FRA, isFailing: true }, { view: WAN, isFailing: true })],
+  [
+    "an acceptance",
+    makeReport({
+      cluster: wholeOf(FRA, cutOff("nyc")),
+      background: { accepted: [{ kind: "name", name: "nyc" }], inWaves: [] },
+    }),
+  ],
+])("%s takes the headline at once", (_, report) => {
+  expect(after(CUT).see(report, 5)).toEqual(plain(report));
+});
+
+it("what is no longer read isn't recovering", () => {
+  expect(after(CUT).see(reportOn(FRA, { view: WAN, isFailing: true }), 200)).toEqual([
+    "outage: nyc unreachable; can't tell whether it is over",
+  ]);
+});
+
+it("nor is a failed client that was removed, or a possible cut that nothing has crossed", () => {
+  const withClient = (state: string): Report => reportOn(poolOf("lan", { fra: `fra-s1 fra-c1:${state}` }));
+  expect(after(withClient("failed")).see(withClient("left"), 5)).toEqual(plain(withClient("left")));
+  expect(after(reportOn(FRA, cutOff("nyc", { certainty: "possible" }))).see(WELL, 5)).toEqual(plain(WELL));
+});
+
+it("a slow member recovers once it is no longer suspected, and then hides no other trouble", () => {
+  const slow = (steadyMs: number, rttMs: number, other = "alive"): Report => {
+    const view = poolOf("lan", { fra: `fra-s1 fra-c1 fra-c2:${other}` });
+    view.columns.stateSinceMs[1] = SAMPLE_MS - steadyMs;
+    view.columns.rttMs[1] = rttMs;
+    return reportOn(withFinding(view, "slowMember", /c1/, { sinceMs: SAMPLE_MS - 100_000 }));
+  };
+  const page = after(slow(5_000, 1));
+
+  expect(page.see(slow(50_000, 900), 5)).toEqual(["trouble: Slow member in fra: fra-c1"]);
+  expect(page.see(slow(50_000, 1), 300)).toEqual(["recovering: fra is recovering"]);
+  expect(page.story.entries.map((entry) => textOf(entryText(entry)))).toEqual([
+    "Slow member: fra-c1; recovering",
+  ]);
+  expect(page.see(slow(50_000, 1, "failed"), 5)).toEqual(["trouble: fra-c2 has failed."]);
+});

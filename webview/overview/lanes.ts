@@ -1,0 +1,70 @@
+/** The lanes below the picture: the incidents of the last minutes, then the members that changed. Pure. */
+import type { EventLog } from "../../engine/view/event.ts";
+import { escapeControlChars } from "../../engine/view/formatting.ts";
+import { entryText, type StoryEntry } from "../../engine/view/incidents/story.ts";
+import { isDown } from "../../engine/view/memberStates.ts";
+import type { MemberState } from "../../engine/view/view.ts";
+import { textOf } from "../l10n.ts";
+import { endOf, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
+import { STATE_WORDS } from "../words.ts";
+import type { Kind } from "./kinds.ts";
+
+interface Bar extends TimeWindow {
+  readonly kind: Kind;
+  readonly word: string;
+}
+
+interface Lane {
+  readonly title: string;
+  readonly isMember: boolean;
+  /** It is over, and so drawn pale. */
+  readonly isPast: boolean;
+  readonly bars: readonly Bar[];
+}
+
+const STATE_KINDS: Partial<Record<MemberState, Kind>> = {
+  suspect: "degraded",
+  failed: "broken",
+  leaving: "known",
+  left: "known",
+};
+
+/** What lasts comes first, then what has ended last. */
+export function lanesWithin(
+  { fromMs, toMs }: TimeWindow,
+  story: readonly StoryEntry[],
+  log: EventLog,
+): Lane[] {
+  const changed = swimlanesOf(log, toMs).filter(({ events }) => events.some(({ atMs }) => atMs >= fromMs));
+  const lanes = [...story.flatMap((entry) => ofEntry(entry, toMs)), ...changed.map(ofMember)];
+  const lastMs = ({ bars }: Lane): number => bars.at(-1)?.toMs ?? 0;
+
+  return lanes
+    .map((lane) => ({ ...lane, bars: lane.bars.filter((bar) => bar.toMs >= fromMs && bar.fromMs <= toMs) }))
+    .filter(({ bars }) => bars.length > 0)
+    .sort((a, b) => Number(a.isPast) - Number(b.isPast) || lastMs(b) - lastMs(a));
+}
+
+function ofEntry(entry: StoryEntry, nowMs: number): Lane[] {
+  if (entry.kind === "leader") return [];
+
+  const title = escapeControlChars(textOf(entryText(entry)));
+  const bar = { fromMs: entry.fromMs, toMs: endOf(entry) ?? nowMs, word: title };
+  if (entry.kind === "unwatched")
+    return [{ title, isMember: false, isPast: true, bars: [{ ...bar, kind: "question" }] }];
+
+  const bars: Bar[] = [{ ...bar, kind: entry.isOutage ? "broken" : "degraded" }];
+  if (entry.state === "recovering" && entry.isAccepted !== true)
+    bars.push({ ...bar, fromMs: bar.toMs, toMs: nowMs, kind: "recovering" });
+  return [{ title, isMember: false, isPast: entry.state === "over", bars }];
+}
+
+function ofMember({ member, spans }: Swimlane): Lane {
+  const bars = spans.flatMap(({ state, fromMs, toMs }, at) => {
+    // A leftover that is listed for the first time hasn't changed.
+    const isFirstListing = state !== "suspect" && spans[at - 1]?.state === "unknown";
+    const kind = isFirstListing ? undefined : STATE_KINDS[state];
+    return kind === undefined ? [] : { kind, word: STATE_WORDS[state], fromMs, toMs };
+  });
+  return { title: member, isMember: true, isPast: !isDown(spans.at(-1)?.state), bars };
+}
