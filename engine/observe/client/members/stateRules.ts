@@ -17,6 +17,8 @@ export class PartitionSide {
    * `ip:port` of the member whose side is shown. If it stops answering, the next one that answers takes over.
    */
   private home = "";
+  /** The member that answered first, which is the one that the user has chosen. */
+  private chosen: string | undefined;
   /** A member on the other side has answered. */
   private isPartitioned = false;
 
@@ -27,7 +29,8 @@ export class PartitionSide {
     reporter: string,
     stateOf: (id: MemberId) => MemberState = (id) => this.reporters.stateOf(reporter, id),
   ): boolean {
-    if (!this.reporters.isAnswering(this.home)) this.home = reporter;
+    this.chosen ??= reporter;
+    if (!this.reporters.isAnswering(this.home) || this.isStandInAlone()) this.home = reporter;
     if (reporter === this.home) return false;
     const own = this.reporters.memberAt(this.home);
     const other = this.reporters.memberAt(reporter);
@@ -35,6 +38,18 @@ export class PartitionSide {
     const isAcross = isHeldGone || (own !== undefined && isGone(stateOf(own)));
     this.isPartitioned ||= isAcross;
     return isAcross;
+  }
+
+  /** Whether the member that took over is cut off from all others. Its list would show a healthy pool as failed. */
+  private isStandInAlone(): boolean {
+    const { reporters, home } = this;
+    const own = reporters.memberAt(home);
+    if (!this.isPartitioned || home === this.chosen || own === undefined) return false;
+
+    const others = reporters
+      .reportersListing(own)
+      .filter((each) => each !== home && reporters.isAnswering(each));
+    return others.length > 1 && others.every((each) => isGone(reporters.stateOf(each, own)));
   }
 
   /** Stops following a suspect that we can't reach either: reports that it failed don't indicate a partition. */

@@ -158,6 +158,14 @@ it("goes on with another member's view when the first one no longer answers", ()
   expect(pool.answers("a2", ["a1"]).shown).toBe("a1 failed, a2 alive, b1 alive, b2 alive");
 });
 
+it("gives up the view of the member that took over, once that one is cut off from all others", () => {
+  const pool = new Pool().answers("a1", []);
+  pool.observer.reporterFailed(1, `${addressOf("a1")}:7946`, { kind: "noListener", message: "", advice: "" });
+  pool.answers("a2", []).answers("a2", ["a1", "b1", "b2"]);
+  pool.answers("a1", ["a2"]).answers("b1", ["a2"]).answers("b2", ["a2"]);
+  expect(pool.shown).toBe("a1 alive, a2 failed, b1 alive, b2 alive");
+});
+
 it("names the member whose side is shown, if it alone sees nothing wrong", () => {
   const pool = new Pool().answers("a1", []);
   const findingsAfter = (rounds: number): string[] => {
