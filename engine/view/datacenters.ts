@@ -61,10 +61,12 @@ export function isServer(view: PoolView, id: MemberId): boolean {
 
 /** Whether a server is missing without a name, and one of these members has lost its tags. */
 function mayHoldServer({ view, ids }: MemberGroup): boolean {
-  const short = view.servers?.filter(({ size, running, gone = [] }) => running + gone.length < size) ?? [];
-  return short.some(({ cluster }) =>
-    ids.some((id) => roleOf(view, id) === "" && shownDatacenter(view, id) === cluster),
+  // The answer that another datacenter has forwarded lists none of its servers.
+  const listed = view.servers?.filter(
+    ({ cluster, running }) => running > 0 || cluster === ownDatacenter(view),
   );
+  const isUnnamed = listed?.some(({ size, running, gone = [] }) => running + gone.length < size);
+  return isUnnamed === true && ids.some((id) => roleOf(view, id) === "");
 }
 
 /** Whether a finding counts the member as a missing server. */

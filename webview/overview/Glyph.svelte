@@ -15,7 +15,7 @@
 <svg class="glyph" viewBox="-15 -15 30 30" aria-hidden="true">
   {#if isServer}
     <rect
-      class={["layer-server", wan && `in-wan kind-${TONE_KINDS[wan]}`]}
+      class={["layer-server", wan && ["in-wan", `kind-${TONE_KINDS[wan]}`]]}
       x="-13"
       y="-13"
       width="26"

@@ -35,7 +35,7 @@
 </script>
 
 <div
-  class={["drawing matrix", { "is-tight": isTight, "has-long-names": longest * LETTER_PX > cellPx }]}
+  class={["drawing", "matrix", { "is-tight": isTight, "has-long-names": longest * LETTER_PX > cellPx }]}
   style:--count={cards.length}
   style:--cell={`${cellPx}px`}
   style:--title={`${longest + 1}ch`}

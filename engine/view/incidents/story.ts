@@ -16,9 +16,10 @@ import { withoutDatacenter } from "../subject.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { followLead, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
-import { isOneTrouble, isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
+import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
   backgroundOf,
+  belongsTo,
   inherit,
   isAccepted,
   opensIncident,
@@ -93,6 +94,7 @@ export function continueStory(
   nowMs: number,
 ): { story: Story; events: IncidentEvent[] } {
   const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
+  const lead = followLead(story.lead, report, nowMs);
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
@@ -105,7 +107,9 @@ export function continueStory(
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
-  if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
+  if (isRead)
+    for (const incident of tracking.open)
+      entries.push(...begun(withFirstSign(incident, lead), entries, report, nowMs));
 
   const leaders = new Map(wasAway ? [] : story.leaders);
   for (const [place, leader] of isRead ? leadersIn(report) : []) {
@@ -114,7 +118,6 @@ export function continueStory(
     leaders.set(place, leader);
   }
 
-  const lead = followLead(story.lead, report, nowMs);
   return {
     story: {
       lead: lead && { ...lead, sinceMs: startOf(lead, tracking, entries) },
@@ -127,6 +130,14 @@ export function continueStory(
   };
 }
 
+/** An incident begins with the suspicions that had the headline just before it. */
+function withFirstSign(incident: Incident, lead: Lead | undefined): Incident {
+  if (lead === undefined || !belongsTo(incident, symptomOf(lead.problem))) return incident;
+
+  const earlierMs = incident.startedAtMs - lead.sinceMs;
+  return earlierMs > 0 && earlierMs <= FIRST_SIGN_MS ? { ...incident, startedAtMs: lead.sinceMs } : incident;
+}
+
 /** Once the lead is an incident, the headline has the start that the timeline has, also after a reload. */
 function startOf(
   { problem, sinceMs, state }: Lead,
@@ -135,8 +146,7 @@ function startOf(
 ): number {
   if (state !== "lasting") return sinceMs;
 
-  const symptom = symptomOf(problem);
-  const id = open.find(({ symptoms }) => symptoms.some((known) => isOneTrouble(known, symptom)))?.id;
+  const id = open.find((incident) => belongsTo(incident, symptomOf(problem)))?.id;
   const own = entries.filter(
     (each) => each.kind === "incident" && each.incident === id && each.state === "lasting",
   );

@@ -166,7 +166,7 @@ function withRowsRead(known: readonly Check[], { rows }: Report): Check[] {
   return [...new Set([...known, ...read.map(({ check }) => check)])];
 }
 
-function belongsTo({ symptoms }: Incident, symptom: Symptom): boolean {
+export function belongsTo({ symptoms }: Incident, symptom: Symptom): boolean {
   return symptoms.some((known) => isOneTrouble(known, symptom));
 }
 

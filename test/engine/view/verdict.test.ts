@@ -113,7 +113,7 @@ function observed(scene: Scene): PoolView {
 }
 
 /** The first outcome whose pattern the text has. */
-function reading(text: string, patterns: Partial<Record<Outcome, RegExp>>): string {
+function reading(text: string, patterns: Partial<Record<Outcome | "known", RegExp>>): string {
   return Object.entries(patterns).find(([, pattern]) => pattern.test(text))?.[0] ?? text;
 }
 
@@ -140,6 +140,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     json: (poolJson(view, reportOn(view)) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(`${kindOf(overview)}: ${toTerminal(reportDocument(overview))}`, {
       merged: /^merge/,
+      known: /^known/,
       trouble: /^(degraded|broken)/,
       unknown: /^question: .*(Can't tell|just come back|one pool\?)|leader and peers are unknown/,
       well: /^question: .* Gossip in dc1 is healthy; the leader wasn't checked$/m,
@@ -152,6 +153,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       {
         merged: /merge/,
         trouble: /problem|outage/,
+        known: /note/,
         unknown: /unsure|silent/,
         well: /well/,
       },
@@ -159,6 +161,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     statusBar: reading(barSummary([status], true).tone, {
       merged: /merge/,
       trouble: /trouble|outage/,
+      known: /known/,
       unknown: /doubt|silent/,
       well: /well/,
     }),
@@ -166,6 +169,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       merged: /is merged/,
       trouble: /in trouble/,
       unknown: /Can't tell|doesn't answer/,
+      known: /has leftovers/,
       well: /no problems seen/,
     }),
     metrics: /^lanekeeper_verdict\{.*verdict="(\w+)"\} 1$/m.exec(metrics)?.[1] ?? metrics,
@@ -185,9 +189,16 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
       met.add(truth);
       expect(outcomeOf(reportOn(view))).toBe(truth);
       const shown = shownOutcomes(view);
-      const areFewDown = scene.failed > 0 && 3 * scene.failed < scene.size;
-      const calm = areFewDown &&
-        truthOf({ ...scene, failed: 0 }) === "well" && { tree: "well", statusBar: "well" };
+      // The failed members are leftovers, which screens show as known, and behind all else.
+      const rest = truthOf({ ...scene, failed: 0 });
+      const onScreen = rest === "well" ? "known" : rest;
+      const calm = scene.failed > 0 &&
+        truth === "trouble" && {
+          overview: onScreen,
+          tree: onScreen,
+          statusBar: onScreen,
+          allPools: onScreen,
+        };
       expect(shown).toEqual({
         ...Object.fromEntries(Object.keys(shown).map((surface) => [surface, truth])),
         ...calm,

@@ -51,7 +51,7 @@ it("an outage is recovering for a while, with its start and without its advice",
   const page = after(CUT);
   expect(page.see(WELL, 20)).toEqual([RECOVERING]);
   expect(page.shown?.step).toEqual([]);
-  expect(page.story.lead).toMatchObject({ sinceMs: SAMPLE_MS + 1_000, goodSinceMs: SAMPLE_MS + 11_000 });
+  expect(page.story.lead).toMatchObject({ sinceMs: SAMPLE_MS, goodSinceMs: SAMPLE_MS + 11_000 });
   expect(page.see(WELL, 20)).toEqual([RECOVERING, ...plain(WELL)]);
 });
 
@@ -60,7 +60,7 @@ it("it keeps its start through a relapse and a reload", () => {
   page.see(WELL, 5);
   page.story = startStory("watch", [page.story]);
   expect(page.see(CUT, 1)).toEqual(["outage: nyc is cut off"]);
-  expect(page.story.lead?.sinceMs).toBe(SAMPLE_MS + 1_000);
+  expect(page.story.lead?.sinceMs).toBe(SAMPLE_MS);
 });
 
 it("lists that are catching up are part of the recovery, unless they last", () => {
