@@ -225,6 +225,24 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, "late");
   });
 
+  it("cuts off no column of Members beside the side bar of a window of 1,440 pixels", async () => {
+    const view = poolOf("lan", { "eu-central-1": "web-1 web-2" }, now);
+    const strings = [...view.strings, "build", "1.21.4-dev+ent:abcdef"];
+    const tagSets = view.tagSets.map((set) => [...set, strings.length - 2, strings.length - 1]);
+    const troubled = withFinding({ ...view, strings, tagSets }, "largePacketsDropped", /web-2/);
+
+    const page = await open("a", [snapshot(troubled), { kind: "page", page: "members" }], "dark");
+    await page.setViewportSize({ width: 1_090, height: 800 });
+    await page.getByRole("gridcell", { name: "large packets dropped" }).waitFor();
+    const clipped = await page
+      .locator(".table, .table-head > *, [role=gridcell]")
+      .evaluateAll((all) =>
+        all.filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.textContent),
+      );
+    expect(clipped).toEqual([]);
+    await page.close();
+  });
+
   it("selects one of many small dots by keys, and returns to it", async () => {
     const page = await open("a", [snapshot(poolOf("lan", { fra: numbered("web-", 50) }, now))], "dark");
     for (const key of ["ArrowRight", "Enter"]) await page.locator(".crowd").press(key);
@@ -285,7 +303,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await page.getByRole("tab", { name: "Members" }).click();
     const colour = () =>
       page
-        .locator(".state-alive .shape")
+        .locator(".table-body .state .shape")
         .first()
         .evaluate((dot) => getComputedStyle(dot).color);
     const green = await colour();

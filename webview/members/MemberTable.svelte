@@ -9,7 +9,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { foreignText, raftText } from "../words.ts";
-  import { cellText, gridOf, withRoomForNames, type ColumnKey, type TableColumn } from "./columns.ts";
+  import { cellText, gridOf, withRoomForTexts, type ColumnKey, type TableColumn } from "./columns.ts";
   import { memberMenu } from "./memberMenu.ts";
   import { accuserCounts, type Sort } from "./order.ts";
   import TableHead from "./TableHead.svelte";
@@ -34,7 +34,7 @@
   const rowHeightPx = isCompact ? 22 : 26;
   const rows = new RowWindow(() => scroller, rowHeightPx);
   const accusers = $derived(accuserCounts(view));
-  const grid = $derived(gridOf(withRoomForNames(view, columns)));
+  const grid = $derived(gridOf(withRoomForTexts(view, columns)));
 
   function sinceText(id: MemberId): string {
     const sinceMs = view.columns.stateSinceMs[id] ?? 0;

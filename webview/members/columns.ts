@@ -35,10 +35,10 @@ export interface TableColumn {
 export const TABLE_COLUMNS: readonly TableColumn[] = [
   { key: "name", label: t`Name`, minPx: 130, share: 2 },
   { key: "state", label: t`State`, minPx: 205, share: 1.6 },
-  { key: "address", label: t`Address`, minPx: 170, share: 1.5 },
+  { key: "address", label: t`Address`, minPx: 150, share: 1.5 },
   { key: "dc", label: t`Datacenter`, minPx: 104, share: 1 },
   { key: "role", label: t`Role`, minPx: 110, share: 0.8 },
-  { key: "build", label: t`Version`, minPx: 104, share: 0.8 },
+  { key: "build", label: t`Version`, minPx: 80, share: 0.8 },
   { key: "inc", label: t`Incarnation`, minPx: 116, share: 0, isNumber: true, isAsked: true },
   { key: "rtt", label: t`RTT`, minPx: 80, share: 0, isNumber: true },
   { key: "accusers", label: t`Suspected By`, minPx: 136, share: 0, isNumber: true },
@@ -88,14 +88,21 @@ export function buildOf(view: PoolView, id: MemberId): string {
   return (tagRecord(view, id)["build"] ?? "").split(":")[0] ?? "";
 }
 
-/** Names may differ anywhere, so their column is as wide as the longest needs. */
-export function withRoomForNames(view: PoolView, columns: readonly TableColumn[]): TableColumn[] {
-  let longest = 0;
-  for (let id = 0; id < view.count; id += 1) longest = Math.max(longest, cellText(view, id, "name").length);
-  const minPx = Math.max(130, 26 + 8 * Math.min(longest, NAME_LENGTH_MAX));
-  return columns.map((column) => (column.key === "name" ? { ...column, minPx } : column));
+/** Widens the columns of names, addresses, datacenters and versions to their longest text. */
+export function withRoomForTexts(view: PoolView, columns: readonly TableColumn[]): TableColumn[] {
+  return columns.map((column) => {
+    const { key } = column;
+    if (key !== "name" && key !== "address" && key !== "dc" && key !== "build") return column;
+
+    // Names may differ anywhere, but the other texts are much alike.
+    const count = key === "name" ? view.count : Math.min(view.count, MEASURED_MAX);
+    let longest = 0;
+    for (let id = 0; id < count; id += 1) longest = Math.max(longest, cellText(view, id, key).length);
+    return { ...column, minPx: Math.max(column.minPx, 26 + 8 * Math.min(longest, NAME_LENGTH_MAX)) };
+  });
 }
 
+const MEASURED_MAX = 100;
 const NAME_LENGTH_MAX = 80;
 
 /** The columns as `grid-template-columns`, and their least total width, px. */

@@ -90,8 +90,8 @@
     </span>
   </div>
   {@render members("servers")}
-  {#if card.crowd.length > 0}<Crowd {card} size={crowdSize} />{/if}
   {@render members("clients")}
+  {#if card.crowd.length > 0}<Crowd {card} size={crowdSize} />{/if}
   {#if card.observers.length > 0}
     <p class="observers">
       {#each card.observers as id (id)}
