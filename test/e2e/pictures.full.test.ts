@@ -90,20 +90,19 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.run("Lanekeeper: Start Test Cluster…");
     await workbench.choice("Custom…").click();
     await workbench.quickInput.getByText("NAME=SERVERS+CLIENTS").waitFor();
-    await workbench.quickInput.locator("input.input").first().fill("fra=3+6,ams=3+3,nyc=3+3");
+    await workbench.quickInput.locator("input.input").first().fill("fra=3+42,ams=3+24,nyc=3+18");
     await workbench.answer();
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Encrypted with").click();
-    await workbench.row("21 alive").first().waitFor();
-    await workbench.page.setViewportSize({ width: 1440, height: 900 });
+    await workbench.row("93 alive").first().waitFor();
+    await workbench.page.setViewportSize({ width: 1440, height: 830 });
 
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.getByText("nyc", { exact: true }).first().click();
     await workbench.row(/nyc is cut off from \w+ and/).click();
     await workbench.choice("until you clear it").click();
     const dashboard = await workbench.webview(".drawing");
-    await dashboard.locator(".link-label:not(.kind-well)").first().waitFor();
-    await dashboard.locator(".link-label.kind-broken .link-state").first().click();
+    await dashboard.locator(".link-label.kind-broken").first().waitFor();
     await dashboard.locator(".last-minutes", { hasText: "nyc unreachable; ongoing" }).waitFor();
     await workbench.page.mouse.move(0, 0);
     await workbench.screenshot("readme-federation");

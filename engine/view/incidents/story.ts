@@ -208,9 +208,12 @@ function followed(
   const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
   if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
 
-  const steadyMs = entry.isOutage ? undefined : steadySinceMs(problemOf(incident, report));
+  const worst = problemOf(incident, report);
+  // The servers are back, but have no leader yet. That is too new to be among the symptoms.
+  const isStillDown = entry.isOutage && worst?.tone === "outage";
+  const steadyMs = entry.isOutage ? undefined : steadySinceMs(worst);
   const toMs = steadyMs ?? Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
-  if (toMs < Infinity)
+  if (toMs < Infinity && !isStillDown)
     return {
       ...entry,
       state: "recovering",

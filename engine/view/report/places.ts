@@ -13,7 +13,19 @@ export function problemsAt(report: Report, datacenter: string, view: PoolView): 
     ...report.problems.filter((each) => placed.includes(each) || (takesUnplaced && isUnplaced(each.subject))),
     ...unreadAt(report, datacenter, view),
     ...(view.info.poolType === "wan" ? cutsBefore(report, datacenter) : []),
+    ...acceptedAt(report, datacenter),
   ];
+}
+
+/** What is accepted is no news, but it doesn't make its datacenter well. */
+function acceptedAt({ accepted }: Report, datacenter: string): Problem[] {
+  return accepted
+    .flatMap((each) =>
+      each.problems.filter(
+        ({ subject }) => each.datacenter === datacenter || datacentersIn(subject).includes(datacenter),
+      ),
+    )
+    .map((problem) => ({ ...problem, tone: "known" }));
 }
 
 /** A LAN pool that hasn't answered belongs to its own datacenter, whichever pool has led to it. */

@@ -110,6 +110,16 @@ describe("a federation", () => {
     expect(otherFindings(report).map(({ finding }) => finding?.kind)).toEqual(["flapping"]);
   });
 
+  it("shows an accepted datacenter as neither well nor in trouble", () => {
+    const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed" });
+    const cluster = wholeOf(EAST, withFinding(wan, "wanUnreachable", /west/));
+    const background = { accepted: [{ kind: "name", name: "west" }], inWaves: [] } as const;
+
+    const { cards, links } = pictureOf(cluster, makeReport({ cluster, background }));
+    expect(cards[1]).toMatchObject({ tone: "known", dots: [{ look: "known", wan: undefined }] });
+    expect(links).toMatchObject([{ kind: "known", label: "accepted" }]);
+  });
+
   it("keeps its order when the datacenter from which it was seen fails", () => {
     const { picture } = read(poolOf("wan", { a: "a-s1:failed", b: "b-s1", c: "c-s1" }));
     expect(picture.cards.map(({ title }) => title)).toEqual(["a", "b", "c"]);

@@ -92,6 +92,12 @@ it.each([
   expect(after(CUT).see(report, 5)).toEqual(plain(report));
 });
 
+it("the timeline doesn't say recovering while the outage goes on under another name", () => {
+  const page = after(reportOn(withFinding(FRA, "quorumLost", /s1/)));
+  page.see(reportOn(withFinding(FRA, "noLeader", /s1/)), 2);
+  expect(page.story.entries).toMatchObject([{ state: "lasting" }]);
+});
+
 it("what is no longer read isn't recovering", () => {
   expect(after(CUT).see(reportOn(FRA, { view: WAN, isFailing: true }), 200)).toEqual([
     "outage: nyc unreachable; can't tell whether it is over",
