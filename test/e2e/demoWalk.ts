@@ -9,8 +9,8 @@ export const UNWANTED =
   /can't tell|not checked|\/etc\/|\d{4} ms|\blanes?\b|undefined|NaN|side unknown|has no server/i;
 
 /** Words of each sentence, and what the page and the side bar show with it. Those with a name are photographed. */
-const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: string }[] = [
-  { says: "Each box is", shows: "15 alive · 0 suspect · 0 failed", row: /^cache3 members/, name: "start" },
+const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; name?: string }[] = [
+  { says: "Each box is", shows: noneDown(15), row: /^cache3 members/, name: "start" },
   {
     says: "Watch east-client-2",
     shows: "east-client-2 of east is suspected",
@@ -18,7 +18,7 @@ const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: strin
     name: "suspected",
   },
   { says: "Watch the arrows go", row: /^demo15 alive/, name: "refuting" },
-  { says: "refuted the suspicion", shows: "15 alive · 0 suspect · 0 failed" },
+  { says: "refuted the suspicion", shows: noneDown(15) },
   {
     says: "get the command",
     shows: "west-client-3 of west has failed",
@@ -27,8 +27,8 @@ const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: strin
   },
   {
     says: "the underlined address",
-    shows: "14 alive · 0 suspect · 0 failed",
-    row: /^west3.*1 has left/,
+    shows: noneDown(14),
+    row: /^west3.*1 left/,
     name: "config",
   },
   { says: "has merged two pools", shows: "serf-cache.json:7", row: /^Merged pools/, name: "merged" },
@@ -40,8 +40,13 @@ const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: strin
   { says: "force-leave its members" },
   { says: "no agent has saved an address" },
   { says: "the firewall rules can go" },
-  { says: "separate pools again", shows: "14 alive · 0 suspect · 0 failed", name: "apart" },
+  { says: "separate pools again", shows: noneDown(14), name: "apart" },
 ];
+
+/** The footer, if no member is suspect or failed. */
+function noneDown(alive: number): RegExp {
+  return new RegExp(`^${alive} alive(?!.*(suspect|failed))`);
+}
 
 /** Walks up to the step whose name is `last`. */
 export async function walkDemo(
@@ -70,7 +75,7 @@ export async function walkDemo(
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
     while (says === "Watch the link" && (await guide.getByText(says).isVisible())) {
-      expect(await dashboard.locator(".foot").innerText()).toMatch(/^14 alive(?!.*(suspect|failed))/);
+      expect(await dashboard.locator(".foot").innerText()).toMatch(noneDown(14));
       await page.waitForTimeout(1_000);
     }
     if (says.startsWith("Watch") || name === "isolated") continue;
