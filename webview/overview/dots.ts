@@ -78,7 +78,7 @@ export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
         isServer: group.servers.includes(id),
         wan: wan.get(id),
         leader: isRunning ? leaderOf(view, id) : undefined,
-        accusers: isRunning && mark.look !== "alive" ? accusersOf(view, id) : [],
+        accusers: isRunning ? accusersOf(view, id) : [],
         sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
       };
     })
