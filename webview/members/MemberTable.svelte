@@ -9,7 +9,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { foreignText, raftText } from "../words.ts";
-  import { cellText, gridOf, withRoomForNames, type ColumnKey, type TableColumn } from "./columns.ts";
+  import { cellText, gridOf, withRoomForTexts, type ColumnKey, type TableColumn } from "./columns.ts";
   import { memberMenu } from "./memberMenu.ts";
   import { accuserCounts, type Sort } from "./order.ts";
   import TableHead from "./TableHead.svelte";
@@ -34,7 +34,7 @@
   const rowHeightPx = isCompact ? 22 : 26;
   const rows = new RowWindow(() => scroller, rowHeightPx);
   const accusers = $derived(accuserCounts(view));
-  const grid = $derived(gridOf(withRoomForNames(view, columns)));
+  const grid = $derived(gridOf(withRoomForTexts(view, columns)));
 
   function sinceText(id: MemberId): string {
     const sinceMs = view.columns.stateSinceMs[id] ?? 0;
@@ -142,18 +142,20 @@
         >
           {#each columns as { key, isNumber } (key)}
             {#if key === "state"}
+              {@const state = stateOf(view.columns.state[id])}
+              {@const mark = dashboard.marks?.members.get(id)}
               <div role="gridcell">
-                <StateBadge state={stateOf(view.columns.state[id])} suffix={sinceText(id)} />
+                <StateBadge {state} {mark} suffix={(mark?.look ?? state) === state ? sinceText(id) : ""} />
                 {#if isForeign(view, id)}<span
                     class="foreign"
                     title={t`A member of another datacenter or cluster, in this pool`}
                   >
                     {foreignText(view)}
-                  </span>{:else if dashboard.named.has(id)}<span
+                  </span>{:else if mark === undefined && dashboard.named.has(id)}<span
                     class="foreign"
-                    title={t`A finding names this member. See Overview.`}
+                    title={t`A finding names this member`}
                   >
-                    {t`⚠ needs attention`}
+                    {t`⚠ see Overview`}
                   </span>{/if}
               </div>
             {:else if key === "accusers"}

@@ -14,9 +14,12 @@ import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
 import { withoutDatacenter } from "../subject.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
-import { isOutage, isSame, symptomOf, type Symptom } from "./symptom.ts";
+import { followLead, type Lead } from "./lead.ts";
+import { steadySinceMs } from "./recovery.ts";
+import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
   backgroundOf,
+  belongsTo,
   inherit,
   isAccepted,
   opensIncident,
@@ -31,6 +34,8 @@ export interface Story {
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
   readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
+  /** The trouble that has the headline. It doesn't outlast a reload. */
+  readonly lead?: Lead | undefined;
   /** When the cluster was last read; undefined before its first answer. */
   readonly readAtMs?: number | undefined;
 }
@@ -89,6 +94,7 @@ export function continueStory(
   nowMs: number,
 ): { story: Story; events: IncidentEvent[] } {
   const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
+  const lead = followLead(story.lead, report, nowMs);
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
@@ -101,7 +107,9 @@ export function continueStory(
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
-  if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
+  if (isRead)
+    for (const incident of tracking.open)
+      entries.push(...begun(withFirstSign(incident, lead), entries, report, nowMs));
 
   const leaders = new Map(wasAway ? [] : story.leaders);
   for (const [place, leader] of isRead ? leadersIn(report) : []) {
@@ -112,6 +120,7 @@ export function continueStory(
 
   return {
     story: {
+      lead: lead && { ...lead, sinceMs: startOf(lead, tracking, entries) },
       tracking,
       entries: latest(entries),
       leaders: [...leaders],
@@ -121,13 +130,32 @@ export function continueStory(
   };
 }
 
+/** An incident begins with the suspicions that had the headline just before it. */
+function withFirstSign(incident: Incident, lead: Lead | undefined): Incident {
+  if (lead === undefined || !belongsTo(incident, symptomOf(lead.problem))) return incident;
+
+  const earlierMs = incident.startedAtMs - lead.sinceMs;
+  return earlierMs > 0 && earlierMs <= FIRST_SIGN_MS ? { ...incident, startedAtMs: lead.sinceMs } : incident;
+}
+
+/** Once the lead is an incident, the headline has the start that the timeline has, also after a reload. */
+function startOf(
+  { problem, sinceMs, state }: Lead,
+  { open }: Tracking,
+  entries: readonly StoryEntry[],
+): number {
+  if (state !== "lasting") return sinceMs;
+
+  const id = open.find((incident) => belongsTo(incident, symptomOf(problem)))?.id;
+  const own = entries.filter(
+    (each) => each.kind === "incident" && each.incident === id && each.state === "lasting",
+  );
+  return own.at(-1)?.fromMs ?? sinceMs;
+}
+
 /** More than what pages: a cut that only pings show stays a warning, however long it lasts. */
 function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
   return opensIncident(problem, rowsRead) || isPossibleCut(problem);
-}
-
-function isPossibleCut({ finding, subject, status }: Problem): boolean {
-  return finding?.kind === "wanUnreachable" && subject.kind !== "members" && status === "warning";
 }
 
 /** Then the outage takes over its entry and its start. */
@@ -180,12 +208,16 @@ function followed(
   const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
   if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
 
-  const toMs = Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
-  if (toMs < Infinity)
+  const worst = problemOf(incident, report);
+  // The servers are back, but have no leader yet. That is too new to be among the symptoms.
+  const isStillDown = entry.isOutage && worst?.tone === "outage";
+  const steadyMs = entry.isOutage ? undefined : steadySinceMs(worst);
+  const toMs = steadyMs ?? Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
+  if (toMs < Infinity && !isStillDown)
     return {
       ...entry,
       state: "recovering",
-      toMs,
+      toMs: Math.max(entry.fromMs, entry.state === "recovering" ? (entry.toMs ?? toMs) : toMs),
       isAccepted: isAccepted(incident, report),
       ...(wasAway && { isEndUnseen: true }),
     };
