@@ -10,11 +10,16 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest that we support, and the current LTS.
+        node: [20, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 40
     # The tests install agents from Debian as root, and create network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:${{ matrix.node }}-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
@@ -28,7 +33,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: results
+          name: results-node-${{ matrix.node }}
           path: out/results
   unit:
     strategy:
