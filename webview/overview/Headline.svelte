@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The report's headline, and since when its trouble has lasted. */
-  import { clockText, durationText, escapeControlChars, momentText } from "../../engine/view/formatting.ts";
+  import { durationText, escapeControlChars, momentText } from "../../engine/view/formatting.ts";
   import { hasProblem, type Report } from "../../engine/view/report/report.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
@@ -19,7 +19,7 @@
     const start = momentText(Math.min(sinceMs, goodSinceMs ?? sinceMs), nowMs);
     return goodSinceMs === undefined
       ? t`seen since ${start} · ${durationText(nowMs - sinceMs)}`
-      : t`lasted from ${start} to ${clockText(goodSinceMs)} · ${durationText(goodSinceMs - sinceMs)}`;
+      : t`began at ${start} · lasted ${durationText(goodSinceMs - sinceMs)}`;
   });
 </script>
 

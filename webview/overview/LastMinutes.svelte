@@ -5,16 +5,17 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { lanesWithin } from "./lanes.ts";
+  import { asInHeadline, lanesWithin } from "./lanes.ts";
 
   let { view, nowMs }: { view: PoolView; nowMs: number } = $props();
 
   const SPAN_MS = 600_000;
   const LANES_MAX = 4;
 
-  const { log, story, pool } = $derived(dashboard);
+  const { log, story, pool, lead } = $derived(dashboard);
   const fromMs = $derived(nowMs - SPAN_MS);
-  const lanes = $derived(lanesWithin({ fromMs, toMs: nowMs }, pool.isLive ? story : [], log));
+  const entries = $derived(pool.isLive ? story.map((entry) => asInHeadline(entry, lead)) : []);
+  const lanes = $derived(lanesWithin({ fromMs, toMs: nowMs }, entries, log));
   const more = $derived(lanes.length - LANES_MAX);
 
   function percentOf(ms: number): string {

@@ -1,6 +1,7 @@
 /** The lanes below the picture: the incidents of the last minutes, then the members that changed. Pure. */
 import type { EventLog } from "../../engine/view/event.ts";
 import { escapeControlChars } from "../../engine/view/formatting.ts";
+import type { Lead } from "../../engine/view/incidents/lead.ts";
 import { entryText, type StoryEntry } from "../../engine/view/incidents/story.ts";
 import { isDown } from "../../engine/view/memberStates.ts";
 import type { MemberState } from "../../engine/view/view.ts";
@@ -43,6 +44,12 @@ export function lanesWithin(
     .map((lane) => ({ ...lane, bars: lane.bars.filter((bar) => bar.toMs >= fromMs && bar.fromMs <= toMs) }))
     .filter(({ bars }) => bars.length > 0)
     .sort((a, b) => Number(a.isPast) - Number(b.isPast) || lastMs(b) - lastMs(a));
+}
+
+/** The headline says "recovering" until the lists have caught up, which can be after its incident has ended. */
+export function asInHeadline(entry: StoryEntry, lead: Lead | undefined): StoryEntry {
+  const isOwn = entry.kind === "incident" && entry.state === "over" && entry.fromMs === lead?.sinceMs;
+  return isOwn && lead.state === "recovering" ? { ...entry, state: "recovering" } : entry;
 }
 
 function ofEntry(entry: StoryEntry, nowMs: number): Lane[] {

@@ -81,7 +81,8 @@ export function summaryOf(servers: Servers): ServerSummary {
     leader: raft?.leader,
     mayHaveLeader: raft?.mayHaveLeader === true,
     ...(raft?.leader === "" && {
-      isPastElection: !raft.isRecent,
+      // Without a majority of the peers, no election can succeed.
+      isPastElection: !raft.isRecent || (tolerance < 0 && raft.peers.length > 0),
       suspectPort: server && rpcPortOf(server, server.agent.product),
     }),
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
