@@ -36,6 +36,8 @@ export interface CheckPoolOptions extends PoolAccess {
 export interface CheckedCluster {
   readonly run: CheckRun;
   readonly readings: Readings;
+  /** Of several URLs, those that have answered for this cluster. */
+  readonly answering?: readonly string[];
 }
 
 /** A check by API starts sooner without this code. */
@@ -84,7 +86,8 @@ export async function checkCluster(
     // There is no gossip address, or none answers.
     if (reading?.whole?.own.info.attach === "api") {
       const { whole, readings } = reading;
-      return ok(await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings }));
+      const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
+      return ok({ ...checked, answering: addresses.filter((_, at) => isReadIn(whole, cluster?.named[at])) });
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
@@ -104,6 +107,10 @@ export async function checkCluster(
   } finally {
     await cluster?.end();
   }
+}
+
+function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): boolean {
+  return pools.some(({ view }) => view.info.id === session?.view?.info.id);
 }
 
 /** Undefined if there is no API: the pings read the members' lists by themselves. */

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
-import { lanesWithin } from "../../../webview/overview/lanes.ts";
+import type { Lead } from "../../../engine/view/incidents/lead.ts";
+import { asInHeadline, lanesWithin } from "../../../webview/overview/lanes.ts";
 
 it("has what lasts first, and nothing that ended before its time", () => {
   const event = (kind: PoolEvent["kind"], member: string, atMs: number): PoolEvent => ({
@@ -41,4 +42,20 @@ it("has what lasts first, and nothing that ended before its time", () => {
     ["web-1", "broken until 200"],
     ["web-2", "broken until 170"],
   ]);
+});
+
+it("calls an incident recovering for as long as its headline does", () => {
+  const entry = {
+    kind: "incident",
+    incident: "",
+    isOutage: true,
+    label: "",
+    sentence: "",
+    state: "over",
+    fromMs: 10,
+  } as const;
+  const recoveringSince = (sinceMs: number) => ({ state: "recovering", sinceMs }) as Lead;
+
+  expect(asInHeadline(entry, recoveringSince(10))).toMatchObject({ state: "recovering" });
+  expect(asInHeadline(entry, recoveringSince(90))).toBe(entry);
 });

@@ -26,6 +26,9 @@ export async function runCheckPool(
   options: CheckPoolOptions,
   stopped: Promise<void>,
 ): Promise<number> {
+  if (new Set(addresses).size < addresses.length)
+    warn(t`the same address is given twice, so a peer that you meant may go unchecked`);
+
   const usual = await usualApis(addresses, options);
   if (usual.length > 1 && options.tokenFile !== undefined)
     return exitWith(2, t`--token-file is for one cluster, but there are Consul and Nomad. Give its URL`);
@@ -66,9 +69,9 @@ async function printCheck(
     return undefined;
   }
 
-  const { run, readings } = checked.value;
+  const { run, readings, answering = addresses } = checked.value;
   const isJson = options.output === "json";
-  const report = makeReport(readings, isJson ? {} : await hintsOf(checked.value, addresses, options));
+  const report = makeReport(readings, isJson ? {} : await hintsOf(checked.value, answering, options));
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
   const text = isJson ? jsonText(checkJson(run, report)) : hideSecrets(checkReportText(run, report, layout));
   streams().stdout.write(`${text}\n`);

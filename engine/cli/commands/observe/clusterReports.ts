@@ -4,7 +4,7 @@ import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
 import { asOnePool } from "../../../view/meant.ts";
-import { looksMerged } from "../../../view/poolFacts.ts";
+import { isAnswering, looksMerged } from "../../../view/poolFacts.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
 import type { Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/view.ts";
@@ -101,6 +101,14 @@ export class ClusterReports {
       if (from !== to && this.mainOf(each) === from) this.mains.set(each, to);
   }
 
+  /** The address for the commands in a step: the first one, unless its agent is down. */
+  private answeringIn(main: LocalSession): TypedPool | undefined {
+    const answering = this.typed.filter(
+      ({ session }) => this.mainOf(session) === main && isAnswering(this.viewOf(session)),
+    );
+    return answering.find(({ session }) => session === main) ?? answering[0];
+  }
+
   private make(nowMs: number): Map<LocalSession, ReportedCluster> {
     const mains = this.typed.flatMap(({ session, name, words }) => {
       const { view } = session;
@@ -125,7 +133,7 @@ export class ClusterReports {
         });
         assert(whole !== undefined, `${main.name} hasn't answered`);
 
-        const { source = "" } = main.words.hints();
+        const { source = "" } = (this.answeringIn(main.session) ?? main).words.hints();
         return [main.session, { whole, readings, report: makeReport(readings, { source }) }];
       }),
     );

@@ -39,7 +39,7 @@ export class HealthSummary {
     const count = lasting.length + ended.length;
     const sickNames = new Set(lasting.flatMap(({ members }) => members.map((id) => memberName(last, id))));
     const otherReasons = problems
-      .filter(({ finding }) => !(finding && isAboutHealth(finding)))
+      .filter(({ live }) => !lasting.some(({ id }) => id === live?.finding.id))
       .filter(
         ({ finding, names }) =>
           finding !== undefined || names.length === 0 || !names.every((name) => sickNames.has(name)),

@@ -9,6 +9,7 @@ import { isNamed } from "../../../observe/cluster/session.ts";
 import type { Condition } from "../../../view/background.ts";
 import { wanAddressesOf } from "../../../view/federation.ts";
 import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/released.ts";
+import { showSamePool } from "../../../view/sameCluster.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -228,7 +229,11 @@ export class Observation {
 
     const unread = this.cluster.watch.unreadOf(session);
     const isWatchStarting = this.options.once !== true && !this.followed.has(session);
-    const dependence = isWatchStarting ? dependenceOf(session) : undefined;
+    const hasOtherUrl = this.cluster.named.some(
+      ({ pool, view }) =>
+        pool !== session.pool && pool.api && view && session.view && showSamePool(view, session.view),
+    );
+    const dependence = isWatchStarting && !hasOtherUrl ? dependenceOf(session) : undefined;
     for (const { sentence, ranges = [] } of dependence === undefined ? unread : [...unread, dependence])
       this.warnOnce(ranges.length === 0 ? sentence : t`${sentence} Add --cidr ${ranges.join(",")}.`);
   }

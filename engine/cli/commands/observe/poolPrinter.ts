@@ -96,8 +96,11 @@ export class PoolPrinter implements UpdateSink {
     const { title, words, cluster } = this.pool;
     if (this.options.output !== "text") return;
 
+    // Further addresses of the cluster have no summary, so the first one speaks for all.
     const view = this.view();
-    printBelow(this.summary.document(view, shareOf(cluster().report, view), title, words));
+    const { whole, report } = cluster();
+    const shown = view.info.id === whole.own.info.id ? report : shareOf(report, view);
+    printBelow(this.summary.document(view, shown, title, words));
   }
 
   private handleDelta(delta: ViewDelta): void {

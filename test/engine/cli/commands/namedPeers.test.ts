@@ -1,5 +1,7 @@
 /** What the commands say when the user names the peers of a product without Raft. */
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { runObserve } from "../../../../engine/cli/commands/observe/observe.ts";
+import { checkCluster } from "../../../../engine/cli/input/checkCluster.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 import { ringPage } from "../../../support/pods.ts";
 import { alertmanagerPages, lokiPages, peerIp, servePeers } from "../../../support/standInPeers.ts";
@@ -30,6 +32,27 @@ describe("the URLs of all Alertmanagers", () => {
     const accept = ["--accept", peerIp(3)];
     expect((await check(...(await servePeers(alertmanagerPages, "12 12 -")), ...accept)).status).toBe(0);
     expect((await check(...(await servePeers(alertmanagerPages, "12 12 - -")), ...accept)).status).toBe(1);
+  });
+
+  it("still miss a dead peer in the summary at the end of a watch", async () => {
+    const urls = await servePeers(alertmanagerPages, "- 23 23");
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+
+    const printed = (): string => write.mock.calls.map(([text]) => String(text)).join("");
+    const shown = vi.waitFor(() => expect(printed()).toContain("is missing"), 60_000);
+    await runObserve(urls, { poolType: "lan", cidr: [], output: "text" }, shown);
+    expect(printed()).toMatch(/After .*: Peer \S+ is missing/);
+  });
+
+  it("go into a step's commands only if they answer", async () => {
+    const urls = await servePeers(alertmanagerPages, "- 23 23");
+    const checked = await checkCluster(
+      urls,
+      { poolType: "lan", cidr: [], output: "text" },
+      Promise.resolve(),
+    );
+    expect(checked.ok && checked.value.answering).toEqual(urls.slice(1));
   });
 
   it("don't make a peer of a balancer that is down", async () => {
