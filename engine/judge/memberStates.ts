@@ -113,7 +113,15 @@ function aboutMembers(kind: StateKind, members: readonly Named[]): Reason {
   const datacenters = distinctDatacenters(members.map(({ cluster }) => cluster));
   const sentence = STATES[kind](listed(names), names.length);
   const isOfClients = !members.some((member) => member.isServer);
-  return { kind, sentence, names, isOfClients, subject: { kind: "members", names, datacenters } };
+  const failedForMs = members.reduce((longest, { seenForMs = 0 }) => Math.max(longest, seenForMs), 0);
+  return {
+    kind,
+    sentence,
+    names,
+    isOfClients,
+    subject: { kind: "members", names, datacenters },
+    ...(kind === "failed" && failedForMs > 0 && { failedForMs }),
+  };
 }
 
 /** The members as the cluster's combined list has them. */

@@ -8,7 +8,9 @@ import { datacentersIn, fullName, whereIs } from "../view/subject.ts";
 import type { PoolView } from "../view/view.ts";
 
 export interface Reason
-  extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause" | "toAccept">> {
+  extends
+    Gap,
+    Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause" | "toAccept" | "failedForMs">> {
   /** The pool in which it was seen. */
   readonly pool?: PoolView;
   /** It comes from the pings of a check, and not from the source that watches `pool`. */

@@ -69,6 +69,7 @@ function toProblem(reason: Reason, seen: Seen): Problem {
     cause,
     ...(finding && { finding }),
     ...(live && { live }),
+    ...(reason.failedForMs !== undefined && { failedForMs: reason.failedForMs }),
     ...(toAccept.length > 0 && { toAccept }),
     ...(explainedBy && { explainedBy: toProblem(explainedBy, seen) }),
   };

@@ -5,6 +5,8 @@ import { hasRaft, isWanPool, productOfRole, PRODUCTS } from "../base/products.ts
 import { countsServers } from "./findingKinds.ts";
 import { wholeText } from "./formatting.ts";
 import { hasLeft, isActive, takesPart } from "./memberStates.ts";
+import { isRandomName } from "./peerName.ts";
+import { ALERTMANAGER } from "./ring.ts";
 import { isObserver, roleOf } from "./role.ts";
 import {
   addressOf,
@@ -33,6 +35,9 @@ export function ownDatacenter(view: PoolView): string {
  */
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
+  // An Alertmanager that has just started is listed before its product is known.
+  if (tagged === "" && isRandomName(memberName(view, id)) && ownDatacenter(view) === ALERTMANAGER)
+    return ALERTMANAGER;
   if (tagged !== "" || (addressOf(view, id) !== "" && !isObserver(view, id))) return tagged;
 
   const [, suffix = ""] = /\.([^.]+)$/.exec(memberName(view, id)) ?? [];

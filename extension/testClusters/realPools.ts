@@ -19,6 +19,12 @@ export function realPools(name: string, real: RealAgents): KnownPool[] {
 
   return [
     { ...pool, id: `${name}/lan/${datacenter}`, port: ports.lan },
-    { ...pool, id: `${name}/api/${datacenter}`, port: ports.http, api: { kind: "consulHttp", url } },
+    {
+      ...pool,
+      id: `${name}/api/${datacenter}`,
+      name: url,
+      port: ports.http,
+      api: { kind: "consulHttp", url },
+    },
   ];
 }

@@ -54,6 +54,17 @@
       </span>
     {/if}
   </span>
+  <!-- It comes first, so that no other button moves under the pointer when it goes. -->
+  {#if fault !== undefined}
+    <button
+      type="button"
+      class="tool"
+      onclick={() => dashboard.send("undoFault", { id: fault.id })}
+      use:passFocus
+    >
+      {t`Undo Fault`}
+    </button>
+  {/if}
   {#if isReal}
     <Button
       label={t`Open Terminal`}
@@ -79,16 +90,6 @@
   {:else if scenario.verdict === undefined}
     <button type="button" class="tool is-primary" onclick={steer("nextStep")} use:passFocus>
       {t`Next Step`}
-    </button>
-  {/if}
-  {#if fault !== undefined}
-    <button
-      type="button"
-      class="tool"
-      onclick={() => dashboard.send("undoFault", { id: fault.id })}
-      use:passFocus
-    >
-      {t`Undo Fault`}
     </button>
   {/if}
   {#if isSimulated}

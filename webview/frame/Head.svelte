@@ -1,6 +1,7 @@
 <script lang="ts">
   /** Which pool this is, how it is watched, and how old the picture is. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { isRingView, productIn } from "../../engine/view/ring.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
@@ -44,7 +45,7 @@
 <header class="head">
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
-    {@const how = `${WATCHED[view.info.attach]} · ${dashboard.report.seen.kind} · ${encryptionText(view.info.encrypted)}`}
+    {@const how = `${WATCHED[view.info.attach]} · ${isRingView(view) ? productIn(view) : dashboard.report.seen.kind} · ${encryptionText(view.info.encrypted)}`}
     {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}

@@ -2,8 +2,16 @@
  * The columns of the member table: their texts and widths, which of them are shown at first, and which tags of a member
  * differ from the others'. Pure.
  */
+import { isRandomName } from "../../engine/view/peerName.ts";
 import { roleOf } from "../../engine/view/role.ts";
-import { addressOf, tagRecord, type MemberId, type PoolView } from "../../engine/view/view.ts";
+import {
+  addressOf,
+  memberName,
+  shownName,
+  tagRecord,
+  type MemberId,
+  type PoolView,
+} from "../../engine/view/view.ts";
 import { clockText, dateText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
 import { rttText } from "../words.ts";
@@ -59,7 +67,7 @@ export function cellText(
   const { columns, strings } = view;
   switch (key) {
     case "name":
-      return strings[columns.name[id] ?? 0] ?? "";
+      return isRandomName(memberName(view, id)) ? shownName(view, id) : memberName(view, id);
     case "address":
       return addressOf(view, id) || "–";
     case "dc":

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The last minutes of the timeline, small enough to be in view below the picture. */
   import { clockText, durationText } from "../../engine/view/formatting.ts";
-  import { findMember, type PoolView } from "../../engine/view/view.ts";
+  import { findMember, shownName, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -44,12 +44,13 @@
   {/if}
   {#each lanes.slice(0, LANES_MAX) as { title, isMember, isPast, bars }, at (at)}
     {#if isMember}
+      {@const id = findMember(view, title)}
       <button
         type="button"
         class={["lane-title", { quiet: isPast }]}
-        onclick={() => dashboard.openMember(findMember(view, title))}
+        onclick={() => dashboard.openMember(id)}
       >
-        {title}
+        {id === undefined ? title : shownName(view, id)}
       </button>
     {:else}
       <span class={["lane-title", { quiet: isPast }]}>{title}</span>

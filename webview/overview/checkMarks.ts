@@ -27,7 +27,9 @@ const STATUS_KINDS = { error: "broken", warning: "degraded", unchecked: "questio
 
 /** The colour and the sign of a headline or a check. */
 export function kindOf({ problems, status }: Report | CheckRow): Kind {
-  return problems.length === 0 ? STATUS_KINDS[status] : TONE_KINDS[toneOf(problems)];
+  // A row's own facts can be worse than its problems: there is no leader, and one API doesn't answer.
+  const isOwnError = status === "error" && problems.every((problem) => problem.status !== "error");
+  return problems.length === 0 || isOwnError ? STATUS_KINDS[status] : TONE_KINDS[toneOf(problems)];
 }
 
 export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {

@@ -56,7 +56,14 @@ function leadOf(report: Report, earlier: Lead | undefined, nowMs: number): Lead 
   const first = firstNews(report) ?? report.problems[0];
   if (first === undefined || !isTrouble(first)) return undefined;
 
-  const { live, explainedBy: _cause, step: _step, toAccept: _conditions, ...problem } = first;
+  const {
+    live,
+    explainedBy: _cause,
+    step: _step,
+    toAccept: _conditions,
+    failedForMs = 0,
+    ...problem
+  } = first;
   const goesOn = earlier !== undefined && isPartOf(earlier, first);
   const goodSinceMs = steadySinceMs(first);
 
@@ -67,7 +74,7 @@ function leadOf(report: Report, earlier: Lead | undefined, nowMs: number): Lead 
     problem,
     needs: readingsBehind(first, report),
     lastSeenMs: nowMs,
-    sinceMs: goesOn ? earlier.sinceMs : (live?.finding.sinceMs ?? nowMs),
+    sinceMs: goesOn ? earlier.sinceMs : (live?.finding.sinceMs ?? nowMs - failedForMs),
   };
 }
 
@@ -104,7 +111,8 @@ function keptLead(before: Lead, report: Report, nowMs: number): Lead | undefined
   if (isPossibleCut(lead.problem) && !areLinksGood(lead.problem, report)) return undefined;
 
   const goneMs = nowMs - Math.max(lead.goodSinceMs, lead.lastSeenMs);
-  return goneMs < GOOD_MS.trouble || (hasTraces && others.length === 0) ? lead : undefined;
+  const isOtherFirst = others.length > 0 && others[0] === firstNews(report);
+  return goneMs < GOOD_MS.trouble || (hasTraces && !isOtherFirst) ? lead : undefined;
 }
 
 /** The report alone speaks about a problem that it still has, about what is accepted, and about merges. */

@@ -34,7 +34,8 @@ function withProblems(report: Report, problems: readonly Problem[]): Report {
   const statusOf = (some: readonly Problem[]): Mark => worstMark(some.map(({ status }) => status));
   const rows = report.rows.map((row) => {
     const own = problems.filter(({ check }) => check === row.check);
-    return own.length === 0 ? row : { ...row, problems: own, status: statusOf(own) };
+    const isUnchanged = own.every((problem) => row.problems.includes(problem));
+    return isUnchanged ? row : { ...row, problems: own, status: statusOf(own) };
   });
   return { ...report, problems, rows, status: statusOf(problems), isCalm: false };
 }

@@ -81,6 +81,8 @@ export interface Problem extends Effect {
   readonly step?: Step | undefined;
   /** The members that it names, as people know them. */
   readonly names: readonly string[];
+  /** For failed members: how long ago the first was seen to fail, if any was. */
+  readonly failedForMs?: number;
   /** Why a source gives no answer. */
   readonly cause?: PoolProblem | undefined;
   readonly finding?: PlainFinding;

@@ -126,3 +126,13 @@ it("a slow member recovers once it is no longer suspected, and then hides no oth
   ]);
   expect(page.see(slow(50_000, 1, "failed"), 5)).toEqual(["trouble: fra-c2 has failed."]);
 });
+
+it("a failure that gets the headline late has its own start", () => {
+  const view = poolOf("lan", { fra: "fra-s1 fra-c1:failed fra-c2" });
+  view.columns.stateSinceMs[1] = SAMPLE_MS - 240_000;
+  view.columns.firstSeenMs.fill(SAMPLE_MS - 900_000);
+
+  expect(continueStory(startStory("watch"), reportOn(view), SAMPLE_MS).story.lead?.sinceMs).toBe(
+    SAMPLE_MS - 240_000,
+  );
+});
