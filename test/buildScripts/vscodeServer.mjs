@@ -11,7 +11,7 @@ import path from "node:path";
 /** By default the last version that runs on Node 20. A newer one needs a newer Node for all of this. */
 export const VSCODE_VERSION = process.env.CODE_SERVER ?? "4.100.3";
 /** Increase this when the steps below change, so that older installations are not used. */
-const RECIPE = 1;
+const RECIPE = 2;
 
 /** Replacements for native modules that would need a compiler. */
 const STAND_INS = {
@@ -117,6 +117,8 @@ async function preparePackage(work) {
     Object.entries(manifest.dependencies).filter(([name]) => !leftOut.has(name)),
   );
   manifest.dependencies["node-pty"] = "1.2.0-beta.15";
+  // With the version that VS Code 1.100 has, installing a VSIX never ends on Node 26.
+  manifest.dependencies["yauzl"] = "3.4.0";
   if (manifest.dependencies["@vscode/ripgrep"]) {
     manifest.dependencies["@vscode/ripgrep"] = "1.18.0";
     manifest.overrides = { ...manifest.overrides, "@vscode/ripgrep": "1.18.0" };
