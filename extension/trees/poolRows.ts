@@ -30,7 +30,7 @@ import { COMMANDS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { inTrouble, isAboutMerge, memberRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
-import { iconOf, openDashboard, plainRow, TONE_ICONS, type RowIcon, type TreeRow } from "./treeRow.ts";
+import { iconOf, openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
 const MERGES_MAX = 5;
@@ -73,7 +73,7 @@ export function poolRow(facts: MainFacts, report: Report): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: clusterIcon(report),
+    icon: report.isCalm ? "note" : iconOf(report.problems),
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
@@ -142,13 +142,6 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
     return [...merges, ...reading, ...memberRows(whole, report, rows, `${facts.pool.id}/members`)];
   const datacenters = all.map((each) => datacenterRow(whole, report, each, pools, all.length === 1));
   return [...merges, ...linkRows(whole, report), ...datacenters, ...reading].sort(outagesFirst);
-}
-
-/** One list of a pool that forgets its dead shows no problem, but doesn't earn a tick. */
-function clusterIcon({ isCalm, problems, rows }: Report): RowIcon {
-  const areMembersRead = rows.some(({ check, status }) => check === "members" && status === "ok");
-  if (problems.length === 0 && !areMembersRead) return "unsure";
-  return isCalm ? "note" : iconOf(problems);
 }
 
 /** A link has a row only while a problem is about it. */
