@@ -74,6 +74,24 @@ const withoutAjv = {
   },
 };
 
+/**
+ * Bundled CommonJS packages call `require` for Node's own modules, through a helper that esbuild puts into one chunk.
+ * Only that chunk gets a `require`, because a banner in all of them would slow every start.
+ */
+const defineRequire = {
+  name: "define-require",
+  setup(bundle) {
+    const definition =
+      'import { createRequire as makeRequire } from "node:module"; const require = makeRequire(import.meta.url);';
+    bundle.onEnd(async ({ metafile }) => {
+      for (const file of Object.keys(metafile?.outputs ?? {}).filter((name) => name.endsWith(".mjs"))) {
+        const code = await readFile(file, "utf8");
+        if (code.includes("typeof require")) await writeFile(file, definition + code);
+      }
+    });
+  },
+};
+
 const shared = {
   bundle: true,
   outdir: "dist",
@@ -122,11 +140,7 @@ const BUNDLES = [
     entryPoints: ENGINE,
     splitting: true,
     chunkNames: "chunk-[hash]",
-    plugins: [withoutAjv],
-    // Bundled CommonJS packages call `require` for Node's own modules. Making one for every chunk would slow each start.
-    banner: {
-      js: 'import { createRequire as makeRequire } from "node:module"; const require = (name) => makeRequire(import.meta.url)(name);',
-    },
+    plugins: [withoutAjv, defineRequire],
   },
   { ...launcher, ...esm },
   { ...launcher, ...cjs },

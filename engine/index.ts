@@ -77,11 +77,12 @@ export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/cluster.ts";
 export { expectedOf, faultText } from "./view/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/sameCluster.ts";
-export { namedIn, testClusterOf } from "./observe/cluster/clusterFinder.ts";
 export { ClusterWatch, type ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
   isNamed,
   namedId,
+  namedIn,
+  testClusterOf,
   type PoolAddress,
   type Session,
   type SessionHost,

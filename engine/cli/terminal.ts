@@ -5,7 +5,7 @@ import { hideSecrets } from "../base/hideSecrets.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
-import { adviceWithFlags } from "../observe/client/connection/problems.ts";
+import { adviceWithFlags } from "../view/commandWords.ts";
 import type { PoolProblem } from "../view/view.ts";
 
 export interface Streams {

@@ -2,7 +2,8 @@
  * The commands and flags that advice names. The editor shows the same advice, but has commands of its own, so it
  * translates these.
  */
-import { t, term, type Bundle, type Sentence } from "../base/message.ts";
+import { msg, t, term, type Bundle, type Message, type Sentence } from "../base/message.ts";
+import type { PoolProblem } from "./view.ts";
 
 /** Each stays English. */
 export const CLI = {
@@ -87,4 +88,9 @@ export function editorWords(): Bundle {
     [CLI.startReal.pattern]: t`“Start Test Cluster” with real Consul`,
     [CLI.runbook.pattern]: t`the runbook of “Separate Pools”`,
   };
+}
+
+/** The advice for the command line, which names a flag where the editor would offer a button. */
+export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
+  return mayNeedVia ? msg`${advice}${CLI.via}` : advice;
 }

@@ -1,5 +1,5 @@
 /** Reasons inside lines: what the other side or the network reported. */
-import type { Cause } from "./entry.ts";
+import type { Cause, Match } from "./entry.ts";
 
 export const CAUSES: readonly Cause[] = [
   {
@@ -461,3 +461,12 @@ export const CAUSES: readonly Cause[] = [
     source: "memberlist net_transport.go, FinalAdvertiseAddr; consul agent/config/builder.go",
   },
 ];
+
+export function matchCauses(message: string): Match<Cause>[] {
+  const found: Match<Cause>[] = [];
+  for (const of of CAUSES) {
+    const match = of.words.exec(message);
+    if (match !== null) found.push({ of, names: match.groups ?? {} });
+  }
+  return found;
+}

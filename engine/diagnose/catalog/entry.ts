@@ -135,3 +135,9 @@ export const NOT_JOINED = () => ({ error: "notJoined" }) as const;
 
 /** `todo` if nothing needs to be done. */
 export const NOTHING = "Nothing.";
+
+/** An entry or a cause that was found in a message, with the values of its pattern's named groups. */
+export interface Match<Of extends CatalogEntry | Cause> {
+  readonly of: Of;
+  readonly names: Names;
+}

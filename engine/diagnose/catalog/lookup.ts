@@ -1,14 +1,7 @@
 /** Finds a message in the catalog. Its first characters select the few entries whose patterns have to run. */
 import { memoizeByText } from "../../base/collections.ts";
 import { CATALOG } from "./catalog.ts";
-import { CAUSES } from "./causes.ts";
-import type { BareFact, CatalogEntry, Cause, Names } from "./entry.ts";
-
-/** An entry or a cause that was found in a message, with the values of its pattern's named groups. */
-export interface Match<Of extends CatalogEntry | Cause> {
-  readonly of: Of;
-  readonly names: Names;
-}
+import type { BareFact, CatalogEntry, Cause, Match } from "./entry.ts";
 
 /** What the catalog knows of a message. */
 export interface Meaning {
@@ -57,15 +50,6 @@ const frequentByInitial = memoizeByText(1_000, (initial) =>
 /** The `isOnlyCounted` entry that matches the message, if any. Most lines of a long log need only this lookup. */
 export function findFrequentEntry(message: string): CatalogEntry | undefined {
   return frequentByInitial(message.charAt(0)).find(({ line }) => line.test(message));
-}
-
-export function matchCauses(message: string): Match<Cause>[] {
-  const found: Match<Cause>[] = [];
-  for (const of of CAUSES) {
-    const match = of.words.exec(message);
-    if (match !== null) found.push({ of, names: match.groups ?? {} });
-  }
-  return found;
 }
 
 /** The fact of a message. `match` is its entry, if it has one. */

@@ -3,7 +3,7 @@ import { withoutPort } from "../../base/hostPort.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isMismatch, refusalOf } from "../catalog/facts.ts";
-import { matchCauses } from "../catalog/lookup.ts";
+import { matchCauses } from "../catalog/causes.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";

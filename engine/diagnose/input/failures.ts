@@ -12,18 +12,11 @@ import {
   type Failure,
   type FailureError,
 } from "../evidence/failure.ts";
+import { endpointsIn, senderIn } from "./endpoints.ts";
 import type { LogLine } from "./line.ts";
 import { splitMessage } from "./logMessage.ts";
 import type { Place, RunRecorder } from "./runs.ts";
 
-/** A host and its optional port, as two groups. People mask hosts, as in `<ip>:4647`. */
-const ENDPOINT = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*|<(?!nil>)[\w-]+>)(?::(\d{1,5}))?`;
-/** As Go writes them: `read tcp 10.0.0.1:51234->10.0.0.2:8300`. An address that wasn't chosen yet is `<nil>`. */
-const SOCKET = new RegExp(
-  String.raw`\b(?:dial|read|write) (?:tcp|udp)[46]? (?:(?:<nil>|${ENDPOINT})->)?${ENDPOINT}`,
-);
-const TARGET = new RegExp(String.raw`(?:to join |://|\b(?:to|server|addr|peer)[ =](?=\S+:\d))${ENDPOINT}`);
-const SENDER = new RegExp(`(?:from|remote_addr|conn)=(?!from=)${ENDPOINT}`);
 const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
 const UNRESOLVED = /[Ff]ailed to resolve ([\w.-]+)(?::\d+)?: /;
 const DNS_PORT = 53;
@@ -56,7 +49,7 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   }
 
   const peer = to || (isTls ? senderIn(line) : "");
-  const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port };
+  const found = { ...attempt, from, to: peer, port };
   const role = roleOf(found);
   if (role === undefined) return undefined;
 
@@ -69,25 +62,8 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   return to === "" || isIncoming || isOptional ? undefined : found;
 }
 
-/** The host that called the agent; "" if the line names none. */
-export function senderIn(line: string): string {
-  return unbracketed(SENDER.exec(line)?.[1] ?? "");
-}
-
 function purposeIn(text: string): Attempt["purpose"] {
   return PURPOSES.find(([, pattern]) => pattern.test(text))?.[0];
-}
-
-/** The two ends of the failed call. A host that the line doesn't name is "", and such a port is 0. */
-function endpointsIn(line: string): { from: string; fromPort: number; to: string; port: number } {
-  const socket = SOCKET.exec(line);
-  const [from = "", fromPort = "0"] = socket?.slice(1, 3) ?? [];
-  const [to = "", port = "0"] = socket?.slice(3) ?? TARGET.exec(line)?.slice(1) ?? [];
-  return { from, fromPort: Number(fromPort), to, port: Number(port) };
-}
-
-function unbracketed(host: string): string {
-  return host.replace(/^\[|\]$/g, "");
 }
 
 /** Matches a whole log in an unknown envelope. Its failures are skipped, since any recovery would go unread. */

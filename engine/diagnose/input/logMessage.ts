@@ -1,9 +1,10 @@
 /** Reads one log message: what the catalog knows of it, and what it says about the agent and its pool. */
 import { copyText, memoize, memoizeByText } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/servers.ts";
+import { matchCauses } from "../catalog/causes.ts";
 import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
 import { poolTypeNamed } from "../catalog/facts.ts";
-import { factOf, findEntry, findFrequentEntry, matchCauses, type Meaning } from "../catalog/lookup.ts";
+import { factOf, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
 import { symptomOf, type BareSymptom } from "../catalog/symptoms.ts";
 import { peerIn, turnsOf, type Turn } from "../catalog/turns.ts";
 import { openContinuation } from "./envelope.ts";

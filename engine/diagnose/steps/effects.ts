@@ -9,7 +9,7 @@ import type { Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { peerName } from "../evidence/raft.ts";
-import { senderIn } from "../input/failures.ts";
+import { senderIn } from "../input/endpoints.ts";
 import { failuresByCase, type FailureCase } from "../model/failureCases.ts";
 import { usuallyOfError } from "./fillIn.ts";
 import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "../model/finding.ts";

@@ -12,8 +12,8 @@ import {
 } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { ringPageIn } from "../../view/ring.ts";
-import type { CatalogEntry, Cause } from "../catalog/entry.ts";
-import type { Match } from "../catalog/lookup.ts";
+import type { CatalogEntry, Cause, Match } from "../catalog/entry.ts";
+import type {} from "../catalog/lookup.ts";
 import { USUAL_CAUSES } from "../catalog/usualCauses.ts";
 import { isEffect, type FailureError } from "../evidence/failure.ts";
 import { membersPath } from "../evidence/pods.ts";

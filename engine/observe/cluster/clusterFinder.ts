@@ -3,22 +3,20 @@ import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked } from "../../view/federation.ts";
 import { isObserver } from "../../view/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
-import { isReadFromMemory, type FindingRow } from "../../view/view.ts";
+import { isReadFromMemory } from "../../view/view.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { PeerGroups } from "./peerGroups.ts";
 import { PoolComparison } from "./poolComparison.ts";
-import { isNamed, mayBeOne, namedId, type PoolAddress, type Session, type SessionHost } from "./session.ts";
-
-/** The sessions that read one cluster. */
-export interface SessionGroup<Own extends Session> {
-  /** The pool that represents the cluster in lists and on the dashboard. */
-  readonly main: Own;
-  readonly parts: readonly Own[];
-  /** What comparing `main` with the main pools of other clusters has shown. */
-  readonly compared?: readonly FindingRow[];
-  /** The user gave these for the same cluster, but another cluster has answered there. */
-  readonly strangers?: readonly Own[];
-}
+import {
+  isNamed,
+  mayBeOne,
+  namedId,
+  testClusterOf,
+  type PoolAddress,
+  type Session,
+  type SessionGroup,
+  type SessionHost,
+} from "./session.ts";
 
 export class ClusterFinder {
   /**
@@ -100,16 +98,6 @@ function precedence({ pool, view, role }: Session): number {
   if (view === undefined && role !== "followed") return pool.api === undefined ? 6 : 7;
   if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
   return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
-}
-
-/** The pool under which a cluster is stored. It is the main pool, unless only the other datacenters have answered. */
-export function namedIn<Own extends Session>({ main, parts }: SessionGroup<Own>): Own {
-  return parts.find(({ pool }) => pool.id === namedId(main.pool.id)) ?? main;
-}
-
-/** The name of the pool's test cluster. With built-in members, it is the first part of the pool's id. */
-export function testClusterOf({ role, pool }: Session): string | undefined {
-  return role === "followed" ? pool.id.split("/")[0] : pool.testCluster?.name;
 }
 
 function datacenterOf({ view }: Session): string | undefined {

@@ -16,9 +16,17 @@ import {
 import { isFromRpcPort } from "../../view/servers.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
-import { ClusterFinder, meantIn, namedIn, rangesLeftOut, type SessionGroup } from "./clusterFinder.ts";
+import { ClusterFinder, meantIn, rangesLeftOut } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
-import { isNamed, isReachedAlike, namedId, type Session, type SessionHost } from "./session.ts";
+import {
+  isNamed,
+  isReachedAlike,
+  namedId,
+  namedIn,
+  type Session,
+  type SessionGroup,
+  type SessionHost,
+} from "./session.ts";
 import { readingsOf, type Source } from "./sources.ts";
 
 export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> {

@@ -5,7 +5,7 @@ import type { Background } from "../../view/background.ts";
 import type { ApiAccess, PoolMemory } from "../../view/poolProtocol.ts";
 import type { MeantPool } from "../../view/meant.ts";
 import type { SharedRaft } from "../../view/sameCluster.ts";
-import type { PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
+import type { FindingRow, PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
 
 /** Where a pool is asked. */
 export interface PoolAddress {
@@ -108,4 +108,25 @@ export function isReachedAlike(a: PoolAddress, b: PoolAddress): boolean {
 export function mayBeOne(a: PoolAddress, b: PoolAddress): boolean {
   const environmentsDiffer = a.environment && b.environment && a.environment !== b.environment;
   return isReachedAlike(a, b) && !environmentsDiffer;
+}
+
+/** The sessions that read one cluster. */
+export interface SessionGroup<Own extends Session> {
+  /** The pool that represents the cluster in lists and on the dashboard. */
+  readonly main: Own;
+  readonly parts: readonly Own[];
+  /** What comparing `main` with the main pools of other clusters has shown. */
+  readonly compared?: readonly FindingRow[];
+  /** The user gave these for the same cluster, but another cluster has answered there. */
+  readonly strangers?: readonly Own[];
+}
+
+/** The pool under which a cluster is stored. It is the main pool, unless only the other datacenters have answered. */
+export function namedIn<Own extends Session>({ main, parts }: SessionGroup<Own>): Own {
+  return parts.find(({ pool }) => pool.id === namedId(main.pool.id)) ?? main;
+}
+
+/** The name of the pool's test cluster. With built-in members, it is the first part of the pool's id. */
+export function testClusterOf({ role, pool }: Session): string | undefined {
+  return role === "followed" ? pool.id.split("/")[0] : pool.testCluster?.name;
 }

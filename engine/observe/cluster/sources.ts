@@ -1,11 +1,12 @@
 /** Turns the sources of a cluster into the input of its report. Each source is read, awaited, or has failed. */
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
+import { adviceWithFlags } from "../../view/commandWords.ts";
 import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
 import type { Check } from "../../view/report/parts.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
-import { adviceWithFlags, isTransient } from "../client/connection/problems.ts";
+import { isTransient } from "../client/connection/problems.ts";
 import { isNamed, type PoolAddress } from "./session.ts";
 
 /** A source that has answered once stays `read`. Its view then says how old that answer is. */

@@ -329,11 +329,6 @@ export function outOfReach(kind: PoolProblem["kind"], message: Message, advice: 
   return { ...problem(kind, message, advice), mayNeedVia: true };
 }
 
-/** The advice for the command line, which names a flag where the editor would offer a button. */
-export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
-  return mayNeedVia ? msg`${advice}${CLI.via}` : advice;
-}
-
 export interface PoolProblemsChanged {
   readonly kind: "poolProblems";
   readonly problems: readonly PoolProblem[];

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
+import { ClusterFinder } from "../../../../engine/observe/cluster/clusterFinder.ts";
 import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
+import { namedIn } from "../../../../engine/observe/cluster/session.ts";
 import type { PoolView } from "../../../../engine/view/view.ts";
-import { ClusterFinder, namedIn } from "../../../../engine/observe/cluster/clusterFinder.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
 import { hostOf } from "../../../outputs/watch.ts";
