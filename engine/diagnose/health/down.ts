@@ -131,29 +131,34 @@ export function serversDown(tally: Tally): Found[] {
     const explained = down.filter(({ name }) => tally.explained.has(name));
     const areAllExplained = explained.length >= size - running.length;
     if (isOutage || areAllExplained) return [];
-    // kv-1 lists kv-2 and kv-3 as failed, but kv-2 leads, and has just answered. Raft recovers sooner than gossip.
-    const alone = aloneBesideLeader(tally, servers);
-    if (alone !== undefined) {
-      const evidence = msg`It lists the other servers as failed, but their leader answers.`;
-      return { ...cutOff(tally, alone.name, evidence), affected: sortedNames(down) };
-    }
+
+    // kv-1 lists kv-2 and kv-3 as failed, but kv-2 leads, and has just answered.
+    if (isListOfMinority(tally, servers)) return minorityCutOff(tally, servers);
 
     return isPlannedRestart(tally, servers) ? restarting(tally, servers) : tooFew(tally, servers);
   });
 }
 
-/** The server that gave the list, if it misses all other servers although a request has reached the leader among them. */
-function aloneBesideLeader(
-  { pool }: Tally,
-  { running, down, raft, attempts }: Servers,
-): HealthMember | undefined {
-  const [only, other] = running;
-  if (other !== undefined || isWanPool(pool.kind, pool.poolType)) return undefined;
+/** Whether the list misses most servers, although a request through some agent has just reached the leader among them. */
+function isListOfMinority({ pool }: Tally, { running, down, raft, attempts }: Servers): boolean {
+  if (running.length === 0 || running.length > down.length || isWanPool(pool.kind, pool.poolType))
+    return false;
 
-  const isReached = attempts.some(
-    ({ member, proof }) => member === only?.name && proof?.outcome === "reached",
-  );
-  return isReached && down.some(({ name }) => name === raft?.leader) ? only : undefined;
+  const isReached = attempts.some(({ proof }) => proof?.outcome === "reached");
+  return isReached && down.some(({ name }) => name === raft?.leader);
+}
+
+function minorityCutOff(tally: Tally, { running, down }: Servers): Found {
+  const names = sortedNames(running);
+  const evidence = msg`${names.length}{It lists|They list} the other servers as failed, but the leader among those answers.`;
+  return {
+    ...cutOff(tally, names[0] ?? "", evidence),
+    affected: sortedNames(down),
+    ...(names.length > 1 && {
+      members: names,
+      sentence: msg`${tally.described(names)} run, but are probably cut off from the other servers.`,
+    }),
+  };
 }
 
 /** Whether the only missing server has just left gracefully, while the others have a leader that works. */

@@ -18,8 +18,9 @@ export const WAIT_MS = {
 /** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
 export const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 
-/** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
+/** Whether lists that are still catching up could show this. A merge or a lost leader never waits. */
 export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
+  if (symptom.kind === "forwardingFails") return true;
   if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
   return symptom.topic === "members" || symptom.topic === "blind";
 }
@@ -31,12 +32,25 @@ export function followsRepair(
   incidents: readonly Incident[],
   report: Report,
 ): boolean {
+  if (symptom.kind === "forwardingFails") return wasAskedAgentCutOff(problem, incidents);
+
   const isNear = (known: Symptom): boolean =>
     arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
   return incidents.some(({ symptoms }) => {
     const outages = symptoms.filter((known) => isOutage(known) && isNear(known));
     return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
   });
+}
+
+/** A server's WAN list catches up a minute or two after its LAN list. Until then, it can't reach other datacenters. */
+function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
+  const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
+  return incidents
+    .flatMap(({ symptoms }) => symptoms)
+    .some(
+      ({ kind, names }) =>
+        ["cutOff", "notFollowing"].includes(kind) && names.some((name) => asked.includes(name)),
+    );
 }
 
 export function isOfWanGossip({ kind, live }: Problem): boolean {

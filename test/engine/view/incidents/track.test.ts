@@ -148,6 +148,22 @@ it("a server that has left the WAN pool pages only if it goes on running", () =>
   ]);
 });
 
+it.each([
+  ["waits if the asked server", /s1/, [[], ["opened"]]],
+  ["doesn't wait if another server", /s2/, [["opened"], []]],
+])("a broken path to another datacenter %s was just cut off", (_what, cutOff, expected) => {
+  const raftAnswers = [{ from: "", member: "fra-s1", peers: [], proof: { outcome: "reached" } } as const];
+  const path = withFinding({ ...FRA, raftAnswers }, "forwardingFails", NOBODY, {
+    subject: { kind: "link", between: ["fra", "ams"] },
+  });
+  const playback = new Playback();
+  playback.see(reportOn(withFinding(FRA, "cutOff", cutOff)), 60);
+
+  const openings = (seconds: number) =>
+    playback.see(reportOn(path), seconds).flatMap(({ kind }) => (kind === "opened" ? kind : []));
+  expect([openings(80), openings(20)]).toEqual(expected);
+});
+
 it("a merge opens at once, and a passing error or a warning never", () => {
   const playback = new Playback();
   const perhaps = reportOn(withFinding(FRA, "udpBlocked", /web/, { certainty: "possible" }));
