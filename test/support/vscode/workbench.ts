@@ -291,6 +291,10 @@ export class Workbench {
     });
     for (const part of parts)
       await this.page.locator(".editor-group-container.active .title", { hasText: part }).waitFor();
+
+    // The tab appears before its editor, and keys that are pressed in between are lost.
+    if (!name.endsWith(".lkrec"))
+      await this.page.locator(".editor-group-container.active .monaco-editor.focused").first().waitFor();
   }
 
   /** The notification with that text. */
