@@ -14,6 +14,7 @@ import { redirectedStreams } from "../../engine/cli/terminal.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { apiRun } from "../../engine/observe/check/checkRun.ts";
 import { PoolComparison } from "../../engine/observe/cluster/poolComparison.ts";
+import { twoHalves } from "../../engine/observe/cluster/twoHalves.ts";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../engine/observe/metrics/poolMeter.ts";
 import { poolStatus } from "../../engine/view/poolStatus.ts";
@@ -43,7 +44,10 @@ const OPTIONS = { poolType: "lan", cidr: [], output: "text" } as const;
 
 export async function outputsOf(readings: Readings): Promise<Outputs> {
   const { own, others, second } = readings;
-  const [compared = []] = new PoolComparison(true).update([own, second ?? []].flat().map(named), own.atMs);
+  const [compared = []] = new PoolComparison(twoHalves).update(
+    [own, second ?? []].flat().map(named),
+    own.atMs,
+  );
   const live = readAll(readings, compared);
   const whole = live.cluster;
   assert(whole);

@@ -12,6 +12,7 @@ import { clusterName, isClient, isServer, memberByName } from "../evidence/membe
 import { failedAtEnd } from "../evidence/memberEvents.ts";
 import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
+import { DETECTORS } from "./allDetectors.ts";
 import { detect } from "./detect.ts";
 import { toPlain, type Finding } from "../model/finding.ts";
 import { censusesOf } from "./poolCensus.ts";
@@ -28,7 +29,7 @@ export interface Examination {
 /** Each lane is a group that the user declares to be one pool. */
 export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examination {
   const all = poolsOf(evidence, lanes);
-  return { all, findings: detect(all), servers: serverSummaries(all) };
+  return { all, findings: detect(all, DETECTORS), servers: serverSummaries(all) };
 }
 
 /** The input of a report. `gaps` are what only the source knows, such as what it failed to read. */

@@ -1,9 +1,9 @@
 /** Compares pools that the user watches as separate ones. Listing each other may be the only sign of their merge. */
+import { onePool } from "../../diagnose/detectors/onePool.ts";
 import { NO_EVIDENCE, type NamedPool } from "../../diagnose/evidence/evidence.ts";
-import { ViewReader } from "../../diagnose/evidence/fromView.ts";
-import { onePoolHint } from "../../diagnose/health/fromEvidence.ts";
-import { examine } from "../../diagnose/examine/examine.ts";
+import { detect } from "../../diagnose/examine/detect.ts";
 import { toPlain, type Finding } from "../../diagnose/model/finding.ts";
+import { poolsOf } from "../../diagnose/model/pools.ts";
 import { ONE_POOL } from "../../view/publicNames.ts";
 import { countStates, type FindingRow } from "../../view/view.ts";
 
@@ -19,8 +19,8 @@ interface Compared {
 export class PoolComparison {
   private pairs = new Map<string, Compared>();
 
-  /** With `looksForHalves`, it also finds two pools that should be one. That takes pools that were named together. */
-  constructor(private readonly looksForHalves = false) {}
+  /** `findMore` examines a pair that hasn't merged. It is passed in, so that VS Code starts without loading all detectors. */
+  constructor(private readonly findMore?: (a: NamedPool, b: NamedPool) => Finding | undefined) {}
 
   /** The findings about each pool, in the same order. Both pools of a pair get the same one. */
   update(pools: readonly NamedPool[], nowMs: number): FindingRow[][] {
@@ -48,23 +48,12 @@ export class PoolComparison {
     if ([a, b].some(({ view }) => view.reporters[0]?.problem !== undefined))
       return { atMs: nowMs, sizes, finding: known?.finding };
 
-    const [merge] = examine({ ...NO_EVIDENCE, namedPools: [a, b] }).findings;
-    const found = merge ?? (this.looksForHalves ? twoHalves(a, b) : undefined);
+    const [merge] = detect(poolsOf({ ...NO_EVIDENCE, namedPools: [a, b] }, []), [onePool]);
+    const found = merge ?? this.findMore?.(a, b);
     if (found === undefined) return { atMs: nowMs, sizes, finding: undefined };
 
     const id = `${merge ? ONE_POOL : found.kind}/${a.name}`;
     const sinceMs = known?.finding?.id === id ? known.finding.sinceMs : nowMs;
     return { atMs: nowMs, sizes, finding: { ...toPlain(found), id, members: [], sinceMs } };
   }
-}
-
-/** A finding if the two pools list each other as failed, or look like the halves of one pool. */
-function twoHalves(...pools: readonly [NamedPool, NamedPool]): Finding | undefined {
-  const lists = pools.map(({ view }) => ({ ...new ViewReader().list(view), reporter: "" }));
-  const hint = onePoolHint(lists.flatMap(({ members }) => members.filter(({ state }) => state === "alive")));
-  if (hint === undefined) return undefined;
-
-  return examine({ ...NO_EVIDENCE, lists }).findings.find(
-    ({ kind }) => kind === "split" || kind === "notJoined",
-  );
 }

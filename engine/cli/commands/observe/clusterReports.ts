@@ -3,6 +3,7 @@ import { assert } from "../../../base/assert.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
+import { twoHalves } from "../../../observe/cluster/twoHalves.ts";
 import { asOnePool } from "../../../view/meant.ts";
 import { isAnswering, looksMerged } from "../../../view/poolFacts.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
@@ -32,7 +33,7 @@ export class ClusterReports {
   private readonly typed: TypedPool[] = [];
   /** For each further address of a cluster, the one whose table shows it. They stay together while an agent restarts. */
   private readonly mains = new Map<LocalSession, LocalSession>();
-  private readonly comparison = new PoolComparison(true);
+  private readonly comparison = new PoolComparison(twoHalves);
   private current = new Map<LocalSession, ReportedCluster>();
   private madeFrom = { atMs: -Infinity, views: new Set<PoolView | undefined>() };
 

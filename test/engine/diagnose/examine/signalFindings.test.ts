@@ -6,7 +6,7 @@ import {
   type Probe,
   type Signal,
 } from "../../../../engine/diagnose/evidence/signals.ts";
-import { DETECTORS } from "../../../../engine/diagnose/examine/detect.ts";
+import { DETECTORS } from "../../../../engine/diagnose/examine/allDetectors.ts";
 import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
 
 const NAMES = ["a", "b", "c", "d", "e", "f"];
