@@ -14,7 +14,7 @@ const VERSION = 1;
 const VERSIONS = "lanekeeper.versions";
 
 /** What users call the values, by their entry. */
-const TITLES: Readonly<Record<string, string>> = {
+export const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
   "lanekeeper.clusters": t`remembered clusters`,
   "lanekeeper.federations": t`the names of federations`,

@@ -1,4 +1,4 @@
-/** What release 0.1.0 kept in VS Code opens whole in this build; what a newer release kept there says so and stays. */
+/** What earlier releases kept in VS Code opens whole in this build; what a newer release kept there says so and stays. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
@@ -7,7 +7,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { entryText } from "../../engine/view/incidents/story.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
 import { Stories } from "../../extension/pools/stories.ts";
-import { StoredState } from "../../extension/storedState.ts";
+import { StoredState, TITLES } from "../../extension/storedState.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { Editor, Memento, Secrets } from "../support/vscode/editor.ts";
 import { poolOf } from "../webview/overview/scenes.ts";
@@ -15,13 +15,10 @@ import { listening, STORED, User } from "./user.ts";
 
 const POOL = "lan/127.93.1.1:7946";
 const KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
-const sample = JSON.parse(readFileSync(path.join(STORED, "vscode-workspace-state.json"), "utf8")) as Record<
-  string,
-  unknown
->;
-const federation = JSON.parse(
-  readFileSync(path.join(STORED, "vscode-federation.json"), "utf8"),
-) as typeof sample;
+const sample = storedIn("vscode-workspace-state.json");
+const federation = storedIn("vscode-federation.json");
+const cluster = storedIn("vscode-cluster.json");
+const { "lanekeeper.versions": _versions, ...watch } = storedIn("vscode-watch.json");
 const workspace = { ...sample, "lanekeeper.quietPools": [POOL] };
 /** Without pools of a last session, so that no editor here can have a reason to ask the sample's address. */
 const unasked = { ...workspace, "lanekeeper.attachedPools": [] };
@@ -34,6 +31,10 @@ const editors: Editor[] = [];
 afterEach(async () => {
   await Promise.all(editors.splice(0).map((editor) => editor.close()));
 });
+
+function storedIn(file: string): Record<string, unknown> {
+  return JSON.parse(readFileSync(path.join(STORED, file), "utf8")) as Record<string, unknown>;
+}
 
 function open(...words: ConstructorParameters<typeof Editor>): Editor {
   const editor = new Editor(...words);
@@ -54,7 +55,6 @@ it("shows the pools, runbooks and rule sets of before", async () => {
 });
 
 it("shows a cluster with two ways in as one row, and removes both with their secrets", async () => {
-  const cluster = JSON.parse(readFileSync(path.join(STORED, "vscode-cluster.json"), "utf8")) as typeof sample;
   const token = "lanekeeper.token.api/lan/http://127.93.1.1:8500";
   const editor = open(demo, { workspace: cluster, secrets: { [token]: "a-token" } });
   expect(await editor.rows("lanekeeper.pools")).toEqual(["dc1 LAN: not observed · 127.93.1.1:8301"]);
@@ -132,30 +132,33 @@ it("leaves secrets of a newer release alone, and says why the pool cannot be rea
   expect(await storage.get(`lanekeeper.token.${POOL}`)).toBeUndefined();
 });
 
-it.each(Object.entries({ ...workspace, ...federation, ...global }))(
-  "keeps %s with a version",
-  async (entry, value) => {
-    const said: string[] = [];
-    const memento = new Memento({ [entry]: value });
-    const state = new StoredState(memento, (message) => said.push(message));
-    expect(state.get(entry)).toEqual(value);
-    await state.update(entry, value);
-    // As it was before, so that release 0.1.0 can read it again.
-    expect(memento.get(entry)).toEqual(value);
-    expect(memento.get("lanekeeper.versions")).toEqual({ [entry]: 1 });
+const everything = { ...watch, ...cluster, ...workspace, ...federation, ...global };
 
-    const versions = { [entry]: 2 };
-    const newer = new Memento({ [entry]: "something new", "lanekeeper.versions": versions });
-    const kept = new StoredState(newer, (message) => said.push(message));
-    expect(said).toEqual([
-      expect.stringMatching(/^A newer version of Lanekeeper saved [a-z ]+\. Update the extension/),
-    ]);
-    expect(kept.get(entry, "nothing")).toBe("nothing");
-    await kept.update(entry, value);
-    expect(kept.get(entry)).toEqual(value);
-    expect([newer.get(entry), newer.get("lanekeeper.versions")]).toEqual(["something new", versions]);
-  },
-);
+it("has a sample of everything that the extension stores", () => {
+  expect(Object.keys(everything).sort()).toEqual(Object.keys(TITLES).sort());
+});
+
+it.each(Object.entries(everything))("keeps %s with a version", async (entry, value) => {
+  const said: string[] = [];
+  const memento = new Memento({ [entry]: value });
+  const state = new StoredState(memento, (message) => said.push(message));
+  expect(state.get(entry)).toEqual(value);
+  await state.update(entry, value);
+  // As it was before, so that release 0.1.0 can read it again.
+  expect(memento.get(entry)).toEqual(value);
+  expect(memento.get("lanekeeper.versions")).toEqual({ [entry]: 1 });
+
+  const versions = { [entry]: 2 };
+  const newer = new Memento({ [entry]: "something new", "lanekeeper.versions": versions });
+  const kept = new StoredState(newer, (message) => said.push(message));
+  expect(said).toEqual([
+    expect.stringMatching(/^A newer version of Lanekeeper saved [A-Za-z ]+\. Update the extension/),
+  ]);
+  expect(kept.get(entry, "nothing")).toBe("nothing");
+  await kept.update(entry, value);
+  expect(kept.get(entry)).toEqual(value);
+  expect([newer.get(entry), newer.get("lanekeeper.versions")]).toEqual(["something new", versions]);
+});
 
 it("works beside what a newer release stored, and changes none of it", async () => {
   const entries = Object.keys(workspace);

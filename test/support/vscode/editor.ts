@@ -160,6 +160,7 @@ export class Editor {
         showInformationMessage: say,
         showWarningMessage: say,
         showErrorMessage: say,
+        withProgress: (_where: unknown, work: () => unknown) => work(),
         // The user takes what is offered first.
         showQuickPick: (items: readonly unknown[]) => Promise.resolve(items[0]),
         createWebviewPanel: () =>
