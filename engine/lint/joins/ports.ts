@@ -43,19 +43,18 @@ export function* portReports(fleet: Fleet): Iterable<RuleReport> {
 /** No join can miss if all agents listen on one port and dial no other. A shortcut, because this runs after each keystroke. */
 const suspectsIn = memoize(({ components }: Division): Agent[] => {
   const agents = [...components.keys()];
-  const ports = new Set(flattened(agents, portsInUse));
-  return ports.size > new Set([...ports].map((port) => port.split(" ")[0])).size ? agents : [];
+  const hasSeveralPorts = (list: "lan" | "rpc"): boolean =>
+    new Set(flattened(agents, (agent) => portsInUse(agent)[list])).size > 1;
+  return hasSeveralPorts("lan") || hasSeveralPorts("rpc") ? agents : [];
 });
 
-/** Such as `lan 8301`. */
-const portsInUse = memoize((agent: Agent): string[] =>
-  (["lan", "rpc"] as const).flatMap((list) => {
+const portsInUse = memoize((agent: Agent) => {
+  const portsOf = (list: JoinList): number[] => {
     const dialed = agent.joins.filter((join) => join.list === list).map((join) => dialedPort(join, agent));
-    return [listeningPort(agent, list), ...dialed].flatMap((port) =>
-      port === undefined ? [] : `${list} ${port}`,
-    );
-  }),
-);
+    return [listeningPort(agent, list), ...dialed].filter((port) => port !== undefined);
+  };
+  return { lan: portsOf("lan"), rpc: portsOf("rpc") };
+});
 
 function dialedPort(join: Join, agent: Agent): number | undefined {
   return portOf(join) ?? (join.list === "rpc" ? NOMAD.raft.port : listeningPort(agent, join.list));

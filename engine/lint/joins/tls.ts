@@ -48,10 +48,18 @@ function placeOfLack({ turnedOff, lacking }: Mismatch): Location {
 
 /** Compares only agents that joins connect. Files that merely share a folder may be alternatives. */
 const oddOnesIn = memoize(({ sets, joined }: Division) =>
-  sets.flatMap((cluster) =>
-    [...groupBy(cluster.filter(isComparable), (agent) => joined.get(agent)).values()].flatMap(oddOnesAmong),
-  ),
+  sets
+    .filter((cluster) => cluster.some(demandsTls))
+    .flatMap((cluster) =>
+      [...groupBy(cluster.filter(isComparable), (agent) => joined.get(agent)).values()].flatMap(oddOnesAmong),
+    ),
 );
+
+/** Without such an agent, a cluster has no mismatch. A shortcut, because this runs after each keystroke. */
+const demandsTls = memoize((agent: Agent): boolean => {
+  const { incoming, outgoing } = rpcTlsOf(agent);
+  return [incoming, outgoing, stateOf(agent, "auto_encrypt.tls")].some(({ is }) => is === "on");
+});
 
 /** `settings-conflict` reports an agent whose own TLS settings don't fit together. In upgrade mode, Nomad accepts both. */
 const isComparable = memoize(

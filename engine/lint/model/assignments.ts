@@ -3,7 +3,7 @@
  * agent/config/merge.go.
  */
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
-import { addTo } from "../../base/collections.ts";
+import { addTo, flattened } from "../../base/collections.ts";
 import { hasPlaceholder } from "./placeholder.ts";
 import type { Located, Scalar, SettingLocation, Source, Location } from "./source.ts";
 
@@ -120,7 +120,7 @@ export class Assignments {
 
   /** Every item of every assignment, in order; a scalar is a list of one. */
   list(key: string): readonly ListItem[] {
-    return this.byKey.get(key)?.flatMap(itemsOf) ?? [];
+    return flattened(this.history(key), itemsOf);
   }
 
   /** Everything that was assigned, in the order of merging: the last one is the one that counts. */
@@ -140,7 +140,7 @@ export class Assignments {
 function itemsOf({ node, document, entry, written, from }: Assignment): ListItem[] {
   const nodes = node.kind === "list" ? node.items : [node];
   const inList = node.kind === "list" ? document.locate(node.span) : undefined;
-  return nodes.flatMap((item) => {
+  return flattened(nodes, (item) => {
     const value = readScalar(item, document, entry, written);
     return value === undefined ? [] : [{ value, inList, from }];
   });

@@ -149,7 +149,7 @@ export class Clusters {
     const links = linkEdges(members, inside);
     if (inside.length < edges.length) this.joinHalves(members, edges, links);
 
-    const byAll = linkEdges(members, edges);
+    const byAll = inside.length === edges.length ? links : linkEdges(members, edges);
     const joinEdges = edges.filter(({ isByFolder }) => !isByFolder);
     const byLists = linkEdges(members, joinEdges);
 

@@ -453,9 +453,13 @@ const KEY_SETTINGS = new Set(["encrypt", "encrypt_key", "server.encrypt"]);
 
 /** The files that disagree with another one about the agent that they are for. */
 function rivalsAmong(files: readonly Fragment[]): ReadonlySet<Fragment> {
+  if (files.length === 1) return new Set();
+
   // A part may repeat a value of the main file. If there is none, files that repeat each other are two agents.
   const hasMainFile = files.some(hasDataDir);
-  const claims = files.flatMap((file) => [...claimsOf(file)].map(([key, value]) => ({ file, key, value })));
+  const claims = flattened(files, (file) =>
+    [...claimsOf(file)].map(([key, value]) => ({ file, key, value })),
+  );
   const disputed = [...groupBy(claims, ({ key }) => key).values()].filter(
     (alike) => new Set(alike.map(({ file, value }) => (hasMainFile ? (value ?? file) : file))).size > 1,
   );

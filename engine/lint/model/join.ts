@@ -1,4 +1,5 @@
 /** One entry of a join list: an address that an agent contacts to enter its pool. */
+import { memoizeByText } from "../../base/collections.ts";
 import { withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import type { ListItem } from "./assignments.ts";
@@ -94,10 +95,10 @@ export function portOf({ target }: Join): number | undefined {
  * Reads `host` or `host:port` as memberlist would, and says what is wrong with it. Source: memberlist
  * resolveAddr.
  */
-export function readJoinAddress(text: string): JoinTarget {
+export const readJoinAddress = memoizeByText(20_000, (text): JoinTarget => {
   const trimmed = text.trim();
   return problemOf(trimmed) ?? split(trimmed);
-}
+});
 
 /** Ports that people append to a bare IPv6 address by mistake. */
 const KNOWN_PORTS = /^(?<host>.+):(?<port>830[0-2]|850[0-3]|8600|464[6-8]|7946|7373|8[34]0[1-2]|930[1-2])$/;

@@ -1,5 +1,5 @@
 /** How an agent uses TLS for RPC with the servers. Sources: consul tlsutil/config.go, nomad helper/tlsutil/config.go. */
-import { memoize } from "../../base/collections.ts";
+import { memoize, memoizeByText } from "../../base/collections.ts";
 import type { Agent } from "./agent.ts";
 import { stateOf, type State } from "./settingState.ts";
 import type { Assignment } from "./assignments.ts";
@@ -31,10 +31,16 @@ function nomadTls(agent: Agent): RpcTls {
   };
 }
 
+/** The most specific setting wins. Those outside the `tls` block are from before Consul 1.12. */
+const consulKeysOf = memoizeByText(Infinity, (name) => [
+  `tls.internal_rpc.${name}`,
+  `${name}_rpc`,
+  `tls.defaults.${name}`,
+  name,
+]);
+
 function consulTls(agent: Agent): RpcTls {
-  // The most specific setting wins. Those outside the `tls` block are from before Consul 1.12.
-  const state = (name: string): State =>
-    stateOf(agent, `tls.internal_rpc.${name}`, `${name}_rpc`, `tls.defaults.${name}`, name);
+  const state = (name: string): State => stateOf(agent, ...consulKeysOf(name));
   return {
     incoming: state("verify_incoming"),
     outgoing: anyOn(state("verify_outgoing"), state("verify_server_hostname")),

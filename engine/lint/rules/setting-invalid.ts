@@ -18,9 +18,9 @@ export const settingInvalid: Rule = {
   products: AGENT_KINDS,
   *check({ product, settings }) {
     for (const assignment of settings.all) {
-      yield* missingEquals(product, assignment);
-
       const { key, node, at, written } = assignment;
+      if (written.includes(" ")) yield* missingEquals(product, assignment);
+
       const problem = valueProblem(product, assignment);
       const row = SETTINGS[product].get(key);
       if (problem === undefined || row === undefined) continue;
@@ -43,7 +43,7 @@ export const settingInvalid: Rule = {
 /** Without its `=`, HCL takes a setting and its value for the labels of the block that follows. */
 function* missingEquals(product: GossipProduct, assignment: Assignment): Iterable<RuleReport> {
   const { key, written, node, isVerbatim } = assignment;
-  if (isVerbatim !== true || node.kind !== "object" || !written.includes(" ")) return;
+  if (isVerbatim !== true || node.kind !== "object") return;
 
   const [name = ""] = written.split(" ");
   const row = SETTINGS[product].get(key.slice(0, -written.length) + name);

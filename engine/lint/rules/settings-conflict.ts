@@ -18,16 +18,15 @@ export const settingsConflict: Rule = {
   severity: "error",
   scope: "joins",
   products: AGENT_KINDS,
-  check: (agent, fleet) =>
-    [
-      exclusions,
-      unmetNeeds,
-      missingTlsFiles,
-      missingRole,
-      sharedPorts,
-      repeatedBlocks,
-      repeatedSettings,
-    ].flatMap((find) => [...find(agent, fleet)]),
+  *check(agent, fleet) {
+    yield* exclusions(agent);
+    yield* unmetNeeds(agent, fleet);
+    yield* missingTlsFiles(agent);
+    yield* missingRole(agent, fleet);
+    yield* sharedPorts(agent);
+    yield* repeatedBlocks(agent);
+    yield* repeatedSettings(agent);
+  },
 };
 
 type ByProduct<T> = Readonly<Partial<Record<GossipProduct, T>>>;
@@ -79,9 +78,10 @@ const NEEDED_BY: ByProduct<Readonly<Record<string, readonly string[]>>> = {
 
 function* unmetNeeds(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   for (const [needed, keys] of Object.entries(NEEDED_BY[agent.product] ?? {})) {
-    const user = keys.map((key) => stateOf(agent, key)).find(({ is }) => is === "on")?.setting;
     const { is, setting } = stateOf(agent, needed);
-    if (user === undefined || is !== "off" || !agent.isClosed) continue;
+    if (is !== "off" || !agent.isClosed) continue;
+    const user = keys.map((key) => stateOf(agent, key)).find((state) => state.is === "on")?.setting;
+    if (user === undefined) continue;
 
     yield {
       at: keyLocation(user),

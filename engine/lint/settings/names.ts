@@ -116,6 +116,8 @@ export function withIntendedSettings(
 /** The pool's settings whose names stand in a broken file, but which weren't read. */
 function lostInSyntax(product: GossipProduct, assignments: readonly Assignment[]): Assignment[] {
   const broken = assignments.filter(({ document }) => document.isBroken === true);
+  if (broken.length === 0) return [];
+
   const oneForEachFile = new Map(broken.map((each) => [each.document.text, each]));
 
   return [...oneForEachFile].flatMap(([text, neighbor]) =>

@@ -47,17 +47,17 @@ export function productsOf(root: ObjectNode, isJson: boolean): readonly GossipPr
   if (isForeign(root) || areVariables(root)) return [];
 
   const consul = entriesOf("consul", root).length;
-  const serf = entriesOf("serf", root).length;
+  const serf = isJson ? entriesOf("serf", root).length : 0;
   const isConsul = isIdentified("consul", root);
   // The first member of a pool joins no other, and may have little more than a name and an address.
-  const isSeed = has(root, "node_name") && has(root, "bind") && serf === root.entries.length;
+  const isSeed = serf === root.entries.length && has(root, "node_name") && has(root, "bind");
   const isSerf = isJson && (isSeed || isIdentified("serf", root)) && serf >= consul;
 
   if (isSerf && (!isConsul || serf > consul)) return ["serf"];
   if (isSerf)
     return has(root, "start_join") && !has(root, "retry_join") ? ["serf", "consul"] : ["consul", "serf"];
   if (!isConsul) return [];
-  return entriesOf("nomad", root).length >= consul && !hasSetting("consul", root, "alone")
+  return !hasSetting("consul", root, "alone") && entriesOf("nomad", root).length >= consul
     ? ["consul", "nomad"]
     : ["consul"];
 }

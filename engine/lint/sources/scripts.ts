@@ -55,6 +55,8 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
  * agent.
  */
 export function readLooseFlags(source: Source, commands: readonly Command[]): Launch[] {
+  if (commands.length === 0) return [];
+
   const named = (within: string): GossipProduct[] =>
     AGENT_KINDS.filter((product) => within.toLowerCase().includes(product));
   const [product] =

@@ -1,4 +1,5 @@
 /** A safety net that finds the join lists that no reader understood. They prevent an all-clear. */
+import { flattened } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import type { Document } from "../model/assignments.ts";
 import type { FileFacts, Fragment, Unread } from "../model/facts.ts";
@@ -38,7 +39,7 @@ export function unreadJoins(
     return [{ at: tooDeep[0], what: t`this script is nested too deeply` }];
 
   const settings = [
-    ...fragments.flatMap(({ assignments }) => assignments),
+    ...flattened(fragments, ({ assignments }) => assignments),
     ...launches.flatMap(({ lines, embedded }) => [
       ...embedded,
       ...lines.flatMap(({ lists, scalars }) => [...lists, ...scalars]),
