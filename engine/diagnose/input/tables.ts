@@ -215,31 +215,31 @@ function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typ
 }
 
 function agentOf(
-  { state, ...found }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
+  { name, ip, port, state: written }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
   rest: string,
   head: TableHead | undefined,
 ): Omit<Row<Member>, "at"> & { readonly form: TableForm } {
-  const seen = { ...found, state: listedState(state) };
+  const state = listedState(written);
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {
     // Every agent of Consul has a datacenter.
     const isTruncated =
       head?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
     const agent = typeFacts(typed, head?.hasPartitions === true);
-    return { form: "types", value: { ...seen, agent, known: "type" }, isTruncated };
+    return { form: "types", value: { name, ip, port, state, agent, known: "type" }, isTruncated };
   }
 
   if (head?.form === "types" && !rest.includes("="))
     return {
       form: "types",
-      value: { ...seen, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
+      value: { name, ip, port, state, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
       isTruncated: true,
     };
 
   const truncated = factsOfTruncatedTags(rest);
   const agent = truncated ?? agentFacts(tagsOf(rest));
   const isTruncated = truncated?.datacenter === "";
-  return { form: "tags", value: { ...seen, agent, known: "tags" }, isTruncated };
+  return { form: "tags", value: { name, ip, port, state, agent, known: "tags" }, isTruncated };
 }
 
 /** A row of the type `unknown` has no build, datacenter or partition. */

@@ -108,7 +108,7 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
         widthAbove = lines[next]?.width ?? 0;
         next += 1;
       }
-      isProved ||= isOneMessage(lines.slice(at, next));
+      isProved ||= next > at + 1 && isOneMessage(lines.slice(at, next));
       return next - at;
     },
     (parts) => parts.map((part, at) => (at === 0 ? part.text : wordsOf(part))).join(" "),

@@ -1,5 +1,5 @@
 /** Decides which member lists may be compared: only lists of one kind, and of one pool. */
-import { addTo, memoize } from "../../base/collections.ts";
+import { addTo, flattened, memoize } from "../../base/collections.ts";
 import { isNamedAtStart } from "../../view/ring.ts";
 import type { Member } from "../evidence/member.ts";
 import { isMemberList, type Pool, type Pools } from "./pools.ts";
@@ -24,7 +24,7 @@ const pairLists = memoize(({ pools }: Pools): ReadonlyMap<Pool, readonly Pool[]>
     const keys = pool.present
       .filter(({ name, ip }) => ip !== "" || isNamedAtStart(name))
       .map((member) => `${pool.kind} ${memberKey(member)}`);
-    const partners = new Set(keys.flatMap((key) => holders.get(key) ?? []));
+    const partners = new Set(flattened(keys, (key) => holders.get(key) ?? []));
     for (const other of [...partners].slice(0, PARTNERS_MAX)) {
       addTo(pairs, pool, other);
       addTo(pairs, other, pool);
