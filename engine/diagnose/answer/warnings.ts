@@ -6,7 +6,7 @@ import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { isEffect } from "../evidence/failure.ts";
-import { inOneLine, upTo } from "../input/failures.ts";
+import { ERROR_FIELD, inOneLine, upTo } from "../input/failures.ts";
 import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
@@ -36,8 +36,9 @@ function worstFirst(a: LoggedWarning, b: LoggedWarning): number {
     SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
     Number(b.end === undefined) - Number(a.end === undefined) ||
     Number(b.shows === "cause") - Number(a.shows === "cause") ||
-    // A message with a reason in it says more than a bare one.
+    // A message with a known reason says the most, and one with any error says more than a bare one.
     Number(b.topic !== b.key) - Number(a.topic !== a.key) ||
+    Number(ERROR_FIELD.test(b.first.text)) - Number(ERROR_FIELD.test(a.first.text)) ||
     b.count - a.count ||
     compareNames(a.key, b.key)
   );

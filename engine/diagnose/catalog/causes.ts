@@ -435,10 +435,10 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "state-too-large",
-    words: /: Remote node state is larger than limit \((?<size>\d+)\)/,
+    words: /: Remote node state is larger than limit(?: \((?<size>\d+)\))?/,
     example: "failed to receive: Remote node state is larger than limit (21400512)",
     means:
-      "The pool's state has {size} bytes, and memberlist accepts at most 20 MiB. TCP itself works. Consul 1.7.0 to 1.10.7 is known for this: it never dropped the members that left.",
+      "The pool's state has {size|too many} bytes, and memberlist accepts at most 20 MiB. TCP itself works. Consul 1.7.0 to 1.10.7 is known for this: it never dropped the members that left.",
     todo: "With those versions, restart the servers one by one, and upgrade. With others, find out what makes the state grow.",
     source: "memberlist net.go, decryptRemoteState and maxPushStateBytes",
   },

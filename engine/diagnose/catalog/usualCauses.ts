@@ -9,8 +9,7 @@ export const USUAL_CAUSES: Readonly<Partial<Record<FailureError, string>>> = {
   refused:
     "A refusal usually means that the agent there is down or gone for good, or listens on another address or port than the one that is joined or advertised.",
   cut: "A cut usually means that the other end restarted, has other TLS settings or another gossip key, or is a proxy.",
-  notJoined:
-    "An agent usually stays alone because no address in {joinSetting} leads to a running cluster, or the gossip port is closed.",
+  notJoined: "An agent usually stays alone because {whyAlone}.",
   noPeers:
     "Usually fewer servers have met than `bootstrap_expect` asks for, none has that setting, or this one left Raft when it stopped.",
   noLeader:

@@ -99,6 +99,8 @@ export class FailureCounter {
     place: Place,
     hide: (text: string) => string,
   ): Attempt | undefined {
+    if (causes.length === 0 && match?.of.fails === undefined) return undefined;
+
     const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
     const ofEntry = match?.of.fails?.(match.names);
     if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return undefined;
@@ -155,12 +157,14 @@ export function upTo(words: RegExp, line: string): string {
   return head.length > QUOTED_CHARS_MAX ? head.slice(-QUOTED_CHARS_MAX).replace(/^.*?(?:: |=")/, "…") : head;
 }
 
+export const ERROR_FIELD = / err(?:or)?=/;
+
 /** Joins the lines of a message. A long one keeps its start, which says what failed, and its error, which says why. */
 export function inOneLine(lines: readonly string[]): string {
   const whole = lines.join(": ").replaceAll(":: ", ": ");
   if (whole.length <= 3 * QUOTED_CHARS_MAX) return whole;
 
-  const errorAt = whole.search(/ err(?:or)?=/);
+  const errorAt = whole.search(ERROR_FIELD);
   if (errorAt === -1) return withoutMiddle(whole);
   return startOf(whole.slice(0, errorAt), QUOTED_CHARS_MAX) + withoutMiddle(whole.slice(errorAt));
 }

@@ -100,7 +100,7 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
 
   const others = warningsBeside(failure, failure.error, all);
   const inLists = shownByLists(effect, all);
-  return {
+  const described: Detection = {
     ...aboutFailure(kind, failure),
     isEffect: true,
     isListed: inLists !== undefined,
@@ -109,6 +109,20 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
     usually: withNextClue(usuallyOfError(failure.error, all.program), others),
     liveCheck: checkOfRequests(all),
   };
+  if (kind !== "noLeader" || !others.some(refusesNonVoter)) return described;
+
+  return {
+    ...described,
+    sentence: msg`${described.sentence} One server refused to vote for another, which isn't among its Raft voters.`,
+    usually: [
+      msg`Usually the refused server was removed from Raft while it was away, has a new node ID, or belongs to another cluster.`,
+    ],
+  };
+}
+
+/** Raft's other reasons to refuse a vote, such as a shorter log, are part of ordinary elections. */
+function refusesNonVoter({ id, first }: LoggedWarning): boolean {
+  return id === "raft-vote-rejected" && /not in configuration|not a voter/.test(first.text);
 }
 
 /** For a line that isn't one of the failures above. */

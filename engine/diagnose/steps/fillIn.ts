@@ -86,6 +86,10 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
     PRODUCTS[kind].isTcpOnly
       ? msg`Usually this member advertises an address that the other can't reach, one is overloaded, or a proxy is between them.`
       : msg`Usually a firewall, a security group, or Docker opens the gossip port only for TCP, or one of the two advertises a wrong address. If it rarely happens, packets were lost or late.`,
+  whyAlone: (kind) =>
+    kind === "nomad"
+      ? msg`neither ${setting(kind, "join")} nor Consul's catalog leads to a running server, or a port is closed: ${String(NOMAD.raft.port)} for clients, ${String(NOMAD.gossipPort)} for servers`
+      : msg`no address in ${setting(kind, "join")} leads to a running cluster, or the gossip port is closed`,
   whyDenied: (kind) =>
     kind === "nomad"
       ? msg`A user's request needs an ACL token. A client's own requests use its node's secret, which may fail once during a start or between versions.`

@@ -288,7 +288,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "watch",
     call: "raft",
     means:
-      "The leader couldn't update Raft peers to match the servers that it sees: {reason|it gave no reason}.",
+      "The leader couldn't update Raft peers to match the servers that it sees: {reason|this line gives no reason}.",
     todo: "Nothing right after an election. If it repeats, check the Raft lines around it.",
     source: "raft-autopilot run.go, run",
   },

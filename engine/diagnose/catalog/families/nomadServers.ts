@@ -27,6 +27,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     line: /^(?:error looking up Nomad servers in Consul|error discovering nomad servers|failed to query Nomad service in Consul datacenter): .+$/s,
     example: 'error looking up Nomad servers in Consul: error="contacted 0 Nomad Servers: EOF"',
     weight: "watch",
+    isEffect: true,
     means: "Nomad looked for its servers in Consul and couldn't find or join them. It keeps trying.",
     todo: "Check the error. It matters only if the agent has no other way to find its servers.",
     source: "nomad nomad/server.go, setupBootstrapHandler; client/client.go, consulDiscovery",

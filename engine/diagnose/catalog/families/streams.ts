@@ -101,8 +101,10 @@ export const STREAMS = family("memberlist", [
     line: /^memberlist: Too many pending push\/pull requests$/,
     example: "memberlist: Too many pending push/pull requests",
     weight: "act",
-    means:
-      "This agent refused a push/pull because 128 others were already waiting. Either many agents start at once, or all of them have this agent as their only join address.",
+    isEffect: true,
+    means: "This agent refused a push/pull because 128 others were already waiting.",
+    usually:
+      "Usually many agents start at once, all of them join through this agent, or each exchange is slow because the member list is very large.",
     todo: "Give the agents several join addresses, and restart large fleets in steps.",
     source: "memberlist net.go, handleConn and maxPushPullRequests",
   },

@@ -35,6 +35,43 @@ describe("connections that are cut", () => {
   });
 });
 
+it.each([
+  ["node is not in configuration", true],
+  ["node is not a voter", true],
+  ["our last term is greater", false],
+])("a vote that is refused since %s explains a missing leader: %s", (why, explains) => {
+  const log = [
+    "[WARN] nomad.raft: Election timeout reached, restarting election",
+    `[WARN] nomad.raft: rejecting vote request since ${why}: from=10.4.0.2:4647`,
+  ].join("\n");
+  expect(headline(log).includes("isn't among its Raft voters")).toBe(explains);
+  expect(answer(log).includes("too few servers")).toBe(!explains);
+  expect(answer(log)).toContain("Don't delete any data");
+});
+
+it.each([" (23000111)", " (xxx)", ""])("a state that is too large%s comes before the full queue", (size) => {
+  const lines = [
+    "[ERROR] memberlist: Too many pending push/pull requests",
+    `[ERROR] memberlist: Push/Pull with oak failed: Remote node state is larger than limit${size}`,
+  ];
+  expect(headline(lines.join("\n"))).toContain("20 MiB");
+});
+
+it("a line with an error comes before a more frequent one without", () => {
+  const bare = "[ERROR] nomad.autopilot: Error when computing next state\n".repeat(3);
+  const withError = '[ERROR] nomad: failed to reconcile: error="oak is listed twice"';
+  expect(answer(bare + withError)).toMatch(/oak is listed twice.*computing next state/s);
+});
+
+it("a Nomad client without servers is told what Consul answered, and which port it needs", () => {
+  const log = [
+    "[WARN] client.server_mgr: no servers available",
+    '[ERROR] client.consul: error discovering nomad servers: error="nothing is registered in moor"',
+    "[WARN] manager: No servers available",
+  ].join("\n");
+  expect(answer(log)).toMatch(/nothing is registered in moor.*Consul's catalog.*4647 for clients/s);
+});
+
 it("a cause that was quoted without its level comes before its effect", () => {
   const lines = [
     'nomad: peer has a conflicting expect value. All nodes should expect the same number: member="{oak.eu 10.4.0.2 4648}"',
