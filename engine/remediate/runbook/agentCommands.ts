@@ -9,16 +9,8 @@ import { agentProductOf, hasRaft, isWanPool, raftProductOf, type PoolKind } from
 import { shellWord } from "../../base/shell.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
-import {
-  DATA_DIR,
-  DATA_DIR_NOTE,
-  hostNames,
-  onEach,
-  RUN_NOTE,
-  serverFolder,
-  startLine,
-  stopLine,
-} from "./agentText.ts";
+import { agentControl } from "./agentControl.ts";
+import { DATA_DIR_NOTE, hostNames, onEach, serverFolder } from "./agentText.ts";
 import { addressesOf, otherSide, sideKinds, wanCaseOf, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import { partitionsOf } from "./forceLeave.ts";
@@ -87,7 +79,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
 
 function stopCommands({ case: runbookCase }: Journal): ActionCommands {
   const all = hostsOf(runbookCase, "a");
-  const unit = agentProductOf(runbookCase.poolKind).program;
+  const control = agentControl(runbookCase);
 
   return {
     title: t`Stop all agents of the datacenter`,
@@ -98,12 +90,12 @@ function stopCommands({ case: runbookCase }: Journal): ActionCommands {
         all.filter((member) => !isServer(member)),
         t`first the clients`,
       ),
-      `systemctl kill --signal=SIGKILL ${unit}; ${stopLine(runbookCase.poolKind)}`,
+      control.kill,
       ...onEach(all.filter(isServer), t`then the servers`),
-      stopLine(runbookCase.poolKind),
+      control.stop,
     ],
     notes: [
-      RUN_NOTE,
+      ...control.notes,
       t`A client leaves when it gets SIGTERM unless leave_on_terminate is false, so it is killed; a server must have leave_on_terminate false, which is the default, and a unit that does not run \`consul leave\`.`,
       t`Agents of other datacenters whose WAN list shows the LAN port must be stopped too; they are not in this list.`,
     ],
@@ -111,7 +103,8 @@ function stopCommands({ case: runbookCase }: Journal): ActionCommands {
 }
 
 function cleanCommands({ case: runbookCase }: Journal): ActionCommands {
-  const folder = `\${${DATA_DIR}:?}/serf`;
+  const control = agentControl(runbookCase);
+  const folder = `\${${control.dataDir}:?}/serf`;
   return {
     title: t`Delete the agents' snapshot files`,
     where: t`Root on every host, while its agent is stopped.`,
@@ -120,11 +113,12 @@ function cleanCommands({ case: runbookCase }: Journal): ActionCommands {
       ...onEach(hostsOf(runbookCase, "a")),
       `rm -f "${folder}/local.snapshot" "${folder}/remote.snapshot"`,
     ],
-    notes: [DATA_DIR_NOTE, t`Raft's data stays. Nothing else is deleted.`],
+    notes: [control.dataDirNote, t`Raft's data stays. Nothing else is deleted.`],
   };
 }
 
 function startCommands({ case: runbookCase }: Journal, servers: boolean): ActionCommands {
+  const control = agentControl(runbookCase);
   const which = hostsOf(runbookCase, "a").filter((member) => isServer(member) === servers);
   return {
     title: servers ? t`Start the servers` : t`Start the clients`,
@@ -133,11 +127,11 @@ function startCommands({ case: runbookCase }: Journal, servers: boolean): Action
     files: [],
     lines: [
       ...onEach(which),
-      startLine(runbookCase.poolKind),
+      control.start,
       ...(servers ? ["consul operator raft list-peers -stale"] : ["consul members"]),
     ],
     notes: [
-      RUN_NOTE,
+      ...control.notes,
       t`No retry_join or start_join of theirs may name the WAN port: they join each other by the LAN port only.`,
     ],
   };
@@ -212,6 +206,7 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
 
 /** Restarts one server at a time, and the next one only after this one follows a leader again. */
 function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
+  const control = agentControl(runbookCase);
   const servers = sidesOf(runbookCase).flatMap((side) => hostsOf(runbookCase, side).filter(isServer));
   return {
     title: t`Restart the servers without their snapshot of the WAN pool`,
@@ -219,14 +214,14 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
     files: [],
     lines: [
       ...onEach(servers, t`one at a time`),
-      stopLine(runbookCase.poolKind),
-      `rm -f "\${${DATA_DIR}:?}/serf/remote.snapshot"`,
-      startLine(runbookCase.poolKind),
+      control.stop,
+      `rm -f "\${${control.dataDir}:?}/serf/remote.snapshot"`,
+      control.start,
       "until consul operator raft list-peers; do sleep 1; done",
     ],
     notes: [
-      RUN_NOTE,
-      DATA_DIR_NOTE,
+      ...control.notes,
+      control.dataDirNote,
       t`Keep the rules in place. The last line ends when this server follows a leader. Before you restart the next one, all peers of its own side must be healthy.`,
       t`From Consul 1.11 on, \`consul force-leave -wan NAME.DATACENTER\` on one server of each side does the same without a restart.`,
       ...(runbookCase.kind === "raft"

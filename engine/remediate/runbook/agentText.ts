@@ -34,8 +34,8 @@ export function hostNames(members: readonly Pick<CaseMember, "name">[]): string 
 }
 
 /** A server's folder with `node-id`, `raft` and `serf`, to be put in double quotes in a script. */
-export function serverFolder(kind: PoolKind): string {
-  return `\${${DATA_DIR}:?}${raftProductOf(kind).files.subfolder}`;
+export function serverFolder(kind: PoolKind, dataDir = DATA_DIR): string {
+  return `\${${dataDir}:?}${raftProductOf(kind).files.subfolder}`;
 }
 
 /** Copies the keystore, which every copy of Raft needs: before Nomad 1.9, variables can't be read without it. */

@@ -194,8 +194,7 @@ export function withKind(runbookCase: RunbookCase, kind = runbookCase.kind): Run
 function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
   const { members } = runbookCase;
   if (!hasSharedRaft(runbookCase)) return t`This list doesn't show two clusters with their servers.`;
-  if (members.some(({ release = "" }) => release !== ""))
-    return t`Kubernetes starts a stopped pod again, with its old data.`;
+  if (isInKubernetes(runbookCase)) return t`Kubernetes starts a stopped pod again, with its old data.`;
   const ambiguous = ambiguousMembers(runbookCase);
   const namesakes = members.filter(({ id }) => ambiguous.has(id));
   if (namesakes.length > 0) return t`A force-leave could hit either side: ${namesText(namesakes)}.`;
@@ -224,6 +223,10 @@ export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "
 /** Rings are separated by labels: their runbook reads members' pages, and has no firewall rules. */
 export function isLabelRunbook({ poolKind }: RunbookCase): boolean {
   return poolKind === "ring";
+}
+
+export function isInKubernetes({ members }: RunbookCase): boolean {
+  return members.some(({ release = "" }) => release !== "");
 }
 
 export function isShortCure({ kind, edition, firewallReason }: RunbookCase): boolean {

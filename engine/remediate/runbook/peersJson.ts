@@ -54,8 +54,7 @@ export function peersJson<Server extends Pick<Member, "ip" | "agent">>(
 }
 
 /** The command that makes the server the owner of peers.json, which it must delete after reading. */
-export function ownPeersJson(kind: PoolKind): string {
-  const folder = serverFolder(kind);
+export function ownPeersJson(folder: string): string {
   // Stays English: it is a command.
   return `chown --reference="${folder}/raft" "${folder}/raft/peers.json"`;
 }
@@ -201,7 +200,7 @@ export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Rec
       // Stays English: it is a command.
       script([
         ...`echo '${file.trimEnd()}' > "${serverFolder(kind)}/raft/peers.json"`.split("\n"),
-        ownPeersJson(kind),
+        ownPeersJson(serverFolder(kind)),
       ]),
     ],
     [

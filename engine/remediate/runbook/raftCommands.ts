@@ -11,16 +11,8 @@ import { isNodeId } from "../../diagnose/evidence/raft.ts";
 import { copyRaft } from "../../diagnose/steps/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
-import {
-  copyKeystore,
-  DATA_DIR_NOTE,
-  hostNames,
-  onEach,
-  RUN_NOTE,
-  serverFolder,
-  startLine,
-  stopLine,
-} from "./agentText.ts";
+import { agentControl } from "./agentControl.ts";
+import { copyKeystore, DATA_DIR_NOTE, hostNames, onEach, serverFolder } from "./agentText.ts";
 import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "./aftermath.ts";
 import { hostsOf, sidesOf } from "./agentCommands.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
@@ -131,9 +123,10 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   };
 }
 
-export function resetCommands({ members, poolKind }: RunbookCase, member: number): ActionCommands {
-  const server = members.filter(({ id }) => id === member);
-  const folder = serverFolder(poolKind);
+export function resetCommands(runbookCase: RunbookCase, member: number): ActionCommands {
+  const server = runbookCase.members.filter(({ id }) => id === member);
+  const control = agentControl(runbookCase);
+  const folder = serverFolder(runbookCase.poolKind, control.dataDir);
 
   return {
     title: t`Give ${hostNames(server)} the log of its own leader`,
@@ -141,16 +134,16 @@ export function resetCommands({ members, poolKind }: RunbookCase, member: number
     files: [],
     lines: [
       ...onEach(server),
-      stopLine(poolKind),
+      control.stop,
       // Stays English: it is a command.
       `mv "${folder}/raft" "${folder}/raft.$(date +%s)"`,
-      startLine(poolKind),
+      control.start,
     ],
     notes: [
       t`This server took the other side's log, and takes no entries of its own leader. It starts empty and gets all data from that leader. Its old log stays on disk.`,
       t`A side of two servers has no leader while one of them restarts.`,
-      RUN_NOTE,
-      DATA_DIR_NOTE,
+      ...control.notes,
+      control.dataDirNote,
     ],
   };
 }
@@ -265,7 +258,8 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const { members, names, poolKind } = journal.case;
   const down = downMembers(journal);
   const { snapshot, port: usualPort } = raftProductOf(poolKind).raft;
-  const folder = serverFolder(poolKind);
+  const control = agentControl(journal.case);
+  const folder = serverFolder(poolKind, control.dataDir);
 
   const servers = members.filter(isServer).filter(({ side, id }) => side === on && !down.has(id));
   const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
@@ -283,12 +277,12 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       ...onEach(servers, t`continue only if this passes on the one of them that has the file`),
       `${snapshot} inspect ${snapshotName(journal.case, on)}`,
       ...onEach(servers, t`then all of them`),
-      stopLine(poolKind),
+      control.stop,
       ...onEach(servers, t`then, while all are stopped`),
       `cp peers.json "${folder}/raft/peers.json"`,
-      ownPeersJson(poolKind),
+      ownPeersJson(folder),
       ...onEach(servers, t`then all of them`),
-      startLine(poolKind),
+      control.start,
     ],
     notes: [
       ...(isKnown ? [] : [unknownText(servers, unknown, poolKind)]),
@@ -296,8 +290,8 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
         ? []
         : [t`The RPC port of ${memberNames(byDefault)} is not known from here; ${usualPort} was taken.`]),
       saveLateNote(journal, on),
-      RUN_NOTE,
-      DATA_DIR_NOTE,
+      ...control.notes,
+      control.dataDirNote,
       ALL_VOTE_NOTE,
       ...(PRODUCTS[poolKind].onlyServersGossip ? [NOMAD_CLIENTS] : []),
       ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),

@@ -14,7 +14,8 @@ import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import type { ListReading, Observation } from "../../../../engine/remediate/runbook/observation.ts";
 import type { Action, ActionCommands } from "../../../../engine/remediate/runbook/step.ts";
-import type { MergeKind } from "../../../../engine/view/findingKinds.ts";
+import { runbookOf } from "../../../../engine/remediate/runbook/steps/index.ts";
+import { MERGE_KINDS, type MergeKind } from "../../../../engine/view/findingKinds.ts";
 import type { MemberState } from "../../../../engine/view/view.ts";
 import { member, mergedRoster, roster, withFacts } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";
@@ -288,4 +289,36 @@ it("names a server that shares its address with a client", () => {
   const servers = hostsOf(opened, "a").filter(isServer);
   const clients = servers.map(({ ip }) => ({ ...member({ id: 9, name: "beside", ip }), side: "a" as const }));
   expect(hostsOf({ ...opened, members: [...clients, ...servers] }, "a").filter(isServer)).toEqual(servers);
+});
+
+describe("agents in Kubernetes", () => {
+  const inPods = (kind: MergeKind): Journal =>
+    journalOf(kind, roster(mergedRoster().members.map((each) => ({ ...each, release: "prod/consul" }))));
+
+  it.each<Action>([
+    { kind: "stopAll" },
+    { kind: "startServers" },
+    { kind: "startClients" },
+    { kind: "forgetWan" },
+    { kind: "resetServer", member: 0 },
+    { kind: "recoverPeers", on: "a" },
+  ])("are stopped and started by hand in $kind", (action) => {
+    const commands = made(inPods("raft"), action);
+    expect(JSON.stringify(commands)).not.toMatch(/systemctl|systemd|kubectl (?:delete|scale)/);
+    expect(commands.lines.join()).toContain("By hand");
+  });
+
+  it.each(MERGE_KINDS)("get no step for systemd in the runbook for %s", (kind) => {
+    expect(JSON.stringify(runbookOf(inPods(kind).case).steps)).not.toMatch(/systemctl|systemd/);
+  });
+
+  it.each<Action>([{ kind: "clean" }, { kind: "resetServer", member: 0 }])(
+    "lose no file if $kind is pasted into a running pod",
+    (action) => {
+      const script = made(inPods("raft"), action).lines.join("\n");
+      const run = () =>
+        execFileSync("/bin/sh", ["-c", script], { env: { DATA_DIR: "/nonexistent" }, stdio: "pipe" });
+      expect(run).toThrow(/STOPPED_DATA_DIR: parameter/);
+    },
+  );
 });
