@@ -14,7 +14,7 @@ export function peeringProblems(seen: Seen): Reason[] {
 
 /** `peered with oslo; the peering with riga is pending`. "" if no peering is in such a state, or none was read. */
 export function peeringFacts(seen: Seen): Message {
-  const all = [...peeringsByDatacenter(seen).values()].flat();
+  const all = peeringsIn(seen);
   const clause = (wanted: Peering["state"], words: (names: Message, count: number) => Message): Message => {
     const names = all.filter(({ state }) => state === wanted).map(({ name }) => name);
     return names.length === 0 ? "" : words(listed(names), names.length);
@@ -31,6 +31,10 @@ export function peeringFacts(seen: Seen): Message {
     ],
     "; ",
   );
+}
+
+export function peeringsIn(seen: Seen): Peering[] {
+  return [...peeringsByDatacenter(seen).values()].flat();
 }
 
 export function arePeeringsRead(seen: Seen): boolean {

@@ -58,6 +58,8 @@ export function conditionsFor(reason: Reason, seen: Seen): Condition[] {
   )
     return [];
 
+  if (subkind === "peering" && subject.kind === "link") return [{ kind: "name", name: subject.between[1] }];
+
   const isCut = CUTS.includes(kindOf(reason));
   if (isCut && subject.kind === "link" && reason.whollyFailed === undefined)
     return [{ kind: "link", between: subject.between }];

@@ -5,6 +5,7 @@ import type { Accepted } from "../../view/report/report.ts";
 import { leadershipOf } from "../../view/seen.ts";
 import { whereIs } from "../../view/subject.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { peeringsIn } from "../peerings.ts";
 import { fullNamesIn, homeOf, kindOf, type Gathered, type Reason } from "../reason.ts";
 import { CUTS, isAbsence } from "./acceptable.ts";
 import { datacentersOf, listedMembers, memberCalled, type Listed } from "./names.ts";
@@ -32,6 +33,8 @@ export function setAside(
     if (condition.name === homeOf(seen)) return { condition, state: "home", reasons: [] };
     if (datacentersOf(gathered).includes(condition.name))
       return { condition, ...ofDatacenter(condition.name, names, gathered) };
+    if (peeringsIn(seen).some(({ name }) => name === condition.name))
+      return { condition, ...ofPeering(condition.name, gathered) };
     return { condition, ...ofMember(memberCalled(condition.name, listed), members, gathered) };
   });
 }
@@ -99,6 +102,14 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
     reasons: covered,
     ...(isOutOfSight && { datacenter: name }),
   };
+}
+
+function ofPeering(name: string, gathered: Gathered): Outcome {
+  const reasons = gathered.reasons.filter(
+    ({ subkind, subject }) =>
+      subkind === "peering" && subject?.kind === "link" && subject.between[1] === name,
+  );
+  return { state: reasons.length > 0 ? "applies" : "back", reasons };
 }
 
 /** A reason is set aside only if all its members are accepted, so a second dead server brings back the first. */

@@ -5,10 +5,12 @@ import { ApiPool } from "../../../../engine/io/network/apiPool.ts";
 import { ConsulAgent } from "../../../../engine/io/network/consulAgent.ts";
 import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
 import { OtherServers } from "../../../../engine/io/network/otherServers.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { NO_BACKGROUND, type Condition } from "../../../../engine/view/background.ts";
 import { serveApi } from "../../../support/standInApi.ts";
 import { Playback } from "../../view/incidents/playback.ts";
-import { reportOn } from "../../view/judged.ts";
+import { wholeOf } from "../../view/judged.ts";
 
 const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
 const INFO = {
@@ -116,7 +118,11 @@ async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "l
     return reading.value;
   };
 
-  const report = () => reportOn(observer.viewBuilder.snapshot(nowMs));
+  const report = (...accepted: Condition[]) =>
+    makeReport({
+      cluster: wholeOf(observer.viewBuilder.snapshot(nowMs)),
+      background: { ...NO_BACKGROUND, accepted },
+    });
 
   /** The problems after the servers have been like this for so long. */
   const after = async (seconds: number, ...changes: Change[]): Promise<string> => {
@@ -225,6 +231,15 @@ it.each([
 ])("judges a peering with %j", async (peering, problems) => {
   const { after } = await watch({ peerings: [{ Name: "oslo", ...peering }] });
   expect(await after(5)).toBe(problems);
+});
+
+it("sets aside only the failing peering that is accepted", async () => {
+  const peerings = ["oslo", "riga"].map((Name) => ({ Name, State: "FAILING" }));
+  const { after, report } = await watch({ peerings });
+  await after(5);
+
+  const { problems } = report({ kind: "name", name: "oslo" });
+  expect(problems.map(({ toAccept }) => toAccept)).toEqual([[{ kind: "name", name: "riga" }]]);
 });
 
 it("ends a peering's incident only when it is read as connected", async () => {
