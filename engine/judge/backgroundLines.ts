@@ -38,8 +38,7 @@ function acceptedText({ condition, state, datacenter, problems }: Accepted): Mes
     condition.kind === "link"
       ? msg`a cut between ${listed(condition.between)}`
       : msg`the absence of ${condition.name}`;
-  if (state === "home")
-    return msg`not ${conditionText(condition)}, because it is the datacenter that is asked`;
+  if (state === "home") return msg`not ${conditionText(condition)}, because it is the cluster that is asked`;
   if (state === "unknown") return msg`${subject} (no list that was read has this name)`;
   if (condition.kind === "link" && datacenter !== undefined)
     return msg`${subject}, so an outage of ${datacenter} would go unseen`;

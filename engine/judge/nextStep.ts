@@ -76,7 +76,7 @@ function withoutFinding(
         text: msg`Check routes and firewalls between the two sides. Don't force-leave the failed members: they are running.`,
       },
     ];
-  return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those agents.` }];
+  return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those members.` }];
 }
 
 const COMMANDS_MAX = 3;

@@ -1,10 +1,16 @@
 /** Each product's common failures are reported without another product's terms or ports. */
 import { describe, expect, it } from "vitest";
-import { PRODUCTS } from "../../engine/base/products.ts";
+import { hasRaft, PRODUCTS } from "../../engine/base/products.ts";
 import { toTerminal } from "../../engine/base/terminal.ts";
 import { chooseStep } from "../../engine/diagnose/steps/firstStep.ts";
 import { inFull } from "../../engine/diagnose/steps/stepParts.ts";
-import { apiFailure } from "../../engine/observe/client/connection/apiProblems.ts";
+import {
+  apiFailure,
+  httpRefusal,
+  notConsul,
+  serversUnreached,
+  tokenWithheld,
+} from "../../engine/observe/client/connection/apiProblems.ts";
 import { streamProblem } from "../../engine/observe/client/connection/problems.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../engine/observe/client/rings/membersPage.ts";
@@ -24,6 +30,7 @@ const TERMS: readonly (readonly [RegExp, readonly Product[]])[] = [
   [/retry_join/, ["consul", "serf"]],
   [/raft|quorum|leader/i, ["consul", "nomad"]],
   [/force-leave|gossip key|key-file/i, ["consul", "nomad", "serf"]],
+  [/\bagents\b/, ["consul", "nomad", "serf"]],
   [/UDP/, ["consul", "nomad", "serf", "alertmanager"]],
   [/alertmanager|--cluster\.|\b909[34]\b/i, ["alertmanager"]],
   [/loki|tempo|mimir|\brings?\b|ingester|join_members/i, RINGS],
@@ -120,5 +127,21 @@ describe.each(ALL)("%s", (product) => {
     expect(worded(gossip.advice)).toContain(String(port));
     expect(worded(api.advice)).toContain(String(httpPort ?? 7373));
     expect(foreignTerms(product, worded(gossip.advice) + worded(api.advice))).toEqual([]);
+  });
+});
+
+describe.each(["consul", "nomad", "alertmanager", "loki", "tempo"] as const)("a URL of %s", (product) => {
+  const { httpPort, gossipPort } = PRODUCTS[product];
+
+  it.each([httpPort, gossipPort])("has its own words for TLS and logins at port %d", (port) => {
+    const url = `https://10.1.0.1:${port}`;
+    const failures = ["plainServer", "untrusted", "wrongName", "clientCertificate", "closed"] as const;
+    const problems = [
+      ...failures.map((failure) => apiFailure(url, failure, "")),
+      ...[401, 403, 404].map((status) => httpRefusal(url, "/", status, "")),
+      ...(hasRaft(product) ? [serversUnreached(url), tokenWithheld(url, notConsul(url, ""))] : []),
+    ];
+    const texts = problems.flatMap(({ message, advice }) => [worded(message), worded(advice)]);
+    expect(texts.flatMap((text) => foreignTerms(product, text))).toEqual([]);
   });
 });

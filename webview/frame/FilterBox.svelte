@@ -52,7 +52,7 @@
   <vscode-text-field
     class="filter"
     role="presentation"
-    placeholder={t`Filter: state:failed dc:dc1 rtt>50ms`}
+    placeholder={t`Filter: state:failed rtt>50ms`}
     aria-label={t`Filter members (press / to come here)`}
     value={filter.text}
     {oninput}

@@ -1,12 +1,13 @@
 /** Troubles on the paths between members: loss, a block between two groups, or one broken link. */
 import { addTo, groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
 import { clusterName } from "../evidence/member.ts";
 import { spansDatacenters, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers, aboutSides } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
-import { doubtsAbout } from "./sharedWords.ts";
+import { doubtsAbout, otherClusters } from "./sharedWords.ts";
 import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "../model/tally.ts";
 import { wanCuts } from "./wanCuts.ts";
 
@@ -105,7 +106,9 @@ export function lossOverWan(tally: Tally): Found[] {
       subject: aboutDatacenter(name),
       about: name,
       members,
-      sentence: msg`Packets to or from ${name} get lost over the WAN.`,
+      sentence: hasWanPool(tally.pool.kind)
+        ? msg`Packets to or from ${name} get lost over the WAN.`
+        : msg`Packets between ${name} and ${otherClusters(tally)} get lost.`,
       evidence: [
         msg`${count} of the ${missed.length} pings that got no answer were between ${name} and the others.`,
       ],

@@ -4,11 +4,12 @@
  */
 import { formatAddress, parseIp, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
+import { withPort } from "../../base/hostPort.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, t } from "../../base/message.ts";
 import { CONSUL, productOfRole, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
-import { isPagePort } from "../../observe/client/connection/usualPorts.ts";
+import { raftProductsAt } from "../../observe/client/connection/usualPorts.ts";
 import { readKeysAgain } from "../files/secretFiles.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
@@ -199,8 +200,8 @@ async function attachHttp(
   if (agent.ok || agent.error.kind !== "notAgent") return agent;
   const page = await ringAgentAt({ ...api, kind: "ringPage" }, tunnel);
   const ring = await startPolling({ ...request, kind: "ring" }, page);
-  if (ring.ok || isPagePort(request.seed.port)) return ring;
-  return login.ok ? agent : fail(tokenWithheld(agent.error));
+  if (ring.ok || raftProductsAt(withPort(request.seed.host, request.seed.port)).length === 0) return ring;
+  return login.ok ? agent : fail(tokenWithheld(api.url, agent.error));
 }
 
 async function attachAgent(

@@ -76,7 +76,7 @@ function rowOf(source: UnreadSource, { own }: WholeCluster): Check {
   if (source.state === "failed" && source.check !== undefined) return source.check;
   if (isWanAlong(pool)) return "wan";
 
-  const hasServers = hasRaft(pool.kind) || Boolean(own.servers?.length);
+  const hasServers = hasRaft(own.info.kind) || Boolean(own.servers?.length);
   // Another source has the members of a datacenter that the user has named twice.
   const isSecondWay = isNamed(pool) && (pool.api !== undefined || own.info.attach === "api");
   return isSecondWay && hasServers ? "servers" : "members";

@@ -5,8 +5,19 @@ import { joinMessages, listed, msg, term, type Message } from "../../../base/mes
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
 import type { PathFault } from "../../../view/servers.ts";
 import type { PoolProblem } from "../../../view/view.ts";
+import {
+  asksForToken,
+  checkServerPort,
+  GIVE_TOKEN,
+  giveCa,
+  giveLogin,
+  giveServerName,
+  giveToken,
+  nameGateway,
+  useHttpsPort,
+} from "./apiAdvice.ts";
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
-import { checkHttpPort } from "./usualPorts.ts";
+import { checkHttpPort, raftProductsAt } from "./usualPorts.ts";
 
 type TlsFailure = "plainServer" | "untrusted" | "wrongName" | "expired" | "clientCertificate";
 
@@ -97,11 +108,14 @@ function tlsFailure(
 ): [message: Message, advice: Message] {
   switch (failure) {
     case "plainServer":
-      return [msg`${hostAndPort} answers without TLS.`, PLAIN_PORT];
+      return [msg`${hostAndPort} answers without TLS.`, useHttpsPort(hostAndPort)];
     case "untrusted":
-      return [msg`The certificate of ${hostAndPort} is not trusted: ${detail}.`, GIVE_CA];
+      return [msg`The certificate of ${hostAndPort} is not trusted: ${detail}.`, giveCa(hostAndPort)];
     case "wrongName":
-      return [msg`The certificate of ${hostAndPort} is for another name: ${detail}.`, GIVE_NAME];
+      return [
+        msg`The certificate of ${hostAndPort} is for another name: ${detail}.`,
+        giveServerName(hostAndPort),
+      ];
     case "expired":
       return [msg`The certificate of ${hostAndPort} is not valid now: ${detail}.`, msg`Renew it.`];
     case "clientCertificate":
@@ -152,7 +166,7 @@ export function httpRefusal(
     return problem("forbidden", msg`${url} does not know the token (ACL not found).`, NEW_TOKEN);
   }
   if (status === 401 || status === 403) {
-    const advice = status === 401 ? GIVE_LOGIN : GIVE_TOKEN;
+    const advice = status === 401 ? giveLogin(hostPort(url)) : giveToken(hostPort(url));
     return problem("forbidden", msg`${url} refuses ${path} (${joinMessages([status, text], ": ")}).`, advice);
   }
   if (status === 407) {
@@ -168,7 +182,7 @@ export function httpRefusal(
   }
   if (status >= 500) return serverError(url, path, status, body);
 
-  const message = msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`;
+  const message = msg`${url} has no ${path} (${status}), so it isn't ${apiAt(url)}.`;
   const advice = checkHttpPort(hostPort(url));
   return { ...problem("notAgent", message, advice), ...(status !== 408 && { cause: "absent" }) };
 }
@@ -178,7 +192,11 @@ function serverError(url: string, path: string, status: number, body: string): P
   const text = body.trim().slice(0, 400);
   const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
   if (status === 500 && RPC_FAILURE.test(text))
-    return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc", fault: faultIn(text) };
+    return {
+      ...problem("stalled", message, checkServerPort(hostPort(url))),
+      cause: "rpc",
+      fault: faultIn(text),
+    };
 
   // Stays English: these are the agent's words.
   const isAbsent = status === 501 || text.includes("raft_protocol set to 3");
@@ -222,18 +240,27 @@ function redirectOrigin(location: string): Message {
 
 /** The answer does not come from Consul. */
 export function notConsul(url: string, what: Message): PoolProblem {
-  return problem("notAgent", msg`${url} isn't a Consul HTTP API: ${what}.`, checkHttpPort(hostPort(url)));
+  return problem("notAgent", msg`${url} isn't ${apiAt(url)}: ${what}.`, checkHttpPort(hostPort(url)));
+}
+
+function apiAt(url: string): Message {
+  const names = raftProductsAt(hostPort(url)).map((kind) => term(PRODUCTS[kind].name));
+  return names.length === 0 ? msg`the expected API` : msg`a ${joinMessages(names, " or ")} HTTP API`;
 }
 
 /** Adds why an address that didn't answer like an agent got no token. */
-export function tokenWithheld({ advice, ...rest }: PoolProblem): PoolProblem {
-  const way = msg`No token was sent. If a gateway hides the agent without one, put this address in CONSUL_HTTP_ADDR or NOMAD_ADDR.`;
+export function tokenWithheld(url: string, { advice, ...rest }: PoolProblem): PoolProblem {
+  const way = msg`No token was sent. ${nameGateway(hostPort(url))}`;
   return { ...rest, advice: joinMessages([advice, way]) };
 }
 
 /** The list is empty although the agent itself is a member, so ACLs hide all members. */
 export function allHidden(url: string): PoolProblem {
-  return problem("forbidden", msg`${url} shows no members, because ACLs hide them.`, GIVE_TOKEN);
+  return problem(
+    "forbidden",
+    msg`${url} shows no members, because ACLs hide them.`,
+    giveToken(hostPort(url)),
+  );
 }
 
 /** A client was asked for the WAN pool. */
@@ -301,7 +328,7 @@ export function serversUnreached(url: string): PoolProblem {
   return problem(
     "stalled",
     msg`${url} gets no answer from its servers, so even a good token may fail.`,
-    CHECK_SERVERS,
+    checkServerPort(hostPort(url)),
   );
 }
 
@@ -319,7 +346,7 @@ export function votersUnknown({ kind, message, advice }: PoolProblem, leader: st
   if (leader === "") return problem("partial", msg`${unknown} There is no leader now.`, "");
 
   // A proxy's refusal and an unknown token have their own advice.
-  const remedy = advice === GIVE_TOKEN ? msg`Give a token that may read operator.` : advice;
+  const remedy = asksForToken(advice) ? msg`Give a token that may read operator.` : advice;
   return problem(kind === "forbidden" ? "votersRefused" : "partial", unknown, remedy);
 }
 
@@ -389,15 +416,19 @@ export function notSerfRpc(address: string, what: Message): PoolProblem {
 function withUsualService(address: string, message: Message): Message {
   const hostAndPort = hostPort(address);
   const port = portIn(hostAndPort) ?? 0;
-  const isMeant = address.includes("://") ? HTTP_PORTS.includes(port) : port === SERF.rpcPort;
-  const service = isMeant ? undefined : (usualService(hostAndPort) ?? usualGossip(port));
+  const isUrl = address.includes("://");
+  const isMeant = isUrl ? HTTP_PORTS.includes(port) : port === SERF.rpcPort;
+  const service = isMeant ? undefined : (usualService(hostAndPort) ?? usualGossip(port, isUrl));
   return service === undefined ? message : joinMessages([message, msg`That is usually ${service}.`]);
 }
 
 const HTTP_PORTS = [80, 443, ...Object.values(CONSUL.api.ports), NOMAD.api.ports.http];
 
-function usualGossip(port: number): Message | undefined {
-  const kind = productOfPort(port);
+function usualGossip(port: number, isUrl: boolean): Message | undefined {
+  // Serf has the same port, but no HTTP API.
+  if (isUrl && port === PRODUCTS.ring.gossipPort) return msg`a ring's gossip port`;
+
+  const kind = port === PRODUCTS.alertmanager.gossipPort ? "alertmanager" : productOfPort(port);
   return kind === undefined ? undefined : msg`${term(PRODUCTS[kind].name)}'s gossip port`;
 }
 
@@ -408,19 +439,12 @@ function hostPort(address: string): string {
 
 const CHECK_RPC_PORT = msg`Check host and port: Serf's RPC listens on 7373 (-rpc-addr).`;
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the agent.`;
-const PLAIN_PORT = msg`Use its HTTPS port; or http:// for this port, and no TLS for it in CONSUL_HTTP_SSL, CONSUL_HTTP_ADDR and NOMAD_ADDR.`;
 const CHECK_SLOW = msg`Ask another agent if this one is busy; else check the route and the firewall between this machine and the agent.`;
-const CHECK_SERVERS = msg`Check the RPC port from this agent to the servers: 8300 for Consul, 4647 for Nomad.`;
-const GIVE_CA = msg`Give the certificate of the CA that signed it. Lanekeeper always verifies certificates, even if CONSUL_HTTP_SSL_VERIFY or NOMAD_SKIP_VERIFY turn that off.`;
-const GIVE_NAME = msg`Give the name in the certificate, such as server.dc1.consul, as the server name.`;
-const GIVE_CLIENT = msg`Give a client certificate and its key, signed by the agents' CA.`;
-const GIVE_TOKEN = msg`Give a token that may read all of agent_prefix "", node_prefix "" and operator (Nomad: node, agent and operator).`;
-/** Agents refuse with 403; 401 comes from a proxy in front of them. */
-const GIVE_LOGIN = msg`Set CONSUL_HTTP_AUTH or NOMAD_HTTP_AUTH to NAME:PASSWORD of the proxy in front of the agent.`;
-const NEW_TOKEN = msg`It was deleted or belongs to another datacenter: give a token that exists.`;
+const GIVE_CLIENT = msg`Give a client certificate and its key, signed by a CA that it trusts.`;
+const NEW_TOKEN = msg`It was deleted or belongs to another cluster: give a token that exists.`;
 const FEWER_REQUESTS = msg`See \`limits\` in its configuration, or ask another agent.`;
 const GIVE_AUTH_KEY = msg`Give the agent's rpc_auth key.`;
 
 function partial(message: Message): PoolProblem {
-  return problem("partial", message, GIVE_TOKEN);
+  return problem("partial", message, GIVE_TOKEN.consul);
 }

@@ -9,6 +9,7 @@ import {
   raftProductOf,
   RING_PRODUCTS,
   type ProductId,
+  type RaftKind,
 } from "../../../base/products.ts";
 
 /** The gossip port of a ring is Serf's too, but the user has to say that it is a ring. */
@@ -33,9 +34,12 @@ export function checkHttpPort(address: string): Message {
   return msg`Check that it runs, and the HTTP port: ${joinMessages(ports, ", ")}.`;
 }
 
-/** Whether only a ring or Alertmanager is likely to be there. Any gateway may have Mimir's 8080. */
-export function isPagePort(port: number): boolean {
-  return [PRODUCTS.alertmanager, PRODUCTS.loki, PRODUCTS.tempo].some(({ httpPort }) => httpPort === port);
+/**
+ * Consul, Nomad, or both, as far as the port of `host:port` tells. It is neither at a port of a ring or Alertmanager,
+ * except for Mimir's 8080, which any gateway may have.
+ */
+export function raftProductsAt(address: string): RaftKind[] {
+  return productsAt(address, [...RAFT_KINDS, "alertmanager", "loki", "tempo"]).filter(hasRaft);
 }
 
 /** The products that use the port of `host:port` by default, or else all. */
