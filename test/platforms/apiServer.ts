@@ -55,7 +55,9 @@ export class ApiServer {
 
   /** Applies a manifest as it stands; gives back what the server finds wrong with it, or "". */
   apply(manifest: string, ...flags: readonly string[]): string {
-    return this.kubectl(["apply", "--validate=strict", "--filename=-", ...flags], manifest).stderr;
+    // On a busy machine, the server needs more than kubectl's 32 s to build its schema.
+    const apply = ["apply", "--validate=strict", "--request-timeout=3m", "--filename=-"];
+    return this.kubectl([...apply, ...flags], manifest).stderr;
   }
 
   /** Writes a kubeconfig for a user who has only the rights that RBAC gives that name. Returns its path. */
