@@ -4,6 +4,7 @@ import { subnetOf } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
+import { isRandomName } from "../../view/peerName.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { failedWith } from "../evidence/failure.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
@@ -102,12 +103,13 @@ export function listingInLog({ reporter, symptoms = [] }: AgentLog): Listing {
 
 /** A hint that these lists are of one pool, if all their members look alike. */
 export function onePoolHint(members: readonly Member[]): Message | undefined {
+  const stemOf = (name: string): string => (isRandomName(name) ? "" : nameStem(name));
   const traits = members.map(({ name, ip, port, agent }) =>
-    [nameStem(name), subnetOf(ip), port, agent.datacenter, agent.region, agent.segment].join(" "),
+    [stemOf(name), subnetOf(ip), port, agent.datacenter, agent.region, agent.segment].join(" "),
   );
   const ip = members[0]?.ip ?? "";
   if (ip === "" || new Set(traits).size > 1) return undefined;
-  return msg`All members are in ${subnetOf(ip)}, and their names, ports and datacenters agree.`;
+  return msg`All members are in ${subnetOf(ip)}, and their names, ports and tags look alike.`;
 }
 
 /** Lists override logs. Of several lists, the one with the most alive members counts. */

@@ -1,9 +1,10 @@
 /** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. */
+import { PRODUCTS } from "../../base/products.ts";
 import { ownDatacenter } from "../../view/datacenters.ts";
-import { areLinked } from "../../view/federation.ts";
+import { areLinked, serversOf } from "../../view/federation.ts";
 import { isObserver } from "../../view/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
-import { isReadFromMemory } from "../../view/view.ts";
+import { isReadFromMemory, type PoolView } from "../../view/view.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { PeerGroups } from "./peerGroups.ts";
 import { PoolComparison } from "./poolComparison.ts";
@@ -86,8 +87,15 @@ export class ClusterFinder {
     const strangers = this.strangers.get(api.observation) ?? new Set();
     this.strangers.set(api.observation, strangers);
     if (isStrangerTo(view, api.view)) strangers.add(pool.id);
-    return !strangers.has(pool.id) && isApiOf(view, api.view);
+    return !strangers.has(pool.id) && (isApiOf(view, api.view) || isOfLostRegion(view, api.view));
   }
+}
+
+/** Whether the API is in another region of Nomad, whose servers the view lists as failed. A cut ends no federation. */
+function isOfLostRegion(view: PoolView, api: PoolView): boolean {
+  const region = ownDatacenter(api);
+  if (!PRODUCTS[api.info.kind].onlyServersGossip || region === ownDatacenter(view)) return false;
+  return serversOf(view).some(({ datacenter, state }) => datacenter === region && state === "failed");
 }
 
 /**

@@ -6,6 +6,7 @@ import type { PoolView } from "../../../../engine/view/view.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
 import { hostOf } from "../../../outputs/watch.ts";
+import { nomadServer, nomadView } from "../../../support/nomadViews.ts";
 import { askedAt, namesakeOf, poolOf } from "../../../webview/overview/scenes.ts";
 import { idleSession, KNOWN_POOL } from "../../../extension/samplePool.ts";
 
@@ -80,3 +81,17 @@ it("a datacenter without an answer stays in the row of the WAN pool that was fou
   expect(rows(sessions)).toEqual(["wan-of/east + east"]);
   expect(new ClusterFinder().find(sessions, EAST.atMs).map(namedIn)).toEqual([down]);
 });
+
+it.each([
+  ["west", "failed", 1],
+  ["west", "left", 2],
+  ["east", "failed", 2],
+] as const)(
+  "Nomad servers of east and %s that list each other as %s get %d rows",
+  (region, status, count) => {
+    const near = nomadServer(1, "east");
+    const far = nomadServer(2, region);
+    const views = [nomadView([near, { ...far, status }]), nomadView([far, { ...near, status }])];
+    expect(rows(views.map((view) => observing(view)))).toHaveLength(count);
+  },
+);

@@ -3,6 +3,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import type { NamedPool } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { PoolComparison } from "../../../../engine/observe/cluster/poolComparison.ts";
+import { twoHalves } from "../../../../engine/observe/cluster/twoHalves.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { toObserveCode } from "../../../../engine/view/report/released.ts";
 import { worded } from "../../../support/worded.ts";
@@ -111,4 +112,12 @@ it("keeps a merge while a member that was named is down, and ends it once the li
     (first, minute) => comparison.update([first, listOf("b", B, A)], minute * 60_000).flat().length,
   );
   expect(counts).toEqual([2, 2, 0]);
+});
+
+it("doubts that two groups of Alertmanagers in one subnet are two clusters, although their names are random", () => {
+  const halves = ["01HZX3KQ7MBC5T9WFD2RNV8JYA", "01HZX4PG2EWS6H1CKA7TMB3QXD"].map((name, at) =>
+    listOf(name, member(name, `10.1.0.${at + 1}`)),
+  );
+  const doubt = { kind: "notJoined", certainty: "possible" };
+  expect(new PoolComparison(twoHalves).update(halves, 0)).toMatchObject([[doubt], [doubt]]);
 });
