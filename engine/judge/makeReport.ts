@@ -17,6 +17,7 @@ import { conditionsFor } from "./accepted/acceptable.ts";
 import { stillOpen, withoutAccepted } from "./accepted/remainder.ts";
 import { setAside, type SetAside } from "./accepted/setAside.ts";
 import { acceptedLine, leftoversLine } from "./backgroundLines.ts";
+import { withUntriedAddresses } from "./clientAddresses.ts";
 import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { explain } from "./explain.ts";
@@ -27,6 +28,7 @@ import { nextStep } from "./nextStep.ts";
 import { withoutBlame } from "./offWan.ts";
 import { withPastedHeadline } from "./pastedHeadline.ts";
 import { peeringProblems } from "./peerings.ts";
+import { withSplitAsCause } from "./peers/apart.ts";
 import { NO_ANSWER } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
 import { hidesMembers, rowsOf } from "./rows.ts";
@@ -69,6 +71,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   const aside = setAside(background.accepted, explained, cluster);
   const open = joinStates(stillOpen(explained, aside))
     .map(withoutBlame)
+    .map(withSplitAsCause)
     .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, seen) }));
 
   const shares = new Map<string, Report>();
@@ -77,7 +80,8 @@ function reportOn(readings: Readings, given: Hints): Report {
       shares.set(pool.view.info.id, compose(shareFor(pool, open, cluster), aside, hints, without));
 
   const report = { ...compose({ reasons: open, seen }, aside, hints, without), shares };
-  return examined?.pasted === undefined ? report : withPastedHeadline(report, examined.pasted);
+  if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
+  return cluster === undefined ? report : withUntriedAddresses(report, cluster.view);
 }
 
 function gather(readings: Readings): Gathered {

@@ -8,7 +8,7 @@ import { hostOf, productIn } from "../../view/ring.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { MemberRow, PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
-import type { Reason } from "../reason.ts";
+import { kindOf, type Reason } from "../reason.ts";
 import { aliasesOf, allRows, currentLists, hasJustChanged, runsIn } from "./lists.ts";
 
 export function peersApart(cluster: WholeCluster): Reason[] {
@@ -41,6 +41,16 @@ export function peersApart(cluster: WholeCluster): Reason[] {
       step: reconnectPeers(productIn(views[0]), areAll ? msg`each peer` : who, apart[0]?.port),
     },
   ];
+}
+
+/**
+ * Gives a ring that a split has made unusable the split's label and step. Failing writes page sooner than the split
+ * itself, and their own step would restart or forget instances that run.
+ */
+export function withSplitAsCause(reason: Reason): Reason {
+  const { subkind, label, step } = reason.explainedBy ?? {};
+  if (kindOf(reason) !== "ringUnusable" || subkind !== "peersApart" || label === undefined) return reason;
+  return { ...reason, label, step };
 }
 
 /** The peers that the most lists lack: the smaller side of a split, or all if the sides are equal. */

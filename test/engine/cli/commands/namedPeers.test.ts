@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { runObserve } from "../../../../engine/cli/commands/observe/observe.ts";
 import { checkCluster } from "../../../../engine/cli/input/checkCluster.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 import { ringPage } from "../../../support/pods.ts";
 import { alertmanagerPages, lokiPages, peerIp, servePeers } from "../../../support/standInPeers.ts";
@@ -61,6 +62,7 @@ describe("the URLs of all Alertmanagers", () => {
       `http://${peerIp(9)}:1`,
     );
     expect([status, stdout.includes("is missing")]).toEqual([2, false]);
+    expect(stdout).not.toContain("Servers");
   });
 
   it.each([
@@ -99,6 +101,21 @@ describe("a ring that is read by URL", () => {
     const urls = await servePeers((...peer) => ({ ...lokiPages(...peer), ...changed }), lists);
     const { status, stdout } = await check(...urls);
     expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
+  });
+
+  it("pages a split as a split, also when failing writes come first", async () => {
+    const urls = await servePeers(lokiPages, "12 12 3");
+    const checked = await checkCluster(
+      urls,
+      { poolType: "lan", cidr: [], output: "text" },
+      Promise.resolve(),
+    );
+    const [split, writes] = checked.ok ? makeReport(checked.value.readings).problems : [];
+    expect(writes).toMatchObject({
+      finding: { kind: "ringUnusable" },
+      label: split?.label,
+      step: split?.step,
+    });
   });
 
   it("gets no command that forgets an instance that is only cut off", async () => {
