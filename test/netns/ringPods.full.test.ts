@@ -69,7 +69,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
 
   it("a gone instance may be forgotten, but not where rights hide pods", async () => {
     const check = "lanekeeper check-pool --kube prod/loki";
-    expect((await until(check, /\] (No problem found|\S+ is healthy)/)).code).toBe(0);
+    expect((await until(check, /\] This pool is healthy/)).code).toBe(0);
     kube.lab.write("rt", "ring", ringPage([...lokis(), "loki-write-3 10.77.1.99 UNHEALTHY"]));
     kube.lab.write("rt", "metrics", "loki_distributor_replication_factor 3\n");
     const { code, stdout } = await run(check);
