@@ -79,6 +79,14 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "pool",
   },
 
+  // The server whose API is asked has lost its network, and declares one client after another failed.
+  {
+    causes: ["notFollowing", "cutOff"],
+    effects: ["clientsDown", "networkDown"],
+    share: "askedAgent",
+    keepsRow: true,
+  },
+
   // A server runs at home, and is alone only in the WAN pool.
   { causes: ["offWan"], effects: ["cutOff"], share: "membersInPool" },
 

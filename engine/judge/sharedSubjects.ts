@@ -1,6 +1,7 @@
 /** What a cause and its effect can have in common. Each row of `explanations.ts` names one of these tests. */
 import { ownDatacenter } from "../view/datacenters.ts";
 import { areOneCut, whereIs, withoutDatacenter } from "../view/subject.ts";
+import { memberName } from "../view/view.ts";
 import type { Reason } from "./reason.ts";
 
 export const SHARED = {
@@ -23,6 +24,8 @@ export const SHARED = {
   route: isOnRoute,
   /** The effect's member is behind the cut, or only servers behind the cut accuse it. */
   accusation: isAccusedAcross,
+  /** The effect rests on the member list of one API, and the cause names that API's agent. */
+  askedAgent: isAboutAskedAgent,
   /** The effect is a source of ours that reads the cause's datacenter. */
   source: (cause, effect) =>
     effect.subject?.kind === "source" &&
@@ -54,6 +57,13 @@ function shareMembers(cause: Reason, effect: Reason): boolean {
 function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
   if (one === undefined || other === undefined || one.info.poolType !== other.info.poolType) return false;
   return one === other || one.info.poolType === "wan" || ownDatacenter(one) === ownDatacenter(other);
+}
+
+function isAboutAskedAgent(cause: Reason, effect: Reason): boolean {
+  const { pool } = effect;
+  const [{ member } = {}, another] = pool?.reporters ?? [];
+  if (pool?.info.attach !== "api" || member === undefined || another !== undefined) return false;
+  return cause.names?.includes(memberName(pool, member)) === true && sharePool(cause, effect);
 }
 
 function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {

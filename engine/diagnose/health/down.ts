@@ -132,28 +132,29 @@ export function serversDown(tally: Tally): Found[] {
     const areAllExplained = explained.length >= size - running.length;
     if (isOutage || areAllExplained) return [];
 
-    // kv-1 lists kv-2 and kv-3 as failed, but kv-2 leads, and has just answered.
+    // kv-1 lists kv-2 and kv-3 as failed, but kv-2 is named as the leader.
     if (isListOfMinority(tally, servers)) return minorityCutOff(tally, servers);
 
     return isPlannedRestart(tally, servers) ? restarting(tally, servers) : tooFew(tally, servers);
   });
 }
 
-/** Whether the list misses most servers, although a request through some agent has just reached the leader among them. */
-function isListOfMinority({ pool }: Tally, { running, down, raft, attempts }: Servers): boolean {
+/** Whether the list misses most servers, although the leader is among them. */
+function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): boolean {
   if (running.length === 0 || running.length > down.length || isWanPool(pool.kind, pool.poolType))
     return false;
-
-  const isReached = attempts.some(({ proof }) => proof?.outcome === "reached");
-  return isReached && down.some(({ name }) => name === raft?.leader);
+  return down.some(({ name }) => name === raft?.leader);
 }
 
-function minorityCutOff(tally: Tally, { running, down }: Servers): Found {
+/** A follower names a dead leader for a few more seconds, so this is only possible until a request has reached it. */
+function minorityCutOff(tally: Tally, { running, down, attempts }: Servers): Found {
   const names = sortedNames(running);
-  const evidence = msg`${names.length}{It lists|They list} the other servers as failed, but the leader among those answers.`;
+  const isReached = attempts.some(({ proof }) => proof?.outcome === "reached");
+  const evidence = msg`${names.length}{It lists|They list} the other servers as failed, but one of those is the leader.`;
+
   return {
     ...cutOff(tally, names[0] ?? "", evidence),
-    affected: sortedNames(down),
+    ...(isReached ? { affected: sortedNames(down) } : { certainty: "possible" }),
     ...(names.length > 1 && {
       members: names,
       sentence: msg`${tally.described(names)} run, but are probably cut off from the other servers.`,

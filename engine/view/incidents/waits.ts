@@ -3,7 +3,7 @@ import { countsServers } from "../findingKinds.ts";
 import type { Problem, Report } from "../report/report.ts";
 import type { Incident } from "./incident.ts";
 import { recoveryOf } from "./recovery.ts";
-import { arePlacedAlike, isOutage, type Symptom } from "./symptom.ts";
+import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts";
 
 /** A detector has already waited out an election or a restart; a bare state hasn't. */
 export const WAIT_MS = {
@@ -32,7 +32,9 @@ export function followsRepair(
   incidents: readonly Incident[],
   report: Report,
 ): boolean {
-  if (symptom.kind === "forwardingFails") return wasAskedAgentCutOff(problem, incidents);
+  const isBrokenPath = symptom.kind === "forwardingFails";
+  if ((isBrokenPath || isWaveKind(symptom.kind)) && wasAskedAgentCutOff(problem, incidents)) return true;
+  if (isBrokenPath) return false;
 
   const isNear = (known: Symptom): boolean =>
     arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
@@ -42,7 +44,7 @@ export function followsRepair(
   });
 }
 
-/** A server's WAN list catches up a minute or two after its LAN list. Until then, it can't reach other datacenters. */
+/** After a cut, an agent's lists need a minute or two. Until then, it misses clients and can't reach other datacenters. */
 function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
   const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
   return incidents

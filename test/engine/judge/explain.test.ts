@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { explainedBlocks, type Problem } from "../../../engine/view/report/report.ts";
-import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { askedAt, poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { reportOn } from "../view/judged.ts";
 
 const EAST = poolOf("lan", { east: "east-s1 east-c1:failed" });
@@ -40,3 +40,22 @@ it("still asks about one datacenter's groups while another datacenter has merged
   const { problems } = reportOn({ ...poolOf("lan", { east: "east-s1" }), census }, west);
   expect(problems.map(({ kind }) => kind)).toEqual(["merge", "question"]);
 });
+
+it.each([
+  ["east-s1", "api", "notFollowing"],
+  ["east-s2", "api", undefined],
+  ["east-s1", "shadow", undefined],
+] as const)(
+  "while east-s1 has lost its leader, failed clients that %s lists by %s are explained by %s",
+  (asked, attach, cause) => {
+    const pool = askedAt(
+      poolOf("lan", { east: "east-s1 east-s2 east-c1:failed east-c2:failed" }),
+      asked,
+      attach,
+    );
+    const { problems } = reportOn(withFinding(withFinding(pool, "notFollowing", /s1/), "networkDown", /-c/));
+
+    const waves = problems.filter(({ finding }) => finding?.kind === "networkDown");
+    expect(waves.map(({ explainedBy }) => explainedBy?.finding?.kind)).toEqual([cause]);
+  },
+);

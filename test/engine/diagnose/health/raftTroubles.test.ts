@@ -90,6 +90,7 @@ describe("the answers on the RPC port", () => {
       "cutOff reconnectMember",
     ],
     ["two of five servers that do so", "aafff", "1::12345 3:3:12345:reached", "cutOff reconnectMember"],
+    ["a server that names a leader that it lists as failed", "aff", "1:2:123", "cutOff reconnectMember"],
     ["a dead peer", "aaa", "1:1:1234", "raftStranger askRaftPeer"],
     ["a peer known by name only", "aan", "1:1:123", "serversDown startUnlessRecovered"],
     ["three that elected themselves", "aaa", "1:1:1 2:2:2 3:3:3", "splitRaft keepOneRaft"],
