@@ -1,4 +1,4 @@
-/** The extension goes on with a watch that release 0.3.0 stored, on real agents like those that it watched. */
+/** The extension goes on with a stored watch, on real agents like those that it watched. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
