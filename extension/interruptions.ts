@@ -1,5 +1,4 @@
 /** Which events of incidents interrupt the user. Being away, a single server and an end don't. No VS Code here. */
-import { titleOf } from "../engine/view/findingKinds.ts";
 import { clockText } from "../engine/view/formatting.ts";
 import type { IncidentEvent } from "../engine/view/incidents/incident.ts";
 import { isOutage, symptomOf } from "../engine/view/incidents/symptom.ts";
@@ -33,15 +32,13 @@ export function unannounced<Merge extends PoolFinding>(
   );
 }
 
-/** A notification can't be updated or withdrawn, so this has no counts. */
-export function outageText(
-  { subject, finding, label }: Problem,
-  clusterName: string,
-  sinceMs: number,
-): string {
-  const time = clockText(sinceMs);
-  const what = finding === undefined ? label : titleOf(finding.kind);
+/**
+ * A notification can't be updated or withdrawn, so it says only what stays true: the place and the start. The diagnosis
+ * may change within seconds, from "no leader" to "quorum lost".
+ */
+export function outageText({ subject }: Problem, clusterName: string, sinceMs: number): string {
+  const start = t`First signs at ${clockText(sinceMs)}.`;
   return subject.kind === "link"
-    ? t`Outage between ${subject.between[0]} and ${subject.between[1]}, seen at ${time}: ${what}.`
-    : t`Outage in ${placesOf(subject).join(", ") || clusterName}, seen at ${time}: ${what}.`;
+    ? t`Outage between ${subject.between[0]} and ${subject.between[1]}. ${start}`
+    : t`Outage in ${placesOf(subject).join(", ") || clusterName}. ${start}`;
 }

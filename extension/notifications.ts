@@ -9,6 +9,7 @@ import {
   type PoolView,
 } from "../engine/index.ts";
 import type { Incident } from "../engine/view/incidents/incident.ts";
+import { isPartOf } from "../engine/view/incidents/lead.ts";
 import { problemOf } from "../engine/view/incidents/track.ts";
 import { isCompared } from "../engine/view/report/places.ts";
 import { t, textOf } from "../webview/l10n.ts";
@@ -63,8 +64,9 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
     if (interruption === "nearMerge" && problem.live !== undefined)
       void warnBeforeMerge(problem.live.view, problem.live.finding, dashboards);
     if (interruption === "outage") {
-      const name = statuses.get(main.pool.id)?.name ?? main.pool.name;
-      announceOutage(outageText(problem, name, problem.live?.finding.sinceMs ?? Date.now()));
+      const { name = main.pool.name, lead } = statuses.get(main.pool.id) ?? {};
+      const hasHeadline = lead !== undefined && isPartOf(lead, problem);
+      announceOutage(outageText(problem, name, hasHeadline ? lead.sinceMs : incident.startedAtMs));
     }
   });
 }

@@ -4,9 +4,12 @@ import type { PoolView } from "../engine/view/view.ts";
 import { encodeView } from "./channel.ts";
 import type { Push } from "./protocol.ts";
 
-/** The minimum time between two updates of a pool, ms. Longer for large pools, because the whole view is sent. */
+/**
+ * The minimum time between two updates of a pool, ms, because the whole view is sent. Up to 500 members, that is no
+ * longer than the time between two statuses, so the page keeps up with the side bar.
+ */
 function pauseMs({ count }: PoolView): number {
-  return Math.max(1_000, count / 2);
+  return count / 2;
 }
 
 export class FederationFeed {

@@ -55,6 +55,8 @@ export class DashboardPanel {
   private sentPools = "";
   private sentSession: PoolSession | undefined;
   private federation = new FederationFeed();
+  /** A live pool's deltas wait for its next status, so that the page changes together with the side bar and the status bar. */
+  private heldDeltas: Push[] = [];
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
   private pastMs: number | undefined;
 
@@ -149,6 +151,7 @@ export class DashboardPanel {
   sendFirstSnapshot(): void {
     if (this.state === "closed") return;
     this.state = "ready";
+    this.heldDeltas = [];
 
     // The rest of the cluster comes first, or the page would judge this pool alone for a moment.
     this.sentPools = "";
@@ -203,17 +206,27 @@ export class DashboardPanel {
   handle(update: RecordingUpdate): void {
     const isPast = this.pastMs !== undefined;
     if (isPast && (update.kind === "delta" || update.kind === "view")) return;
-    if (update.kind === "view") this.sendSnapshot();
+
+    if (update.kind === "problem" || update.kind === "ended") this.sendHeldDeltas();
+
+    if (update.kind === "delta" && this.recording === undefined) this.heldDeltas.push(update);
+    else if (update.kind === "view") this.sendSnapshot();
     else if (update.kind === "problem") this.pushProblem(update.problem);
     else if (update.kind === "ended")
       this.push({ kind: "detached", reason: update.reason ?? t`You detached from this pool.` });
     else this.push(update);
   }
 
+  private sendHeldDeltas(): void {
+    for (const delta of this.heldDeltas.splice(0)) this.push(delta);
+  }
+
   /** Sends the status of all pools and the views of related ones to the page, and updates the tab's title. */
   sendPools(): void {
     // A recording's tab keeps its file name, and shows no other pools.
     if (this.recording !== undefined) return;
+    this.sendHeldDeltas();
+
     const pools = this.services.statuses.list();
     this.showTitle(pools.find(({ id }) => id === this.poolId));
     if (this.state !== "ready") return;
@@ -248,6 +261,8 @@ export class DashboardPanel {
   /** Sends the whole view, or why there is none. */
   sendSnapshot(): void {
     if (this.poolId === ALL_POOLS) return;
+    this.heldDeltas = [];
+
     const { session } = this;
     const view = this.viewOf(session);
     if (session !== undefined && view !== undefined) {

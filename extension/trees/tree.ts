@@ -11,6 +11,8 @@ interface TreeSource<Shown extends BaseRow> {
   readonly icons: Readonly<Record<Shown["icon"], Icon>>;
   /** Events after which the rows may have changed. */
   readonly changes: readonly ((listener: () => void) => vscode.Disposable)[];
+  /** Such an event that is throttled already. The rows follow it at once, as other screens do. */
+  readonly throttledChange?: (listener: () => void) => vscode.Disposable;
   /** Extra properties for the row's tree item. */
   readonly item?: (row: Shown) => Partial<vscode.TreeItem>;
   /** For a tooltip that is made only when it is shown. */
@@ -42,6 +44,7 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
     this.view.onDidChangeSelection(({ selection }) => (this.selection = selection));
     const refresh = new Refresh(() => this.show());
     const listening = source.changes.map((onChange) => onChange(() => refresh.soon()));
+    if (source.throttledChange !== undefined) listening.push(source.throttledChange(() => this.show()));
     this.parts = vscode.Disposable.from(...listening, refresh, this.clicks, this.view, this.emitter);
     source.renew?.(this.view);
   }

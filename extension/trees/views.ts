@@ -56,10 +56,10 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
 
   const renew = (view: vscode.TreeView<TreeRow>): void => renewBadge(services, view);
   const changes = [
-    ...[sessions.onListChange, statuses.onChange, clusters.onChange, onSettingsChange],
+    ...[sessions.onListChange, clusters.onChange, onSettingsChange],
     ...[recordings.running.onChange, recordings.open.onChange, runbooks.onChange, ruleSets.onChange],
   ];
-  const source = { tooltip, changes, icons: POOL_ICONS };
+  const source = { tooltip, changes, throttledChange: statuses.onChange, icons: POOL_ICONS };
   const tree = new Tree(
     VIEWS.pools,
     { ...source, rows, renew },

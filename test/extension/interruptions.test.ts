@@ -46,10 +46,10 @@ it("stays quiet about lesser errors, and while away", () => {
   ]);
 });
 
-it("names the datacenter of an outage, not the one that was asked", () => {
+it("names the datacenter of an outage, not the one that was asked, and no diagnosis that could change", () => {
   const { problems } = found("noLeader", { subject: { kind: "datacenter", name: "ams" } });
   expect(problems.map((each) => outageText(each, "fra", 0))).toEqual([
-    expect.stringMatching(/^Outage in ams,/),
+    expect.stringMatching(/^Outage in ams\. First signs at [\d:]+\.$/),
   ]);
 });
 

@@ -75,7 +75,11 @@ class Dashboard {
   cluster = $state.raw<ShownCluster | undefined>();
   /** The result of the last check, until the user closes it. */
   result = $state.raw<ShownResult | undefined>();
-  private readonly judgedAtMs = $derived(this.nowMs - (this.nowMs % JUDGED_EVERY_MS));
+  /** When `pools` arrived. The host has judged at that moment, so the page does too. */
+  private poolsAtMs = $state(0);
+  private readonly judgedAtMs = $derived(
+    Math.max(this.poolsAtMs, this.nowMs - (this.nowMs % JUDGED_EVERY_MS)),
+  );
   /** The members that all pages show. */
   readonly whole = $derived(
     this.pool.view &&
@@ -251,8 +255,10 @@ class Dashboard {
     else if (push.kind === "page") {
       if (push.runbook !== undefined) remedy.choose(push.runbook);
       this.goTo(push.page, push.rules);
-    } else if (push.kind === "pools") this.pools = push.pools;
-    else if (push.kind === "federation") this.federation.handle(push);
+    } else if (push.kind === "pools") {
+      this.pools = push.pools;
+      this.poolsAtMs = Date.now();
+    } else if (push.kind === "federation") this.federation.handle(push);
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
     else if (push.kind === "sheet") this.showSheet(push.sheet);
