@@ -226,7 +226,8 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
   });
 
   it("cuts off no column of Members beside the side bar of a window of 1,440 pixels", async () => {
-    const view = poolOf("lan", { "eu-central-1": "web-1 web-2" }, now);
+    const longName = "ip-10-120-134-156.eu-central-1.compute.internal";
+    const view = poolOf("lan", { "eu-central-1": `${longName} web-2` }, now);
     const strings = [...view.strings, "build", "1.21.4-dev+ent:abcdef"];
     const tagSets = view.tagSets.map((set) => [...set, strings.length - 2, strings.length - 1]);
     const troubled = withFinding({ ...view, strings, tagSets }, "largePacketsDropped", /web-2/);
@@ -237,7 +238,9 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     const clipped = await page
       .locator(".table, .table-head > *, [role=gridcell]")
       .evaluateAll((all) =>
-        all.filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.textContent),
+        all
+          .filter((each) => each.scrollWidth > each.clientWidth || each.scrollHeight > each.clientHeight)
+          .map((each) => each.textContent),
       );
     expect(clipped).toEqual([]);
     await page.close();

@@ -84,7 +84,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
 
     await workbench.page.setViewportSize({ width: 1440, height: 900 });
     await page.getByRole("tab", { name: "Members" }).click();
-    await page.getByRole("columnheader", { name: "Suspected By" }).waitFor();
+    await page.getByRole("columnheader", { name: "RTT" }).waitFor();
     await workbench.screenshot("sidebar-300");
     const clipped = await page
       .locator(".table, .table-head > *, [role=gridcell]")

@@ -9,7 +9,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { foreignText, raftText } from "../words.ts";
-  import { cellText, gridOf, withRoomForTexts, type ColumnKey, type TableColumn } from "./columns.ts";
+  import { cellText, gridOf, type ColumnKey, type TableColumn } from "./columns.ts";
   import { memberMenu } from "./memberMenu.ts";
   import { accuserCounts, type Sort } from "./order.ts";
   import TableHead from "./TableHead.svelte";
@@ -22,19 +22,19 @@
     count: number;
     columns: readonly TableColumn[];
     sorts: readonly Sort[];
-
+    nameLines: number;
     isCompact: boolean;
     onsort: (key: ColumnKey, isAdded: boolean) => void;
   }
-  let { view, ids, count, columns, sorts, isCompact, onsort }: Props = $props();
+  let { view, ids, count, columns, sorts, nameLines, isCompact, onsort }: Props = $props();
   const { selection } = dashboard;
 
   let scroller: HTMLElement | undefined = $state();
   // svelte-ignore state_referenced_locally
-  const rowHeightPx = isCompact ? 22 : 26;
+  const rowHeightPx = (isCompact ? 6 : 10) + 16 * nameLines;
   const rows = new RowWindow(() => scroller, rowHeightPx);
   const accusers = $derived(accuserCounts(view));
-  const grid = $derived(gridOf(withRoomForTexts(view, columns)));
+  const grid = $derived(gridOf(columns));
 
   function sinceText(id: MemberId): string {
     const sinceMs = view.columns.stateSinceMs[id] ?? 0;
@@ -163,7 +163,10 @@
             {:else}
               {@const place = dashboard.whole?.placeOf(id) ?? { view, id }}
               {@const text = (key === "role" && raftText(place.view, place.id)) || cellText(view, id, key)}
-              <div role="gridcell" class:number={isNumber} title={text}>{text}</div>
+              {@const isWrapped = key === "name" && nameLines > 1}
+              <div role="gridcell" class:number={isNumber} class:is-wrapped={isWrapped} title={text}>
+                {text}
+              </div>
             {/if}
           {/each}
         </div>

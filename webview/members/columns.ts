@@ -49,7 +49,7 @@ export const TABLE_COLUMNS: readonly TableColumn[] = [
   { key: "build", label: t`Version`, minPx: 80, share: 0.8 },
   { key: "inc", label: t`Incarnation`, minPx: 116, share: 0, isNumber: true, isAsked: true },
   { key: "rtt", label: t`RTT`, minPx: 80, share: 0, isNumber: true },
-  { key: "accusers", label: t`Suspected By`, minPx: 136, share: 0, isNumber: true },
+  { key: "accusers", label: t`Suspected By`, minPx: 136, share: 0, isNumber: true, isAsked: true },
   { key: "first", label: t`First Seen`, minPx: 150, share: 0, isAsked: true },
   { key: "tags", label: t`Tags`, minPx: 220, share: 3, isAsked: true },
 ];
@@ -96,22 +96,42 @@ export function buildOf(view: PoolView, id: MemberId): string {
   return (tagRecord(view, id)["build"] ?? "").split(":")[0] ?? "";
 }
 
-/** Widens the columns of names, addresses, datacenters and versions to their longest text. */
-export function withRoomForTexts(view: PoolView, columns: readonly TableColumn[]): TableColumn[] {
-  return columns.map((column) => {
-    const { key } = column;
-    if (key !== "name" && key !== "address" && key !== "dc" && key !== "build") return column;
+/** About how much room a character and a cell's padding take. */
+const CHARACTER_PX = 8;
+const PADDING_PX = 26;
+const MEASURED_MAX = 100;
+const TEXT_LENGTH_MAX = 80;
 
-    // Names may differ anywhere, but the other texts are much alike.
-    const count = key === "name" ? view.count : Math.min(view.count, MEASURED_MAX);
-    let longest = 0;
-    for (let id = 0; id < count; id += 1) longest = Math.max(longest, cellText(view, id, key).length);
-    return { ...column, minPx: Math.max(column.minPx, 26 + 8 * Math.min(longest, NAME_LENGTH_MAX)) };
-  });
+interface FittedColumns {
+  readonly columns: readonly TableColumn[];
+  /** How many lines the longest name takes. */
+  readonly nameLines: number;
 }
 
-const MEASURED_MAX = 100;
-const NAME_LENGTH_MAX = 80;
+/** Widens columns to their longest text. Names are wrapped if that keeps the table within `widthPx`. */
+export function fitColumns(view: PoolView, columns: readonly TableColumn[], widthPx: number): FittedColumns {
+  const lengths = columns.map(({ key }) => longestText(view, key));
+  const withLines = (nameLines: number): FittedColumns => ({
+    nameLines,
+    columns: columns.map((column, at) => {
+      const length = Math.ceil((lengths[at] ?? 0) / (column.key === "name" ? nameLines : 1));
+      return { ...column, minPx: Math.max(column.minPx, PADDING_PX + CHARACTER_PX * length) };
+    }),
+  });
+
+  return [1, 2, 3].map(withLines).find((each) => gridOf(each.columns).minPx <= widthPx) ?? withLines(1);
+}
+
+/** In characters; 0 for a column whose width doesn't depend on its texts. */
+function longestText(view: PoolView, key: ColumnKey): number {
+  if (key !== "name" && key !== "address" && key !== "dc" && key !== "build") return 0;
+
+  // Names may differ anywhere, but the other texts are much alike.
+  const count = key === "name" ? view.count : Math.min(view.count, MEASURED_MAX);
+  let longest = 0;
+  for (let id = 0; id < count; id += 1) longest = Math.max(longest, cellText(view, id, key).length);
+  return Math.min(longest, TEXT_LENGTH_MAX);
+}
 
 /** The columns as `grid-template-columns`, and their least total width, px. */
 export function gridOf(columns: readonly Pick<TableColumn, "minPx" | "share">[]): {

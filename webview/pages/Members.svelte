@@ -1,13 +1,14 @@
 <script lang="ts">
   /** The Members page: who is in the pool, and what is odd about them? */
   import { MediaQuery } from "svelte/reactivity";
+  import { innerWidth } from "svelte/reactivity/window";
   import { suspectedMerge } from "../../engine/view/report/report.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { t } from "../l10n.ts";
-  import { FIRST_COLUMNS, TABLE_COLUMNS, type ColumnKey } from "../members/columns.ts";
+  import { FIRST_COLUMNS, fitColumns, TABLE_COLUMNS, type ColumnKey } from "../members/columns.ts";
   import MemberDetails from "../members/MemberDetails.svelte";
   import { toChosen } from "../members/memberMenu.ts";
   import MemberTable from "../members/MemberTable.svelte";
@@ -20,6 +21,8 @@
 
   let { view }: { view: PoolView } = $props();
 
+  const SCROLLBAR_PX = 16;
+
   /** Trouble first, then names. */
   let sorts = $state.raw<readonly Sort[]>([{ key: "state", isDescending: false }]);
   let columnKeys = $state.raw<readonly string[]>(keptState().columns ?? FIRST_COLUMNS);
@@ -30,6 +33,7 @@
       isRing && column.key === "dc" ? { ...column, label: t`Product` } : column,
     ),
   );
+  const fitted = $derived(fitColumns(view, columns, (innerWidth.current ?? 0) - SCROLLBAR_PX));
   const isReapedShown = $derived(filter.text.includes("reaped"));
   const findings = $derived(dashboard.findings.map(({ live }) => live.shown));
   const shown = $derived(shownIds({ ...view, findings }, filter.filter, isReapedShown));
@@ -63,8 +67,8 @@
     </div>
   {:else}
     <Later>
-      {#key isCompact}
-        <MemberTable {ids} count={shown.length} {view} {columns} {sorts} {onsort} {isCompact} />
+      {#key `${isCompact} ${fitted.nameLines}`}
+        <MemberTable {ids} count={shown.length} {view} {...fitted} {sorts} {onsort} {isCompact} />
       {/key}
     </Later>
   {/if}
