@@ -2,7 +2,7 @@
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
   import type { Snippet } from "svelte";
   import { beliefsOf } from "../../engine/view/beliefs.ts";
-  import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
+  import { shownName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
   import { clockText, durationText, momentText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
@@ -57,7 +57,7 @@
     <h3>{t`Suspected by`}</h3>
     <ul>
       {#each accusations as { accuser, sinceMs } (accuser)}
-        <li>{memberName(view, accuser)} <span class="quiet">{t`since ${clockText(sinceMs)}`}</span></li>
+        <li>{shownName(view, accuser)} <span class="quiet">{t`since ${clockText(sinceMs)}`}</span></li>
       {/each}
     </ul>
   {/if}

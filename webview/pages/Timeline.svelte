@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The Timeline page: what happened first, and who suspects whom? */
   import type { PoolEvent } from "../../engine/view/event.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
+  import { shownName, type PoolView } from "../../engine/view/view.ts";
   import { clockText, wholeText } from "../../engine/view/formatting.ts";
   import { withStory } from "../../engine/view/incidents/story.ts";
   import Button from "../controls/Button.svelte";
@@ -43,7 +43,7 @@
   const shown = $derived(windowOf(zoom, all));
   const ids = $derived(memberIds(view, log));
   const events = $derived(log.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
-  const lanes = $derived(swimlanesOf(log, all.toMs).filter(({ member }) => isShown(member)));
+  const lanes = $derived(swimlanesOf(log, all.toMs, titleOf).filter(({ member }) => isShown(member)));
   const within = $derived(swimlanesWithin(lanes, shown, lanesMax));
   const marks = $derived(
     (pool.playback === undefined
@@ -71,6 +71,11 @@
   function isShown(member: string): boolean {
     const id = ids.get(member);
     return filter.text === "" || (id !== undefined && filter.filter.matches(view, id));
+  }
+
+  function titleOf(member: string): string {
+    const id = ids.get(member);
+    return id === undefined ? member : shownName(view, id);
   }
 
   function openMember(member: string): void {
@@ -143,7 +148,11 @@
           />
         {/if}
         <PictureSwitch />
-        <Button label={t`Copy Events`} onclick={() => dashboard.copy(eventsText(events))} />
+        <Button
+          label={t`Copy Events`}
+          onclick={() =>
+            dashboard.copy(eventsText(events.map((event) => ({ ...event, member: titleOf(event.member) }))))}
+        />
       </div>
     </div>
     {#if !isTable}
@@ -194,7 +203,7 @@
             : t`No events match the filter in this time range.`}
         </p>
       {:else}
-        <EventTable {events} {atMs} onmember={openMember} onmoment={showMoment} />
+        <EventTable {events} {atMs} {titleOf} onmember={openMember} onmoment={showMoment} />
       {/if}
     </section>
   </div>

@@ -3,7 +3,7 @@
   import { beliefsOf } from "../../engine/view/beliefs.ts";
   import { listed } from "../../engine/view/formatting.ts";
   import { isDisputed } from "../../engine/view/role.ts";
-  import { memberName, type PoolView } from "../../engine/view/view.ts";
+  import { shownName, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";
@@ -29,7 +29,7 @@
     {#each disputed.slice(0, SHOWN_MAX) as id (id)}
       {@const beliefs = beliefsOf(view, id)}
       <p class="key">
-        <Button label={memberName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
+        <Button label={shownName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
         {#each new Set(beliefs.map(({ state }) => state)) as state (state)}
           {@const who = listed(beliefs.filter((belief) => belief.state === state).map(({ by }) => by))}
           <span>

@@ -1,11 +1,5 @@
 /** Who suspects whom, and what the pattern means. */
-import {
-  memberName,
-  stateOf,
-  type Accusation,
-  type MemberId,
-  type PoolView,
-} from "../../engine/view/view.ts";
+import { shownName, stateOf, type Accusation, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import { t } from "../l10n.ts";
 
 export interface AccusedRow {
@@ -28,10 +22,10 @@ export function accusedRows(view: PoolView): AccusedRow[] {
   return [...byAccused]
     .map(([accused, accusations]) => ({
       accused,
-      name: memberName(view, accused),
+      name: shownName(view, accused),
       accusers: accusations.map(({ accuser, sinceMs }) => ({
         id: accuser,
-        name: memberName(view, accuser),
+        name: shownName(view, accuser),
         sinceMs,
       })),
       sinceMs: stateSinceMs[accused] || view.atMs,

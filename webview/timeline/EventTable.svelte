@@ -13,10 +13,11 @@
     events: readonly PoolEvent[];
     /** The moment at which all pages stand still. */
     atMs: number | undefined;
+    titleOf: (member: string) => string;
     onmember: (member: string) => void;
     onmoment: (atMs: number) => void;
   }
-  let { events, atMs, onmember, onmoment }: Props = $props();
+  let { events, atMs, titleOf, onmember, onmoment }: Props = $props();
 
   const SIGNS: Partial<Record<PoolEvent["kind"], string>> = { fault: "⚑ ", mixFound: "⚠ " };
   /** Rows at once; older ones are shown when asked for. */
@@ -39,7 +40,7 @@
       </td>
       <td>
         {#if event.member !== ""}
-          <Button label={event.member} look="link" onclick={() => onmember(event.member)} />
+          <Button label={titleOf(event.member)} look="link" onclick={() => onmember(event.member)} />
         {/if}
       </td>
       <td>{SIGNS[event.kind] ?? ""}{eventWords(event)}</td>

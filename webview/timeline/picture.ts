@@ -36,7 +36,7 @@ export function layoutPicture(
 ): Picture {
   const labelPx = labelWidth(
     widthPx,
-    lanes.map(({ member }) => member),
+    lanes.map(({ title }) => title),
   );
   const rows = marks.length + lanes.length;
   const heightPx = AXIS_PX + rows * ROW_PX + (marks.length > 0 && lanes.length > 0 ? GAP_PX : 0) + 4;
@@ -143,7 +143,7 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
 
   context.fillStyle = foreground;
   // Names may differ anywhere, so a long one is condensed instead of cut.
-  context.fillText(lane.member, 2, middle, labelPx - 10);
+  context.fillText(lane.title, 2, middle, labelPx - 10);
 
   for (const span of lane.spans) {
     if (span.toMs < window.fromMs || span.fromMs > window.toMs) continue;

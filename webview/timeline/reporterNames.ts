@@ -1,6 +1,6 @@
-/** An event has the address that was asked. People know that member by its name. */
+/** An event has the address that was asked, or an accuser's name, which may be random. This puts in what people call them. */
 import type { EventLog } from "../../engine/view/event.ts";
-import { addressOf, shownName, type PoolView } from "../../engine/view/view.ts";
+import { addressOf, memberName, shownName, type PoolView } from "../../engine/view/view.ts";
 
 /** An address that several members have had stays as it is. */
 export function withReporterNames(log: EventLog, views: readonly PoolView[]): EventLog {
@@ -12,7 +12,11 @@ export function withReporterNames(log: EventLog, views: readonly PoolView[]): Ev
     if (asked.has(address)) names.set(address, (names.get(address) ?? name) === name ? name : address);
   };
   for (const view of views) {
-    for (let id = 0; id < view.count; id += 1) add(addressOf(view, id), shownName(view, id));
+    for (let id = 0; id < view.count; id += 1) {
+      const name = shownName(view, id);
+      add(addressOf(view, id), name);
+      add(memberName(view, id), name);
+    }
     for (const { address, member } of view.reporters)
       if (member !== undefined) add(address, shownName(view, member));
   }

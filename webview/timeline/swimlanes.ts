@@ -25,6 +25,8 @@ export interface StateSpan {
 
 export interface Swimlane {
   readonly member: string;
+  /** What people call the member. A restarted Alertmanager has two lanes with the same title. */
+  readonly title: string;
   /** From the log's first moment until now, without gaps. */
   readonly spans: readonly StateSpan[];
   /** All events about the member, oldest first. */
@@ -44,7 +46,7 @@ export interface Mark {
 }
 
 /** Swimlanes in the order in which their members changed first. */
-export function swimlanesOf(log: EventLog, nowMs: number): Swimlane[] {
+export function swimlanesOf(log: EventLog, nowMs: number, titleOf = (member: string) => member): Swimlane[] {
   const before = new Map(log.before);
   const byMember = new Map<string, PoolEvent[]>();
   for (const event of log.events) {
@@ -55,6 +57,7 @@ export function swimlanesOf(log: EventLog, nowMs: number): Swimlane[] {
   }
   return [...byMember].map(([member, events]) => ({
     member,
+    title: titleOf(member),
     events,
     spans: spansOf(before.get(member) ?? "unknown", log.fromMs, events, nowMs),
     flaps: flapsOf(events),
@@ -184,7 +187,7 @@ export function memberIds(
 
 /** `web-17 at 14:02:11: suspect since 14:02:09, as srv-1 says. 3 flaps, refuted 2×.` */
 export function swimlaneSentence(lane: Swimlane, atMs: number): string {
-  const { member, refutes } = lane;
+  const { title, refutes } = lane;
   const flaps = lane.flaps.length;
   const events = lane.events.filter((event) => event.atMs === atMs).map(eventWords);
   const happened =
@@ -193,7 +196,7 @@ export function swimlaneSentence(lane: Swimlane, atMs: number): string {
     ...(flaps === 0 ? [] : [flaps === 1 ? t`1 flap` : t`${flaps} flaps`]),
     ...(refutes === 0 ? [] : [t`refuted ${refutes}×`]),
   ];
-  const sentence = t`${member} at ${clockText(atMs)}: ${happened + spanWords(spanAt(lane, atMs))}.`;
+  const sentence = t`${title} at ${clockText(atMs)}: ${happened + spanWords(spanAt(lane, atMs))}.`;
   return counts.length === 0 ? sentence : `${sentence} ${counts.join(", ")}.`;
 }
 
