@@ -40,12 +40,12 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
 
   const [worst] = troubled;
   if (worst === undefined) {
-    // A merge whose notices are off is still no all-clear.
+    // What wasn't checked is no all-clear, and neither is a merge whose notices are off.
     const tone = pools.every((pool) => pool.tone === "well") ? "well" : "doubt";
     return { text: aliveText(pools), tone, poolId: pools.length === 1 ? pools[0]?.id : undefined };
   }
 
-  const { kind, tone, certainty } = worst.problem;
+  const { kind, tone, certainty, subject } = worst.problem;
   const alike = troubled.filter(({ problem }) => problem.kind === kind && problem.tone === tone);
   const names = distinctSeries(alike.map(({ pool }) => pool.name));
   const labels = distinctSeries(alike.map(({ problem }) => textOf(problem.label)));
@@ -80,11 +80,13 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
     waiting: () => t`asking ${names} …`,
   };
 
-  const text =
-    texts[kind]?.() ?? (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);
-  const isCalm = pools.every((pool) => pool.isCalm || pool.tone === "well");
-  const shown = worst.pool.problems.filter(isShown);
-  return { text, tone: isCalm ? "known" : toneOf(shown), poolId: worst.pool.id };
+  // A link's label has its place already, and more wouldn't fit into a narrow window.
+  const withPlace = pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
+  const text = texts[kind]?.() ?? (subject.kind === "link" ? labels : withPlace);
+  const isCalm = pools.every((pool) => pool.isCalm || pool.problems.length === 0);
+  const { problems, id: poolId } = worst.pool;
+  const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));
+  return { text, tone: isCalm ? "known" : shownTone, poolId };
 }
 
 /** No sum for several pools, because a server is a member of two. */

@@ -47,7 +47,8 @@ function otherSides(view: PoolView): string[] {
 
 function findingLabel(kind: string, { subject, names, tone }: Unlabeled): Message {
   const title = titleOf(kind);
-  if (subject.kind === "link") return msg`${subject.between[1]} unreachable from ${subject.between[0]}`;
+  // "Link" comes first, so that a label that is cut short blames neither end.
+  if (subject.kind === "link") return msg`Link from ${subject.between[0]} to ${subject.between[1]} broken`;
   if (subject.kind === "datacenter" && kind === "wanUnreachable") return msg`${subject.name} unreachable`;
 
   const places = datacentersIn(subject);

@@ -71,7 +71,7 @@ function mayHoldServer({ view, ids }: MemberGroup): boolean {
     ({ cluster, running }) => running > 0 || cluster === ownDatacenter(view),
   );
   const isUnnamed = listed?.some(({ size, running, gone = [] }) => running + gone.length < size);
-  return isUnnamed === true && ids.some((id) => roleOf(view, id) === "");
+  return isUnnamed === true && ids.some((id) => roleOf(view, id) === "" && !isServer(view, id));
 }
 
 /** Whether a finding counts the member as a missing server. */
@@ -101,7 +101,11 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
   const servers = ids.filter((id) => isServer(view, id));
   const haveAllLeft = ids.every((id) => hasLeft(stateOf(states[id])) && !isMissed(view, id));
   if (servers.length === 0 || haveAllLeft)
-    return { counts: headCount(group, "member").join(", "), leader: "", spare: "" };
+    return {
+      counts: withMarks(t`${wholeText(ids.length)} ${ids.length}{member|members}`, group),
+      leader: "",
+      spare: "",
+    };
   const clients = ids.filter((id) => !isServer(view, id) && !isObserver(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
   // A summary counts only voters. If it has more running than we see, it goes beyond this side or is out of date.
@@ -115,7 +119,8 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
       : t`${running} of ${size}{1 server|# servers}`,
   ];
   if (leader === "") counts.push(summary?.mayHaveLeader ? t`no leader seen` : t`no leader`);
-  if (clients.length > 0) counts.push(headCount({ ...group, ids: clients }, "client").join(", "));
+  if (clients.length > 0)
+    counts.push(withMarks(clientsText(group, clients.length), { ...group, ids: clients }));
   else if (view.info.poolType === "wan") counts.push(t`only servers seen`);
   return { counts: counts.join(" · "), leader: leader ? t`leader ${leader}` : "", spare: spareText(mayFail) };
 }
@@ -130,15 +135,16 @@ function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number
   return Math.max(listed.length, ...listed.map((id) => Number(tagRecord(view, id)["expect"]) || 0));
 }
 
-/** `12 clients`, followed by how many of them aren't alive: `1 failed`, `2 have left`. */
-export function headCount(group: MemberGroup, noun: "member" | "client"): string[] {
-  const { ids, countMarks } = group;
-  const others = countMarks?.(ids) ?? countNotAlive(group);
+/** `12 clients`, or `12 other members` if one of them may be a server of this datacenter. */
+export function clientsText(datacenter: MemberGroup, count: number): string {
+  return mayHoldServer(datacenter)
+    ? t`${wholeText(count)} ${count}{other member|other members}`
+    : t`${wholeText(count)} ${count}{client|clients}`;
+}
 
-  const all = wholeText(ids.length);
-  if (noun === "member") return [t`${all} ${ids.length}{member|members}`, ...others];
-  if (mayHoldServer(group)) return [t`${all} ${ids.length}{other member|other members}`, ...others];
-  return [t`${all} ${ids.length}{client|clients}`, ...others];
+/** Adds how many of the group aren't alive: `12 clients, 1 failed, 2 have left`. */
+function withMarks(total: string, group: MemberGroup): string {
+  return [total, ...(group.countMarks?.(group.ids) ?? countNotAlive(group))].join(", ");
 }
 
 function countNotAlive({ view, ids, states = view.columns.state }: MemberGroup): string[] {

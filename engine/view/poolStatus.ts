@@ -8,7 +8,7 @@ import type { MeantPool } from "./meant.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs } from "./poolFacts.ts";
 import type { EarlierPings, Gap } from "./report/inputs.ts";
-import { hasProblem, toneOf, TONES, type Problem, type Report, type Tone } from "./report/report.ts";
+import { hasProblem, overallTone, TONES, type Problem, type Report, type Tone } from "./report/report.ts";
 import { countStates, isTest, type FindingRow, type PoolInfo } from "./view.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 
@@ -94,7 +94,7 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
     ...title,
     isTest: view !== undefined && isTest(view),
     isEncrypted: view?.info.encrypted,
-    tone: toneOf(problems),
+    tone: overallTone(report),
     isCalm,
     problems: problems
       .filter(({ tone }, at) => at === 0 || (tone !== "recovering" && tone !== "known"))

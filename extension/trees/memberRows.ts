@@ -12,7 +12,13 @@ import {
   type WholeCluster,
 } from "../../engine/index.ts";
 import { isMerge } from "../../engine/view/findingKinds.ts";
-import { isOffWan, memberMarks, TROUBLED, type MemberMarks } from "../../engine/view/report/memberMarks.ts";
+import {
+  forgottenPeers,
+  isOffWan,
+  memberMarks,
+  TROUBLED,
+  type MemberMarks,
+} from "../../engine/view/report/memberMarks.ts";
 import { rowsNamedBy } from "../../engine/view/report/places.ts";
 import { mergesIn, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
@@ -59,6 +65,14 @@ export function memberRows(
     ...shown,
     { ...more, id: `${parentId}/more`, click: openDashboard(own.info.id, { page: "members" }) },
   ];
+}
+
+export function missingRows(whole: WholeCluster, report: Report): TreeRow[] {
+  const poolId = whole.own.info.id;
+  return forgottenPeers(whole, report).map(({ name, word }) => ({
+    ...plainRow(poolId, `missing/${encodeURIComponent(name)}`, "failed", name, word),
+    click: openDashboard(poolId, { page: "overview" }),
+  }));
 }
 
 export function isAboutMerge({ kind, finding }: Problem): boolean {

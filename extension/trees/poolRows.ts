@@ -16,21 +16,27 @@ import {
   type WholeCluster,
 } from "../../engine/index.ts";
 import { datacentersOf, type Datacenter } from "../../engine/view/clusterDatacenters.ts";
-import { datacenterTexts, headCount, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
+import { clientsText, datacenterTexts, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
 import { titleOf } from "../../engine/view/findingKinds.ts";
 import { isRaftOnly } from "../../engine/view/poolFacts.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
 import { markCounts, marksAt, memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { isCompared, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
-import { hasProblem, type Problem, type Report } from "../../engine/view/report/report.ts";
+import {
+  hasProblem,
+  overallTone,
+  toneOf,
+  type Problem,
+  type Report,
+} from "../../engine/view/report/report.ts";
 import { isObserver } from "../../engine/view/role.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
 import { COMMANDS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
-import { inTrouble, isAboutMerge, memberRows } from "./memberRows.ts";
+import { inTrouble, isAboutMerge, memberRows, missingRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
-import { iconOf, openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
+import { openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
 const MERGES_MAX = 5;
@@ -73,7 +79,7 @@ export function poolRow(facts: MainFacts, report: Report): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: report.isCalm ? "note" : iconOf(report.problems),
+    icon: report.isCalm ? "note" : TONE_ICONS[overallTone(report)],
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
@@ -139,7 +145,12 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
   const hasDatacenterRows =
     all.length > 1 || isTest(whole.own) || rows.some((row) => isServer(whole.view, row));
   if (!hasDatacenterRows)
-    return [...merges, ...reading, ...memberRows(whole, report, rows, `${facts.pool.id}/members`)];
+    return [
+      ...merges,
+      ...reading,
+      ...missingRows(whole, report),
+      ...memberRows(whole, report, rows, `${facts.pool.id}/members`),
+    ];
   const datacenters = all.map((each) => datacenterRow(whole, report, each, pools, all.length === 1));
   return [...merges, ...linkRows(whole, report), ...datacenters, ...reading].sort(outagesFirst);
 }
@@ -187,7 +198,7 @@ function datacenterRow(
   const row = plainRow(
     view.info.id,
     key,
-    iconOf(problems),
+    TONE_ICONS[toneOf(problems)],
     datacenterText(name),
     joined(text, isForeign ? t`other datacenter` : ""),
   );
@@ -218,9 +229,10 @@ function datacenterMenu({ name, view }: Datacenter, pools: readonly PoolFacts[])
 function serversAndClients(
   whole: WholeCluster,
   report: Report,
-  { rows }: Datacenter,
+  datacenter: Datacenter,
   parent: TreeRow,
 ): TreeRow[] {
+  const { rows } = datacenter;
   const isServerRow = (row: number): boolean => isServer(whole.placeOf(row).view, whole.placeOf(row).id);
   const servers = rows.filter(isServerRow);
   const observers = rows.filter((row) => isObserver(whole.view, row));
@@ -236,9 +248,8 @@ function serversAndClients(
   const serverRows = memberRows(whole, report, servers, parent.id);
   const troubled = new Set(inTrouble(whole, report, clients).slice(0, TROUBLED_CLIENTS_MAX));
   const rest = clients.filter((row) => !troubled.has(row));
-  const [count = ""] = headCount({ view: whole.view, ids: rest }, "client");
   const restRow = {
-    ...folded("clients", count, rest),
+    ...folded("clients", clientsText(datacenter, rest.length), rest),
     description: countsAt(whole, report, rest).join(", "),
   };
   const observerRows = memberRows(whole, report, observers, parent.id);

@@ -1,6 +1,6 @@
 /** The rows of tree views as plain data. No VS Code here. */
 import type { MemberId, MemberState } from "../../engine/index.ts";
-import { toneOf, type Problem, type Tone } from "../../engine/view/report/report.ts";
+import type { Tone } from "../../engine/view/report/report.ts";
 import { COMMANDS } from "../contributions.ts";
 
 export interface BaseRow<Icon extends string = string> {
@@ -66,10 +66,6 @@ export const TONE_ICONS: Readonly<Record<Tone, RowIcon>> = {
   known: "note",
   well: "well",
 };
-
-export function iconOf(problems: readonly Problem[]): RowIcon {
-  return TONE_ICONS[toneOf(problems)];
-}
 
 /** The part of `key` before the first slash becomes the row's `contextValue`. */
 export function plainRow(

@@ -85,7 +85,8 @@ it("puts an outage before a merge elsewhere, and a server that is gone before a 
 });
 
 it("is calm only about pools that have answered, and adds up no members of several", () => {
-  expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", tone: "well" });
+  // Gossip doesn't show the leader.
+  expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", tone: "doubt" });
   expect(bar({ a: withStates(), b: withStates() }).text).toBe("2 pools: no member down");
   expect(bar({ a: withStates(), b: undefined }).text).toBe("asking b …");
 });

@@ -35,7 +35,7 @@ const ALLOWED: Record<Scale, Record<Level, readonly (string | number)[]>> = {
   observe: { merge: [3], error: [0], warning: [0], gap: [0], well: [0] },
   alarmOnTrouble: { merge: [3], error: [4], warning: [4, 5], gap: [5], well: [0] },
   mixed: { merge: [1], error: [0], warning: [0], gap: [0], well: [0] },
-  // The page is grey if the source can't see the leader, which is no gap.
+  // Screens are grey if the source can't see the leader, which is no gap.
   page: {
     merge: ["merge", "red"],
     error: ["amber", "red"],
@@ -48,7 +48,7 @@ const ALLOWED: Record<Scale, Record<Level, readonly (string | number)[]>> = {
     error: ["amber", "red"],
     warning: ["amber", "grey"],
     gap: ["grey"],
-    well: ["green"],
+    well: ["green", "grey"],
   },
 };
 
@@ -85,6 +85,10 @@ export function severityFailures(outputs: Outputs, truth: Truth): string[] {
 
   if (truth.shows !== undefined && !LEVELS[truth.shows].includes(level))
     failures.push(`truth: ${truth.shows}, but ${level}: "${outputs.page.text}"`);
+
+  const screens = answers.filter(([, scale]) => scale === "page" || scale === "bar");
+  if (!isCalm && new Set(screens.map(([, , color]) => color)).size > 1)
+    failures.push(`color: ${listed(screens)}`);
 
   if (level === "well" && partsOf(outputs).some(isAlarming))
     failures.push("severity: well, but a dot, row or link is marked");

@@ -1,9 +1,8 @@
 /** The counts in the footer. Pure. */
 import { wholeText } from "../../engine/view/formatting.ts";
-import { isOffWan, markCounts, memberMarks } from "../../engine/view/report/memberMarks.ts";
+import { forgottenPeers, isOffWan, markCounts, memberMarks } from "../../engine/view/report/memberMarks.ts";
 import type { Report } from "../../engine/view/report/report.ts";
-import { hostOf } from "../../engine/view/ring.ts";
-import { countStates, shownName, type MemberId } from "../../engine/view/view.ts";
+import { countStates, type MemberId } from "../../engine/view/view.ts";
 import { stateAt, type WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 
@@ -22,18 +21,5 @@ export function footText(whole: WholeCluster, report: Report): string {
   const notes = [...countsOf(true), ...(offWan === 0 ? [] : [t`${offWan} out of reach over the WAN`])];
   const first =
     notes.length === 0 ? t`${wholeText(alive)} alive` : t`${wholeText(alive)} alive (${notes.join(", ")})`;
-  return [first, ...countsOf(false), ...countMissing(whole, report)].join(" · ");
-}
-
-/** The peers that the report misses, but that the pool has forgotten. They have no mark. */
-function countMissing(whole: WholeCluster, report: Report): string[] {
-  const marked = [...memberMarks(whole, report).members.keys()];
-  const missing = report.problems
-    .filter(
-      ({ subkind, finding, tone }) =>
-        (subkind === "peerMissing" || finding?.kind === "vanished") && tone !== "recovering",
-    )
-    .flatMap(({ names }) => names)
-    .filter((name) => !marked.some((row) => hostOf(shownName(whole.view, row)) === name));
-  return missing.length === 0 ? [] : [t`${new Set(missing).size} missing`];
+  return [first, ...countsOf(false), ...markCounts(forgottenPeers(whole, report))].join(" · ");
 }

@@ -29,7 +29,7 @@
     if (step === undefined) return;
     event.preventDefault();
 
-    const dots = [...element.querySelectorAll<HTMLElement>(".dot")];
+    const dots = [...element.querySelectorAll<HTMLElement>("button.dot")];
     dots[dots.indexOf(event.currentTarget) + step]?.focus();
   }
 </script>
@@ -91,6 +91,17 @@
   </div>
   {@render members("servers")}
   {@render members("clients")}
+  {#if card.forgotten.length > 0}
+    <div class="dots clients">
+      {#each card.forgotten as { name, look, word } (name)}
+        <span class="dot is-{look}">
+          <Glyph {look} />
+          <span class="dot-name">{name}</span>
+          <span class="dot-note state-{look}">{word}</span>
+        </span>
+      {/each}
+    </div>
+  {/if}
   {#if card.crowd.length > 0}<Crowd {card} size={crowdSize} />{/if}
   {#if card.observers.length > 0}
     <p class="observers">

@@ -12,7 +12,7 @@
   const { cards, links, suspicions } = $derived(picture);
   const marks = $derived([
     ...(cards.some(({ ids, marks }) => marks.size < ids.length) ? [ALIVE_MARK] : []),
-    ...cards.flatMap(({ marks }) => [...marks.values()]),
+    ...cards.flatMap(({ marks, forgotten }) => [...marks.values(), ...forgotten]),
   ]);
   const servers = $derived(cards.flatMap(({ dots }) => dots.filter(({ isServer }) => isServer)));
   const leaders = $derived(new Set(servers.flatMap(({ leader }) => leader ?? [])));

@@ -28,6 +28,7 @@
             {dotText(dot, nowMs)}
           </p>
         {/each}
+        {#each card.forgotten as { name, word } (name)}<p>{name}: {word}</p>{/each}
       </td>
     </tr>
   {/each}

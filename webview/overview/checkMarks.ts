@@ -3,7 +3,7 @@ import { NAMED_MAX } from "../../engine/view/poolStatus.ts";
 import {
   CHECK_TITLES,
   checkTitle,
-  toneOf,
+  overallTone,
   type CheckRow,
   type Report,
 } from "../../engine/view/report/report.ts";
@@ -23,13 +23,9 @@ interface CheckMark extends Pick<CheckRow, "check" | "status"> {
   readonly action: CheckAction | undefined;
 }
 
-const STATUS_KINDS = { error: "broken", warning: "degraded", unchecked: "question", ok: "well" } as const;
-
 /** The colour and the sign of a headline or a check. */
-export function kindOf({ problems, status }: Report | CheckRow): Kind {
-  // A row's own facts can be worse than its problems: there is no leader, and one API doesn't answer.
-  const isOwnError = status === "error" && problems.every((problem) => problem.status !== "error");
-  return problems.length === 0 || isOwnError ? STATUS_KINDS[status] : TONE_KINDS[toneOf(problems)];
+export function kindOf(judged: Report | CheckRow): Kind {
+  return TONE_KINDS[overallTone(judged)];
 }
 
 export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {

@@ -1,7 +1,13 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
 import { datacenterTexts } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { markCounts, marksAt, memberMarks } from "../../engine/view/report/memberMarks.ts";
+import {
+  forgottenPeers,
+  markCounts,
+  marksAt,
+  memberMarks,
+  type ForgottenPeer,
+} from "../../engine/view/report/memberMarks.ts";
 import { problemsAt } from "../../engine/view/report/places.ts";
 import { toneOf, type Problem, type Report, type Tone } from "../../engine/view/report/report.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
@@ -23,6 +29,8 @@ export interface Card extends MarkedGroup {
   readonly dots: readonly Dot[];
   /** The others, which are small dots; servers first. */
   readonly crowd: readonly MemberId[];
+  /** If a datacenter has several boxes, only the first has these. */
+  readonly forgotten: readonly ForgottenPeer[];
   readonly problems: readonly Problem[];
   readonly tone: Tone;
   /** Its own pool no longer answers. */
@@ -69,6 +77,7 @@ function cardOf(plain: Group, whole: WholeCluster, report: Report, isRow: boolea
     tone: toneOf(problems),
     dots,
     crowd: crowdOf(group, dots),
+    forgotten: group.key === group.datacenter ? forgottenPeers(whole, report, problems) : [],
     isStale: whole.pools.some(({ view, isStale }) => view === group.view && isStale),
     isLastKnown: whole.isOld,
   };
@@ -149,7 +158,8 @@ export function countsText(card: Card): string {
   if (card.isLastKnown) return t`last known: ${datacenterTexts(card).counts}`;
 
   const countMarks = (ids: readonly MemberId[]): string[] => markCounts(marksAt(card.marks, ids));
-  return datacenterTexts({ ...card, countMarks }).counts;
+  const { counts } = datacenterTexts({ ...card, countMarks });
+  return card.forgotten.length === 0 ? counts : t`${counts} · ${card.forgotten.length} more missing`;
 }
 
 function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {

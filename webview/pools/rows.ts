@@ -31,7 +31,8 @@ export function nextStepOf({ problems: [worst] }: PoolStatus): {
 export function summaryOf(all: readonly PoolStatus[]): string {
   if (all.length === 0) return t`No pool is observed`;
   const pools = all.every(({ isTest }) => isTest) ? all : all.filter(({ isTest }) => !isTest);
-  const count = (...wanted: Tone[]): number => pools.filter(({ tone }) => wanted.includes(tone)).length;
+  const count = (...wanted: Tone[]): number =>
+    pools.filter(({ tone, problems }) => problems.length > 0 && wanted.includes(tone)).length;
   const some = (number: number): string => t`${number}{1 pool|# pools} of ${pools.length}`;
   const troubled = count("outage", "trouble");
   const silent = pools.filter((pool) => hasProblem(pool, "silent")).length;

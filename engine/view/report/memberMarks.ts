@@ -6,8 +6,9 @@ import { countsServers, hasTwoSides, titleOf } from "../findingKinds.ts";
 import { wholeText } from "../formatting.ts";
 import { isDown, STATE_NAMES } from "../memberStates.ts";
 import { hasCrashed, opposingReporters } from "../poolFacts.ts";
+import { hostOf } from "../ring.ts";
 import { whereIs } from "../subject.ts";
-import { stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view.ts";
+import { shownName, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view.ts";
 import { stateAt, type Place, type WholeCluster } from "../wholeCluster.ts";
 import { rowsNamedBy } from "./places.ts";
 import { suspectedSplit, toneOf, type Problem, type Report, type Tone } from "./report.ts";
@@ -161,6 +162,29 @@ function warningWord({ kind, finding, label }: Problem): string {
 
 function stateWord(state: MemberState): string {
   return textOf(STATE_NAMES[state]);
+}
+
+/** A peer that the report misses, but that its pool has forgotten. No list has a row for it. */
+export interface ForgottenPeer extends MemberMark {
+  readonly name: string;
+}
+
+/** The forgotten peers that `problems` name. */
+export function forgottenPeers(
+  whole: WholeCluster,
+  report: Report,
+  problems = report.problems,
+): ForgottenPeer[] {
+  const names = problems
+    .filter(({ subkind, finding }) => subkind === "peerMissing" || finding?.kind === "vanished")
+    .filter(({ tone }) => tone !== "recovering" && tone !== "known")
+    .flatMap((problem) => problem.names);
+  if (names.length === 0) return [];
+
+  const marked = [...memberMarks(whole, report).members.keys()].map((row) => shownName(whole.view, row));
+  return [...new Set(names)]
+    .filter((name) => !marked.some((each) => each === name || hostOf(each) === name))
+    .map((name) => ({ name, look: "failed", word: t`missing` }));
 }
 
 /** `1 cut off`, `2 leftovers`: how many members have each mark, the worst first. */

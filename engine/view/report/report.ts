@@ -128,7 +128,16 @@ export function checkTitle(check: Check, { kind }: Seen): Message {
   return check === "wan" && PRODUCTS[kind].clusterNoun === "region" ? msg`Regions` : CHECK_TITLES[check];
 }
 
-/** The tone of a report, a row, or any other selection of problems in the report's order. */
+const STATUS_TONES = { error: "outage", warning: "trouble", unchecked: "doubt", ok: "well" } as const;
+
+/** The tone of a whole report or row, on every screen. Without a problem, it is `well` only if it was checked. */
+export function overallTone({ problems, status }: Report | CheckRow): Tone {
+  // A row's own facts can be worse than its problems: there is no leader, and one API doesn't answer.
+  const isOwnError = status === "error" && problems.every((problem) => problem.status !== "error");
+  return problems.length === 0 || isOwnError ? STATUS_TONES[status] : toneOf(problems);
+}
+
+/** The tone of a selection of problems in the report's order. */
 export function toneOf(problems: readonly Pick<Problem, "tone">[]): Tone {
   const [first] = problems;
   if (first?.tone === "merge") return "merge";

@@ -199,9 +199,12 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
           statusBar: onScreen,
           allPools: onScreen,
         };
+      // No scene reads the leader, so the bars have the headline's question mark.
+      const unchecked = truth === "well" && { tree: "unknown", statusBar: "unknown" };
       expect(shown).toEqual({
         ...Object.fromEntries(Object.keys(shown).map((surface) => [surface, truth])),
         ...calm,
+        ...unchecked,
       });
       expect(isAlarmSent(view)).toBe(truth === "merged");
       const summary = toTerminal(new HealthSummary(view).document(view, reportOn(view), ""));

@@ -20,6 +20,22 @@ function drawn(row: TreeRow): string[] {
   return [line.trimEnd(), ...children.map((each) => `  ${each}`)];
 }
 
+it("calls a datacenter's clients the same in both rows, while another one misses a server", () => {
+  const summary = { cluster: "fra", size: 3, running: 2, leader: undefined, mayFail: undefined };
+  const fra = {
+    ...poolOf("lan", { fra: "fra-s1 fra-s2" }),
+    servers: [{ ...summary, areFollowersRead: false }],
+  };
+  const ams = poolOf("lan", { ams: "ams-s1 ams-c1 ams-c2:left" });
+  ams.columns.tags[2] = ams.tagSets.length;
+
+  const [row, ...rest] = below(topOf(fra, ams))
+    .filter(({ label }) => label === "ams")
+    .flatMap(all);
+  expect(row?.description).toContain("2 clients");
+  expect(rest.map(({ label }) => label)).toContain("2 clients");
+});
+
 it("is cluster, datacenters and members, with an outage first and open", () => {
   const ams = poolOf("lan", { ams: "ams-s1 ams-c1" });
   const fra = poolOf("lan", { fra: "fra-s1:failed fra-s2 fra-s3:left fra-c1 fra-c2:failed" });

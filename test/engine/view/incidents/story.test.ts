@@ -84,7 +84,7 @@ it("tells a cut that is only possible", () => {
   const window = new Window();
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
   window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 180);
-  expect(window.see(WAN, 60)).toEqual(["nyc unreachable from ams?; recovered after 3 min"]);
+  expect(window.see(WAN, 60)).toEqual(["Link from ams to nyc broken?; recovered after 3 min"]);
 });
 
 it("tells a dead datacenter once: from its first sign, and by its cause", () => {
@@ -105,7 +105,7 @@ it("tells an outage once, also if failed requests were its first sign", () => {
   window.see(ledBy("fra-s1", { failure: "It timed out." }), 60);
   const subject = { kind: "link", between: ["ams", "fra"] } as const;
   expect(window.see(withFinding(FRA, "forwardingFails", /none/, { subject }), 60)).toEqual([
-    "fra unreachable from ams; ongoing",
+    "Link from ams to fra broken; ongoing",
   ]);
 });
 
