@@ -69,8 +69,8 @@ export function memberRows(
 
 export function missingRows(whole: WholeCluster, report: Report): TreeRow[] {
   const poolId = whole.own.info.id;
-  return forgottenPeers(whole, report).map(({ name, word }) => ({
-    ...plainRow(poolId, `missing/${encodeURIComponent(name)}`, "failed", name, word),
+  return forgottenPeers(whole, report).map(({ name, look, word }) => ({
+    ...plainRow(poolId, `missing/${encodeURIComponent(name)}`, look, name, word),
     click: openDashboard(poolId, { page: "overview" }),
   }));
 }

@@ -5,6 +5,7 @@ import { readMembersPage } from "../../engine/observe/client/rings/membersPage.t
 import { memberName, type PoolView } from "../../engine/view/view.ts";
 import { footText } from "../../webview/frame/footText.ts";
 import { kindOf } from "../../webview/overview/checkMarks.ts";
+import { lanesWithin } from "../../webview/overview/lanes.ts";
 import { countsText, pictureOf } from "../../webview/overview/picture.ts";
 import { withReporterNames } from "../../webview/timeline/reporterNames.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
@@ -36,10 +37,17 @@ it("a forgotten peer is in the picture, the side bar and the footer", () => {
   const view = viewAfter(3, 3, 3, 2, 2, 2);
   const { cards } = pictureOf(wholeOf(view), reportOn(view));
 
-  expect(cards.flatMap(({ forgotten }) => forgotten)).toMatchObject([{ name: "10.1.0.3" }]);
+  expect(cards.flatMap(({ forgotten }) => forgotten)).toMatchObject([{ name: "10.1.0.3", look: "unknown" }]);
   expect(cards.map(countsText)).toEqual(["2 members · 1 more missing"]);
   expect(rowFor(factsOf([view])).below?.()[0]).toMatchObject({ label: "10.1.0.3", description: "missing" });
   expect(footText(wholeOf(view), reportOn(view))).toBe("2 alive · 1 missing");
+});
+
+it("a peer that is dropped from the list is in the last minutes", () => {
+  const event = happened(1_000, "memberReaped");
+  const log = logOf([event], [[event.member, "alive"]]);
+  const lanes = lanesWithin({ fromMs: log.fromMs, toMs: event.atMs + 1_000 }, [], log);
+  expect(lanes).toMatchObject([{ bars: [{ word: "dropped from the list" }] }]);
 });
 
 it("an accuser goes by its address", () => {

@@ -5,7 +5,7 @@ import type { Lead } from "../../engine/view/incidents/lead.ts";
 import { entryText, type StoryEntry } from "../../engine/view/incidents/story.ts";
 import { isDown } from "../../engine/view/memberStates.ts";
 import type { MemberState } from "../../engine/view/view.ts";
-import { textOf } from "../l10n.ts";
+import { t, textOf } from "../l10n.ts";
 import { endOf, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
 import { STATE_WORDS } from "../words.ts";
 import type { Kind } from "./kinds.ts";
@@ -67,11 +67,15 @@ function ofEntry(entry: StoryEntry, nowMs: number): Lane[] {
 }
 
 function ofMember({ member, spans }: Swimlane): Lane {
-  const bars = spans.flatMap(({ state, fromMs, toMs }, at) => {
+  const bars = spans.flatMap(({ state, fromMs, toMs }, at): Bar[] => {
+    // Alertmanager drops a peer without ever listing it as failed.
+    if (state === "reaped" && spans[at - 1]?.state === "alive")
+      return [{ kind: "question", word: t`dropped from the list`, fromMs, toMs: fromMs }];
+
     // A leftover that is listed for the first time hasn't changed.
     const isFirstListing = state !== "suspect" && spans[at - 1]?.state === "unknown";
     const kind = isFirstListing ? undefined : STATE_KINDS[state];
-    return kind === undefined ? [] : { kind, word: STATE_WORDS[state], fromMs, toMs };
+    return kind === undefined ? [] : [{ kind, word: STATE_WORDS[state], fromMs, toMs }];
   });
   return { title: member, isMember: true, isPast: !isDown(spans.at(-1)?.state), bars };
 }

@@ -15,6 +15,7 @@
   import Swimlanes from "../timeline/Swimlanes.svelte";
   import {
     eventsText,
+    hasKnownState,
     isWithin,
     marksOf,
     marksWithStory,
@@ -43,7 +44,9 @@
   const shown = $derived(windowOf(zoom, all));
   const ids = $derived(memberIds(view, log));
   const events = $derived(log.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
-  const lanes = $derived(swimlanesOf(log, all.toMs, titleOf).filter(({ member }) => isShown(member)));
+  const lanes = $derived(
+    swimlanesOf(log, all.toMs, titleOf).filter((lane) => hasKnownState(lane) && isShown(lane.member)),
+  );
   const within = $derived(swimlanesWithin(lanes, shown, lanesMax));
   const marks = $derived(
     (pool.playback === undefined

@@ -65,6 +65,11 @@ export function swimlanesOf(log: EventLog, nowMs: number, titleOf = (member: str
   }));
 }
 
+/** A finding may name an address that no list has. Its lane would be empty. */
+export function hasKnownState({ spans }: Swimlane): boolean {
+  return spans.some(({ state }) => state !== "unknown");
+}
+
 function spansOf(
   first: MemberState,
   fromMs: number,

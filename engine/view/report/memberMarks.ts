@@ -167,6 +167,8 @@ function stateWord(state: MemberState): string {
 /** A peer that the report misses, but that its pool has forgotten. No list has a row for it. */
 export interface ForgottenPeer extends MemberMark {
   readonly name: string;
+  /** `unknown` while it may only be restarting. */
+  readonly look: "failed" | "unknown";
 }
 
 /** The forgotten peers that `problems` name. */
@@ -175,16 +177,16 @@ export function forgottenPeers(
   report: Report,
   problems = report.problems,
 ): ForgottenPeer[] {
-  const names = problems
+  const missing = problems
     .filter(({ subkind, finding }) => subkind === "peerMissing" || finding?.kind === "vanished")
-    .filter(({ tone }) => tone !== "recovering" && tone !== "known")
-    .flatMap((problem) => problem.names);
-  if (names.length === 0) return [];
+    .filter(({ tone }) => tone !== "recovering" && tone !== "known");
+  if (missing.length === 0) return [];
 
   const marked = [...memberMarks(whole, report).members.keys()].map((row) => shownName(whole.view, row));
-  return [...new Set(names)]
+  const sure = missing.filter(({ tone }) => tone !== "doubt").flatMap(({ names }) => names);
+  return [...new Set(missing.flatMap(({ names }) => names))]
     .filter((name) => !marked.some((each) => each === name || hostOf(each) === name))
-    .map((name) => ({ name, look: "failed", word: t`missing` }));
+    .map((name) => ({ name, look: sure.includes(name) ? "failed" : "unknown", word: t`missing` }));
 }
 
 /** `1 cut off`, `2 leftovers`: how many members have each mark, the worst first. */
