@@ -80,9 +80,10 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
     waiting: () => t`asking ${names} …`,
   };
 
-  // A link's label has its place already, and more wouldn't fit into a narrow window.
   const withPlace = pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
+  // A link's label has its place already, and more wouldn't fit into a narrow window.
   const text = texts[kind]?.() ?? (subject.kind === "link" ? labels : withPlace);
+
   const isCalm = pools.every((pool) => pool.isCalm || pool.problems.length === 0);
   const { problems, id: poolId } = worst.pool;
   const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));

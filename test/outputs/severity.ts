@@ -89,6 +89,8 @@ export function severityFailures(outputs: Outputs, truth: Truth): string[] {
   const screens = answers.filter(([, scale]) => scale === "page" || scale === "bar");
   if (!isCalm && new Set(screens.map(([, , color]) => color)).size > 1)
     failures.push(`color: ${listed(screens)}`);
+  if (outputs.json.cluster.assessment.status === "ok" && colorOf(outputs.page) !== "green")
+    failures.push(`color: ok, but ${listed(screens)}`);
 
   if (level === "well" && partsOf(outputs).some(isAlarming))
     failures.push("severity: well, but a dot, row or link is marked");
