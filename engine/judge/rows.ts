@@ -6,7 +6,8 @@ import { CLI } from "../view/commandWords.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { CHECKS, type Check, type Effect } from "../view/report/parts.ts";
 import { hasProblem, type CheckRow, type Problem } from "../view/report/report.ts";
-import type { Seen } from "../view/seen.ts";
+import { ownServers, type Seen } from "../view/seen.ts";
+import { datacentersIn } from "../view/subject.ts";
 import { FACTS, notChecked, type Facts } from "./facts.ts";
 
 /** With the rows and the step, this many fill a terminal. */
@@ -28,6 +29,9 @@ export function rowsOf(
 
     const isKnown = !isSilent && (seen.alive > 0 || check === "leader");
     const facts = isKnown ? FACTS[check](seen, hints) : notChecked(msg`this needs a member list`);
+    if (check === "leader" && facts.status === "warning" && cannotElect(problems, seen))
+      return rowOf(check, { ...facts, status: "error" }, own, withLine);
+
     return rowOf(
       check,
       facts.status === "ok" ? (doubtAbout(check, facts, problems) ?? facts) : facts,
@@ -41,6 +45,14 @@ function appliesTo(check: Check, { kind, remote, rings }: Seen): boolean {
   if (check === "servers" || check === "leader") return hasRaft(kind);
   if (check === "wan") return hasWanPool(kind) || remote.length > 0;
   return check !== "rings" || rings !== "none";
+}
+
+/** A missing leader is only a warning while an election may be under way. Without a quorum, none can succeed. */
+function cannotElect(problems: readonly Problem[], seen: Seen): boolean {
+  const withoutQuorum = problems
+    .filter(({ finding, status }) => finding?.kind === "quorumLost" && status === "error")
+    .flatMap(({ subject }) => datacentersIn(subject));
+  return ownServers(seen).some(({ leader, cluster }) => leader === "" && withoutQuorum.includes(cluster));
 }
 
 export function hidesMembers({ check, status }: Effect): boolean {

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The last minutes of the timeline, small enough to be in view below the picture. */
   import { clockText, durationText } from "../../engine/view/formatting.ts";
-  import { findMember, shownName, type PoolView } from "../../engine/view/view.ts";
+  import { findMember, memberName, shownName, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -12,10 +12,12 @@
   const SPAN_MS = 600_000;
   const LANES_MAX = 4;
 
-  const { log, story, pool, lead } = $derived(dashboard);
+  const { log, story, pool, lead, marks } = $derived(dashboard);
   const fromMs = $derived(nowMs - SPAN_MS);
   const entries = $derived(pool.isLive ? story.map((entry) => asInHeadline(entry, lead)) : []);
-  const lanes = $derived(lanesWithin({ fromMs, toMs: nowMs }, entries, log));
+  const warned = $derived([...(marks?.members ?? [])].filter(([, { look }]) => look === "warned"));
+  const warnings = $derived(new Map(warned.map(([id, { word }]) => [memberName(view, id), word])));
+  const lanes = $derived(lanesWithin({ fromMs, toMs: nowMs }, entries, log, warnings));
   const more = $derived(lanes.length - LANES_MAX);
 
   function percentOf(ms: number): string {

@@ -30,14 +30,16 @@ const STATE_KINDS: Partial<Record<MemberState, Kind>> = {
   left: "known",
 };
 
-/** What lasts comes first, then what has ended last. */
+/** What lasts comes first, then what has ended last. `warnings` has words such as `cut off`, by member. */
 export function lanesWithin(
   { fromMs, toMs }: TimeWindow,
   story: readonly StoryEntry[],
   log: EventLog,
+  warnings: ReadonlyMap<string, string> = new Map(),
 ): Lane[] {
   const changed = swimlanesOf(log, toMs).filter(({ events }) => events.some(({ atMs }) => atMs >= fromMs));
-  const lanes = [...story.flatMap((entry) => ofEntry(entry, toMs)), ...changed.map(ofMember)];
+  const members = changed.map((lane) => withWarning(ofMember(lane), warnings.get(lane.member), toMs));
+  const lanes = [...story.flatMap((entry) => ofEntry(entry, toMs)), ...members];
   const lastMs = ({ bars }: Lane): number => bars.at(-1)?.toMs ?? 0;
 
   return lanes
@@ -64,6 +66,15 @@ function ofEntry(entry: StoryEntry, nowMs: number): Lane[] {
   if (entry.state === "recovering" && entry.isAccepted !== true)
     bars.push({ ...bar, fromMs: bar.toMs, toMs: nowMs, kind: "recovering" });
   return [{ title, isMember: false, isPast: entry.state === "over", bars }];
+}
+
+/** A member's trouble isn't over while the report warns of it, even if the lists have it as alive again. */
+function withWarning(lane: Lane, word: string | undefined, nowMs: number): Lane {
+  const last = lane.bars.at(-1);
+  if (word === undefined || last === undefined || !lane.isPast) return lane;
+
+  const bar: Bar = { kind: "degraded", word, fromMs: last.toMs, toMs: nowMs };
+  return { ...lane, isPast: false, bars: [...lane.bars, bar] };
 }
 
 function ofMember({ member, spans }: Swimlane): Lane {

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
 import type { Lead } from "../../../engine/view/incidents/lead.ts";
 import { asInHeadline, lanesWithin } from "../../../webview/overview/lanes.ts";
+import { happened, logOf } from "../timeline/sampleLog.ts";
 
 it("has what lasts first, and nothing that ended before its time", () => {
   const event = (kind: PoolEvent["kind"], member: string, atMs: number): PoolEvent => ({
@@ -42,6 +43,12 @@ it("has what lasts first, and nothing that ended before its time", () => {
     ["web-1", "broken until 200"],
     ["web-2", "broken until 170"],
   ]);
+});
+
+it("goes on for a member that is alive again, while the report warns of it", () => {
+  const log = logOf([happened(150, "memberFailed"), happened(170, "memberJoined")], [["web-1", "alive"]]);
+  const [lane] = lanesWithin({ fromMs: 100, toMs: 200 }, [], log, new Map([["web-1", "cut off"]]));
+  expect(lane).toMatchObject({ isPast: false, bars: [{ toMs: 170 }, { word: "cut off", toMs: 200 }] });
 });
 
 it("calls an incident recovering for as long as its headline does", () => {

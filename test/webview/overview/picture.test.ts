@@ -426,3 +426,13 @@ it("a server of which the WAN pool has only the name stays in its datacenter's b
   wan.columns.tags.fill(wan.tagSets.length, 2);
   expect(read(wan).cards.slice(1)).toEqual(["west: 0 of 3 servers · only servers seen"]);
 });
+
+it("marks a missing leader red at once if the quorum is lost", () => {
+  const counts = { cluster: "a", size: 3, running: 3, mayFail: undefined, areFollowersRead: false };
+  const servers = [{ ...counts, leader: "", isPastElection: false }];
+  const electing = { ...poolOf("lan", { a: "a-s1 a-s2 a-s3" }), servers };
+  const leaderRow = (view: PoolView) => read(view).report.rows.filter(({ check }) => check === "leader");
+
+  expect(leaderRow(electing).map(kindOf)).not.toEqual(["broken"]);
+  expect(leaderRow(withFinding(electing, "quorumLost", /s[12]/)).map(kindOf)).toEqual(["broken"]);
+});
