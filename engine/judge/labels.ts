@@ -47,8 +47,13 @@ function otherSides(view: PoolView): string[] {
 
 function findingLabel(kind: string, { subject, names, tone }: Unlabeled): Message {
   const title = titleOf(kind);
-  // "Link" comes first, so that a label that is cut short blames neither end.
-  if (subject.kind === "link") return msg`Link from ${subject.between[0]} to ${subject.between[1]} broken`;
+  if (subject.kind === "link") {
+    // Requests also fail if the far end is down. Where both ends run, a label that is cut short must blame neither.
+    const [near, far] = subject.between;
+    return kind === "forwardingFails"
+      ? msg`${far} unreachable from ${near}`
+      : msg`Link from ${near} to ${far} broken`;
+  }
   if (subject.kind === "datacenter" && kind === "wanUnreachable") return msg`${subject.name} unreachable`;
 
   const places = datacentersIn(subject);

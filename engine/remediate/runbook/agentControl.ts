@@ -35,6 +35,7 @@ export function agentControl(runbookCase: RunbookCase): AgentControl {
  * pod changes no file, even if an earlier step has set DATA_DIR there.
  */
 function inKubernetes(): AgentControl {
+  // Stays English: it is a command.
   const reminder = (text: string): string => `echo ${shellWord(text)}`;
   const dataDir = "STOPPED_DATA_DIR";
 

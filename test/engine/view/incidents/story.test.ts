@@ -105,7 +105,7 @@ it("tells an outage once, also if failed requests were its first sign", () => {
   window.see(ledBy("fra-s1", { failure: "It timed out." }), 60);
   const subject = { kind: "link", between: ["ams", "fra"] } as const;
   expect(window.see(withFinding(FRA, "forwardingFails", /none/, { subject }), 60)).toEqual([
-    "Link from ams to fra broken; ongoing",
+    "fra unreachable from ams; ongoing",
   ]);
 });
 
