@@ -60,6 +60,7 @@ export function dataOn(
   if (shown.some(({ marks }) => isForeign(marks, side))) return "replaced";
   if (!hasMark(report, side)) return "unknown";
   if (isFrozen(runbookCase, reports, report)) return "frozen";
+  if (report.wasFrozen) return "mixed";
 
   // A mark is old, so a server can apply the other side's log without ever getting its mark.
   const other = otherSide(side);
@@ -89,6 +90,20 @@ function isFrozen(runbookCase: RunbookCase, reports: readonly ServerReport[], re
   // In the same term, it takes the leader's entries for its own, and so keeps a list in which the leader has no vote.
   const ofLeader = inSameRaft.filter(({ agent }) => agent === leader?.id).map(currentFile);
   return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= index);
+}
+
+/**
+ * Marks the new reports of servers that were frozen before. Once the log has passed a server's index, it looks healthy
+ * again, but it has skipped all writes in between.
+ */
+export function withEarlierFreezes(journal: Journal, added: readonly ServerReport[]): ServerReport[] {
+  const earlier = savedReports(journal);
+  const frozen = earlier.filter(
+    (report) => report.wasFrozen ?? dataOn(journal.case, earlier, report) === "frozen",
+  );
+  return added.map((report) =>
+    frozen.some(({ agent }) => agent === report.agent) ? { ...report, wasFrozen: true } : report,
+  );
 }
 
 /** The state of a side, whose servers may differ. */

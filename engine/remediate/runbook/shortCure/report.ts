@@ -46,6 +46,8 @@ export interface ServerReport {
   readonly files: readonly SavedFile[];
   /** The last entry of the server's log, just after its new snapshot. */
   readonly logEnd?: LogPosition;
+  /** Set if an earlier report of this server showed that it applied no writes. */
+  readonly wasFrozen?: true;
   readonly peers: readonly RaftMember[];
   /** Members that the server lists as running in its own pool. */
   readonly alive: readonly number[];

@@ -17,7 +17,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { SECRETS_SEEN } from "../aftermath.ts";
 import { otherSide, type RunbookCase } from "../case.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
-import { mayGainFromSaving } from "../sideData.ts";
+import { mayGainFromSaving, withEarlierFreezes } from "../sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type Step } from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
@@ -123,7 +123,8 @@ export function withReports(
     return renewed.ok ? ok({ ...journal, decision: renewed.value }) : renewed;
   }
 
-  const newest = new Map([...reportsOf(journal, task), ...fitting].map((report) => [report.agent, report]));
+  const marked = task === "save" ? withEarlierFreezes(journal, fitting) : fitting;
+  const newest = new Map([...reportsOf(journal, task), ...marked].map((report) => [report.agent, report]));
   const updated = task === "save" ? withReturnedServers(journal, fitting, savedAtMs) : journal;
   return ok({ ...updated, reports: [...newest.values()] });
 }

@@ -97,6 +97,15 @@ it.each<[string, Saved, string[]?]>([
   expect(reported(changes, agents).answer("survivor", "unwanted")).toBe(false);
 });
 
+it("isn't offered once the others have frozen, although later reports no longer show it", () => {
+  const driver = reported({ logEnd: "7-40" });
+  for (const name of [...A, ...A])
+    driver.paste({ text: saveOutput(runbookCase, name, HEALTHY), name, agent: "", atMs: NOW + 1 });
+
+  expect(driver.answer("survivor", "unwanted")).toBe(false);
+  expect(reported({}).answer("survivor", "unwanted")).toBe(true);
+});
+
 it("forgets the report of a stray that was stopped afterwards", () => {
   const driver = reported({ raft: { peers, leader: "a1", nonVoters: ["b1"] } });
   const ofStray = { holds: "b", raft: { peers, leader: "b1", nonVoters: A }, wan: peers };
