@@ -45,14 +45,14 @@ function otherSides(view: PoolView): string[] {
   return sides.includes(asked) ? sides.filter((name) => name !== asked) : sides.slice(1);
 }
 
-function findingLabel(kind: string, { subject, names, tone }: Unlabeled): Message {
+function findingLabel(kind: string, { subject, names, tone, finding }: Unlabeled): Message {
   const title = titleOf(kind);
   if (subject.kind === "link") {
-    // Requests also fail if the far end is down. Where both ends run, a label that is cut short must blame neither.
+    // A narrow side bar cuts off the question mark, so a doubt must not begin by blaming the far end.
     const [near, far] = subject.between;
-    return kind === "forwardingFails"
-      ? msg`${far} unreachable from ${near}`
-      : msg`Link from ${near} to ${far} broken`;
+    return finding?.certainty === "possible"
+      ? msg`Link from ${near} to ${far} broken`
+      : msg`${far} unreachable from ${near}`;
   }
   if (subject.kind === "datacenter" && kind === "wanUnreachable") return msg`${subject.name} unreachable`;
 
