@@ -15,7 +15,15 @@ import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
 import { readingsBehind, recoveryOf } from "./recovery.ts";
 import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
-import { followsRepair, GOOD_MS, mayBeAftermath, WAIT_MS, waitFor } from "./waits.ts";
+import {
+  followsRepair,
+  GOOD_MS,
+  mayBeAftermath,
+  mayBeStaleList,
+  WAIT_MS,
+  waitFor,
+  wasAskedAgentCutOff,
+} from "./waits.ts";
 
 export interface Tracking {
   /** Tells this cluster from others, also after a restart. */
@@ -33,6 +41,8 @@ interface Pending extends Symptom {
   readonly sinceMs: number;
   /** It began while an outage or a cut was being repaired. */
   readonly isAftermath?: boolean;
+  /** It began while an incident about the asked agent was open. */
+  readonly isStaleList?: boolean;
 }
 
 /** While a source is unread, symptoms can only add up. */
@@ -82,8 +92,11 @@ export function track(
       own === undefined &&
       mayBeAftermath(problem, symptom) &&
       (earlier.some((each) => each.isAftermath) || followsRepair(problem, symptom, incidents, report));
-    if (nowMs - sinceMs < (isAftermath ? WAIT_MS.aftermath : waitFor(problem, symptom, own))) {
-      pending.push({ ...symptom, sinceMs, isAftermath });
+    const isStaleList =
+      mayBeStaleList(symptom) &&
+      (earlier.some((each) => each.isStaleList) || wasAskedAgentCutOff(problem, incidents));
+    if (nowMs - sinceMs < (isAftermath || isStaleList ? WAIT_MS.aftermath : waitFor(problem, symptom, own))) {
+      pending.push({ ...symptom, sinceMs, isAftermath, isStaleList });
       continue;
     }
 

@@ -18,9 +18,8 @@ export const WAIT_MS = {
 /** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
 export const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 
-/** Whether lists that are still catching up could show this. A merge or a lost leader never waits. */
+/** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
 export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
-  if (symptom.kind === "forwardingFails") return true;
   if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
   return symptom.topic === "members" || symptom.topic === "blind";
 }
@@ -32,10 +31,6 @@ export function followsRepair(
   incidents: readonly Incident[],
   report: Report,
 ): boolean {
-  const isBrokenPath = symptom.kind === "forwardingFails";
-  if ((isBrokenPath || isWaveKind(symptom.kind)) && wasAskedAgentCutOff(problem, incidents)) return true;
-  if (isBrokenPath) return false;
-
   const isNear = (known: Symptom): boolean =>
     arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
   return incidents.some(({ symptoms }) => {
@@ -44,8 +39,13 @@ export function followsRepair(
   });
 }
 
-/** After a cut, an agent's lists need a minute or two. Until then, it misses clients and can't reach other datacenters. */
-function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
+/** What an agent's outdated lists look like: it misses other members, and can't reach other datacenters. */
+export function mayBeStaleList({ kind }: Symptom): boolean {
+  return kind === "serversDown" || kind === "forwardingFails" || isWaveKind(kind);
+}
+
+/** Whether an open incident is about the agent that we ask. After a cut, its lists need a minute or two. */
+export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
   const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
   return incidents
     .flatMap(({ symptoms }) => symptoms)

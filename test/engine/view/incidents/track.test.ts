@@ -164,6 +164,19 @@ it.each([
   expect([openings(80), openings(20)]).toEqual(expected);
 });
 
+it.each([
+  ["serversDown", []],
+  ["quorumLost", ["worsened"]],
+])("in the minute after the asked server lost its leader, %s brings %j", (kind, expected) => {
+  const raftAnswers = [{ from: "", member: "fra-s1", peers: [], proof: { outcome: "reached" } } as const];
+  const behind = withFinding({ ...FRA, raftAnswers }, "notFollowing", /s1/);
+  const playback = new Playback();
+  playback.see(reportOn(behind), 60);
+
+  const events = playback.see(reportOn(withFinding(behind, kind, /s2/)), 60);
+  expect(events.map((event) => event.kind).filter((each) => each !== "changed")).toEqual(expected);
+});
+
 it("a merge opens at once, and a passing error or a warning never", () => {
   const playback = new Playback();
   const perhaps = reportOn(withFinding(FRA, "udpBlocked", /web/, { certainty: "possible" }));
