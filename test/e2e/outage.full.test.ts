@@ -232,7 +232,8 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await reload();
     await expectOutage();
     await page.locator(".foot", { hasText: "5 alive" }).waitFor();
-    await workbench.row(/^ams1 of 1 server.*2 clients, 1 failed/).waitFor();
+    // This window did not see the client fail.
+    await workbench.row(/^ams1 of 1 server.*2 clients, 1 leftover/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
     expect(await page.locator(".group-title").allInnerTexts()).toEqual(["fra", "ams"]);
   });
