@@ -195,7 +195,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await foot(/^5 alive.* · 1 failed/);
     await page.getByRole("button", { name: "WAN: failed" }).click();
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
-    await page.locator(".swimlanes").waitFor();
+    await page.locator(".last-minutes .lane-title", { hasText: "west-s1" }).waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await workbench.screenshot("federation-west-dead");
     await page.getByRole("button", { name: /^west-s1: .*failed/ }).click();
