@@ -37,6 +37,8 @@ export class Contact {
   /** The times without a member list, oldest first. */
   pauses: readonly Pause[] = [];
   private answeredAtMs: number | undefined;
+  /** The time between the last two lists, ms. */
+  private lastGapMs = 0;
   /** Reads since the last answer. */
   private unanswered = 0;
   /** The causes already reported for this silence. One that needs the user may appear late, as after a restart. */
@@ -57,6 +59,7 @@ export class Contact {
     if (this.isPause(nowMs - fromMs))
       this.pauses = [...this.pauses, { fromMs, toMs: nowMs }].slice(-PAUSES_KEPT);
     this.answeredAtMs = nowMs;
+    this.lastGapMs = nowMs - fromMs;
     this.unanswered = 0;
 
     if (this.isSilent) this.announce(nowMs, "poolAnswers", msg`${by} answers.`);
@@ -121,7 +124,8 @@ export class Contact {
 
   /** Whether lists are read so often that a suspicion and a failure don't both fit between two of them. */
   get isFrequent(): boolean {
-    return this.usualMs <= READ_INTERVAL_MS_DEFAULT;
+    // A request to the member that has just crashed brings no list, and so doubles the gap.
+    return this.usualMs <= READ_INTERVAL_MS_DEFAULT && this.lastGapMs < 1.5 * READ_INTERVAL_MS_DEFAULT;
   }
 
   get isSilent(): boolean {

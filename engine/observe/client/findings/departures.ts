@@ -27,11 +27,15 @@ export class Departures {
     const leavingMs = atMs - (this.leavingSinceMs.get(member) ?? -Infinity);
     this.leavingSinceMs.delete(member);
     this.leftAtMs.delete(member);
-    if (kind === "memberLeaving" && before === "alive") this.leavingSinceMs.set(member, atMs);
+
+    const isWatchedClosely = by === member || this.contact.isFrequent;
+    const beginsToLeave = kind === "memberLeaving" && before === "alive";
+    if (beginsToLeave && (isWatchedClosely || this.confirmed !== undefined))
+      this.leavingSinceMs.set(member, atMs);
     if (kind !== "memberLeft" || !this.contact.hasLastedSince(atMs)) return;
 
     const wasRunning = before === "alive" || leavingMs <= LEAVE_MS_MAX;
-    const wouldSeeCrash = this.confirmed?.includes(member) ?? (by === member || this.contact.isFrequent);
+    const wouldSeeCrash = this.confirmed?.includes(member) ?? isWatchedClosely;
     if (wasRunning && wouldSeeCrash) this.leftAtMs.set(member, atMs);
   }
 
