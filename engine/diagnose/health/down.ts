@@ -139,14 +139,14 @@ export function serversDown(tally: Tally): Found[] {
   });
 }
 
-/** Whether the list misses most servers, although the leader is among them. */
+/** Whether the list has at least half of the servers as down, and the leader is one of those. */
 function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): boolean {
   if (running.length === 0 || running.length > down.length || isWanPool(pool.kind, pool.poolType))
     return false;
   return down.some(({ name }) => name === raft?.leader);
 }
 
-/** A follower names a dead leader for a few more seconds, so this is only possible until a request has reached it. */
+/** A follower names a dead leader for a few more seconds, so the cut is in doubt until a request reaches the leader. */
 function minorityCutOff(tally: Tally, { running, down, attempts }: Servers): Found {
   const names = sortedNames(running);
   const isReached = attempts.some(({ proof }) => proof?.outcome === "reached");

@@ -44,7 +44,7 @@ export function mayBeStaleList({ kind }: Symptom): boolean {
   return kind === "serversDown" || kind === "forwardingFails" || isWaveKind(kind);
 }
 
-/** Whether an open incident is about the agent that we ask. After a cut, its lists need a minute or two. */
+/** Whether an open incident has the asked agent as cut off. Its lists stay wrong for a minute or two after the repair. */
 export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
   const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
   return incidents
