@@ -36,7 +36,7 @@ const CANONICAL_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}
 export function parseIp(text: string): Result<string, string> {
   if (CANONICAL_IPV4.test(text)) return ok(text);
   const bare = text.startsWith("[") && text.endsWith("]") ? text.slice(1, -1) : text;
-  if (!ipaddr.IPv4.isValidFourPartDecimal(bare) && !ipaddr.IPv6.isValid(bare)) {
+  if (!CANONICAL_IPV4.test(bare) && !ipaddr.IPv6.isValid(bare)) {
     return fail(t`"${text}" is not an IP address; write it like 10.0.0.1 or fd00::1`);
   }
   return ok(ipaddr.process(bare).toString());

@@ -1,7 +1,7 @@
 /** Reads files as a commit has them. */
 import { createHash } from "node:crypto";
 import path from "node:path";
-import { groupBy, memoizeByText } from "../../base/collections.ts";
+import { groupBy } from "../../base/collections.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { git } from "./git.ts";
 import { decodeConfig, repositoryOf } from "./workspaceFiles.ts";
@@ -30,10 +30,10 @@ export class BaseCommit {
     texts: ReadonlyMap<string, string>,
     fileOf: (name: string) => string | undefined,
   ): Promise<BaseTexts> {
-    const repositoryAt = memoizeByText(texts.size, repositoryOf);
+    const repositories = new Map<string, string | undefined>();
     const files = [...texts].flatMap(([name, text]) => {
       const file = fileOf(name);
-      const root = file === undefined ? undefined : repositoryAt(path.dirname(file));
+      const root = file === undefined ? undefined : repositoryOf(path.dirname(file), repositories);
       return file === undefined || root === undefined ? [] : [{ name, text, root, file }];
     });
 

@@ -75,8 +75,17 @@ export function foldersAbove(folder: string): string[] {
   return above === folder || isRepository(folder) ? [folder] : [folder, ...foldersAbove(above)];
 }
 
-export function repositoryOf(folder: string): string | undefined {
-  return foldersAbove(folder).find(isRepository);
+/** The root of the folder's repository. A caller with many folders passes `known`, so that each parent is checked once. */
+export function repositoryOf(
+  folder: string,
+  known = new Map<string, string | undefined>(),
+): string | undefined {
+  if (!known.has(folder)) {
+    const above = path.dirname(folder);
+    if (isRepository(folder)) known.set(folder, folder);
+    else known.set(folder, above === folder ? undefined : repositoryOf(above, known));
+  }
+  return known.get(folder);
 }
 
 /** In a linked work tree, `.git` is a file. */

@@ -74,11 +74,6 @@ export interface Assignment extends SettingLocation {
   readonly isVerbatim?: boolean;
 }
 
-/** Marks settings as the agent's own HCL or JSON, unless their text is broken. */
-export function verbatim(assignments: readonly Assignment[]): Assignment[] {
-  return assignments.map((each) => ({ ...each, isVerbatim: each.document.isBroken !== true }));
-}
-
 /** The settings with these names, in the order of the names, under one key. */
 export function renamed(
   settings: readonly Assignment[],
@@ -164,42 +159,42 @@ const NOT_OF_AGENT = new Set(["service", "services", "check", "checks"]);
 const DEPTH_MAX = 12;
 
 /** Every setting of a tree by its dotted key, in the order of the file; blocks themselves included. */
-export function readAssignments(document: Document, prefix = ""): Assignment[] {
+export function readAssignments(document: Document, isVerbatim = false): Assignment[] {
   const found: Assignment[] = [];
-  collect(document, document.root.entries, prefix, found, 0);
+
+  function collect(entries: readonly ConfigEntry[], prefix: string, depth: number): void {
+    if (depth > DEPTH_MAX) return;
+
+    for (const { keys, value, span } of entries) {
+      const written = keys.length === 1 ? (keys[0]?.text ?? "") : keys.map((key) => key.text).join(" ");
+      const key = joined(prefix, keys);
+      found.push({
+        key,
+        node: value,
+        document,
+        at: document.locate(value.span),
+        entry: document.locate(span),
+        written,
+        from: "file",
+        isVerbatim,
+      });
+
+      if (depth === 0 && NOT_OF_AGENT.has(key)) continue;
+      if (value.kind === "object") collect(value.entries, key, depth + 1);
+      if (value.kind !== "list" || LISTS_OF_OBJECTS.has(key)) continue;
+      for (const item of value.items) {
+        if (item.kind === "object") collect(item.entries, key, depth + 1);
+      }
+    }
+  }
+
+  collect(document.root.entries, "", 0);
   return found;
 }
 
-function collect(
-  document: Document,
-  entries: readonly ConfigEntry[],
-  prefix: string,
-  found: Assignment[],
-  depth: number,
-): void {
-  if (depth > DEPTH_MAX) return;
-
-  for (const { keys, value, span } of entries) {
-    const written = keys.length === 1 ? (keys[0]?.text ?? "") : keys.map((key) => key.text).join(" ");
-    const key = joined(prefix, keys);
-    found.push({
-      key,
-      node: value,
-      document,
-      at: document.locate(value.span),
-      entry: document.locate(span),
-      written,
-      from: "file",
-      isVerbatim: false,
-    });
-
-    if (depth === 0 && NOT_OF_AGENT.has(key)) continue;
-    if (value.kind === "object") collect(document, value.entries, key, found, depth + 1);
-    if (value.kind !== "list" || LISTS_OF_OBJECTS.has(key)) continue;
-    for (const item of value.items) {
-      if (item.kind === "object") collect(document, item.entries, key, found, depth + 1);
-    }
-  }
+/** Reads the agent's own HCL or JSON. If the text is broken, its settings may not be as they were written. */
+export function readVerbatim(document: Document): Assignment[] {
+  return readAssignments(document, document.isBroken !== true);
 }
 
 function joined(prefix: string, keys: readonly Key[]): string {

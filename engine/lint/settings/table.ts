@@ -1,4 +1,5 @@
 /** The table of all agent settings. It drives the recognition of files, completion, hover, and the checks of names and values. */
+import { memoize } from "../../base/collections.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { CONSUL_ROWS } from "./consul.ts";
 import { MEMBERLIST_ROWS } from "./memberlist.ts";
@@ -26,6 +27,10 @@ function tableOf(rows: Rows): Map<string, Setting> {
 }
 
 /** The settings that some supported version accepts, with their paths. */
-export function acceptedSettings(product: GossipProduct): [path: string, Setting][] {
-  return [...SETTINGS[product]].filter(([, { isRemoved }]) => isRemoved !== true);
+export function acceptedSettings(product: GossipProduct): readonly [path: string, Setting][] {
+  return withoutRemoved(SETTINGS[product]);
 }
+
+const withoutRemoved = memoize((table: ReadonlyMap<string, Setting>) =>
+  [...table].filter(([, { isRemoved }]) => isRemoved !== true),
+);

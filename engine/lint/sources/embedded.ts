@@ -5,8 +5,7 @@
 import {
   fileDocument,
   innerSpan,
-  readAssignments,
-  verbatim,
+  readVerbatim,
   type Assignment,
   type Document,
 } from "../model/assignments.ts";
@@ -52,7 +51,7 @@ export function embeddedDocument(embedded: Source): {
 
 /** Reads the settings of embedded HCL or JSON; `within` names the setting that holds it, for messages. */
 export function embeddedAssignments(embedded: Source, within: string): Assignment[] {
-  return verbatim(readAssignments(embeddedDocument(embedded).document)).map((assignment) => ({
+  return readVerbatim(embeddedDocument(embedded).document).map((assignment) => ({
     ...assignment,
     written: `${within} › ${assignment.written}`,
   }));

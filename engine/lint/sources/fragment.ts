@@ -1,7 +1,7 @@
 /** Recognizes an agent's config, and its product, by the table of settings. Many other files look similar. */
 import { AGENT_KINDS } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import { readAssignments, verbatim, type Assignment, type Document } from "../model/assignments.ts";
+import { readVerbatim, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
 import { entryOf, type ConfigEntry, type ConfigNode, type ObjectNode } from "../parse/tree.ts";
@@ -26,14 +26,14 @@ export function readFragment(
   const candidates = whole.length > 0 ? whole : productsOfPart(document.root, source.path);
   if (candidates.length === 0) return undefined;
 
-  const assignments = readAssignments(document);
+  const assignments = readVerbatim(document);
   const products = bestFirst(candidates, assignments);
   return {
     path: source.path,
     id: source.path,
     products,
     system: products[0] ?? "consul",
-    assignments: verbatim(assignments),
+    assignments,
     home: source.firstLine(),
     alone: whole.length > 0 ? "agent" : "part",
     nameScope: "",
@@ -101,9 +101,9 @@ function hasSetting(product: GossipProduct, root: ObjectNode, identifies: Settin
 }
 
 function isNomad(root: ObjectNode): boolean {
-  const own = entriesOf("nomad", root);
   if (has(root, "job")) return false;
 
+  const own = entriesOf("nomad", root);
   const roles = own.filter(
     (entry) => entry.keys.length === 1 && ["server", "client"].includes(nameOf(entry)),
   );

@@ -29,12 +29,13 @@ export interface Script {
 const MATTERS =
   /\b(?:consul|serf|nomad)(?:\.exe)?\s+(?:agent|join|server)\b|-(?:retry-join|memberlist\.join|cluster\.peer)|\b(?:cat|echo|printf|tee|helm|sed)[ \t]/;
 
+const COMMAND = `${MATTERS.source}|<<|;;`;
+const BRANCH = String.raw`[ \t]*(?:if|else|elif|fi|case|esac)\b`;
+const HAS_COMMANDS = new RegExp(`${COMMAND}|^${BRANCH}`, "m");
+
 /** Terraform, Vagrant, playbooks and the like have commands on some of their lines. */
 const CARRIED: Dialect = {
-  starts: new RegExp(
-    `^(?![ \\t]*(?:#|//))(?=.{0,4000}?(?:${MATTERS.source}|<<|;;)|[ \\t]*(?:if|else|elif|fi|case|esac)\\b)`,
-    "gm",
-  ),
+  starts: new RegExp(`^(?![ \\t]*(?:#|//))(?=.{0,4000}?(?:${COMMAND})|${BRANCH})`, "gm"),
   folds: /\n[ \t]+--?[a-z]/y,
 };
 const UNIT: Dialect = { starts: /^[ \t]*(?:Exec\w+|Environment)[ \t]*=[ \t]*[-@:+!]*/gm };
@@ -47,7 +48,11 @@ export const FOLDED: Dialect = { folds: /\n/y };
 const DEPTH_MAX = 4;
 
 export const scriptOf = memoize((source: Source): Script => readShell(source));
-export const carriedScriptOf = memoize((source: Source): Script => readShell(source, CARRIED));
+
+/** Most configs carry no commands, and one search of the whole text shows that faster than one for each line. */
+export const carriedScriptOf = memoize((source: Source): Script =>
+  HAS_COMMANDS.test(source.text) ? readShell(source, CARRIED) : { commands: [], comments: [], tooDeep: [] },
+);
 
 function dialectOf({ text }: Source): Dialect {
   const [first = ""] = /^[ \t]*\[(?:Service\]|Unit\]|program:)|<<|\b(?:echo|printf)[ \t]/m.exec(text) ?? [];
