@@ -4,6 +4,7 @@ import { hasRaft, hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "../view/datacenters.ts";
 import { serversOf } from "../view/federation.ts";
 import { durationText } from "../view/formatting.ts";
+import { unansweredQuestion } from "../view/meant.ts";
 import { isRaftOnly, lastAnswerMs, mayLackMembers } from "../view/poolFacts.ts";
 import type { Effect } from "../view/report/parts.ts";
 import { isApiOf } from "../view/sameCluster.ts";
@@ -182,8 +183,8 @@ function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
 }
 
 function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reason[] {
-  const question = view.census?.question;
-  if (question === undefined || meant.some(({ finding }) => finding === question.id)) return [];
+  const question = unansweredQuestion(view, meant);
+  if (question === undefined) return [];
 
   // A question without sides counts voters, and only a datacenter's own pool can tell those from standbys.
   if (question.sides.length === 0 && isWanBeside(view, cluster)) return [];

@@ -1,4 +1,5 @@
 /** Groups of members that look like two pools, but that the user has declared to be one. */
+import type { CensusQuestion } from "./census.ts";
 import { isMerge } from "./findingKinds.ts";
 import { edgeOfFinding } from "./remediation.ts";
 import type { FindingRow, PoolView } from "./view.ts";
@@ -8,6 +9,20 @@ export interface MeantPool {
   /** Id of the finding about them. */
   readonly finding: string;
   readonly sides: readonly string[];
+}
+
+/** The census's question, unless the user has answered it, or has dismissed a merge of the same sides. */
+export function unansweredQuestion(
+  { census }: PoolView,
+  meant: readonly MeantPool[],
+): CensusQuestion | undefined {
+  const question = census?.question;
+  if (question === undefined) return undefined;
+
+  const answers = ({ finding, sides }: MeantPool): boolean =>
+    finding === question.id ||
+    (question.sides.length > 0 && question.sides.every((side) => sides.includes(side)));
+  return meant.some(answers) ? undefined : question;
 }
 
 /** Whether the pool's owners can dismiss a merge as intended. A certain merge can't be dismissed. */

@@ -2,6 +2,7 @@
 import { t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { groupNames, nameSides } from "./groupNames.ts";
+import { unansweredQuestion, type MeantPool } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
 import { opposingReporters, unjoinedReporters } from "./poolFacts.ts";
 import { memberDatacenter, memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
@@ -18,15 +19,15 @@ export interface ShownSide {
 
 /**
  * The sides that a datacenter is divided into; empty if it is undivided. Sides may include members of other
- * datacenters. `meant` has the ids of the questions that the user has answered.
+ * datacenters.
  */
-export function sidesIn(view: PoolView, datacenter: string, meant: readonly string[]): ShownSide[] {
-  const question = view.census?.question;
+export function sidesIn(view: PoolView, datacenter: string, meant: readonly MeantPool[]): ShownSide[] {
+  const question = unansweredQuestion(view, meant);
   const ofMerge = proposedSides(view);
   const edge = view.edges.find(({ from, to }) => from === datacenter && to === datacenter);
   if (edge !== undefined) return named(view, ofMerge ?? endsOf(view, edge));
   const halves = halvesOf(view);
-  if (halves.length > 0 || !question?.sides.length || meant.includes(question.id)) return halves;
+  if (halves.length > 0 || !question?.sides.length) return halves;
   return named(view, ofMerge ?? censusGroups(view));
 }
 

@@ -15,7 +15,7 @@ import {
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
 import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "./event.ts";
-import { withoutMeant } from "./meant.ts";
+import { withoutMeant, type MeantPool } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
 import { isAnswering, isRaftOnly } from "./poolFacts.ts";
 import { isForeign } from "./role.ts";
@@ -40,7 +40,7 @@ export interface ObservedPool {
   /** The pool is no longer asked, or a problem keeps the observer from asking. */
   readonly isFailing?: boolean;
   /** The merges and questions that the user has answered with "they are meant to be one pool". */
-  readonly meant?: readonly { readonly finding: string }[];
+  readonly meant?: readonly MeantPool[];
   /** What comparing it with other observed pools has shown, such as that they are one. */
   readonly compared?: readonly FindingRow[];
 }

@@ -118,6 +118,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await dashboard.getByText("You said that dc1 and dc2 are meant to be one pool.").waitFor();
     await alarm.waitFor({ state: "detached" });
     await workbench.row("other datacenter").waitFor({ state: "detached" });
+    await workbench.row("one pool or two?").waitFor({ state: "detached" });
     await look(dashboard, "oncall-one-pool");
     await dashboard.getByRole("button", { name: "Undo" }).click();
     await alarm.waitFor();

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** If groups could each be a cluster, asks whether they are one pool; and shows the answers given before. */
+  import { unansweredQuestion } from "../../engine/view/meant.ts";
   import { hasProblem, shareOf } from "../../engine/view/report/report.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
@@ -29,9 +30,7 @@
 
   function isAskedAbout(pool: PoolView): boolean {
     const { report } = dashboard;
-    const id = pool.census?.question?.id;
-    const isAnswered = dashboard.statusOf(pool.info.id)?.meant?.some(({ finding }) => finding === id);
-    if (id === undefined || isAnswered === true) return false;
+    if (unansweredQuestion(pool, dashboard.statusOf(pool.info.id)?.meant ?? []) === undefined) return false;
     return hasProblem(report, "question") && hasProblem(shareOf(report, pool), "question");
   }
 </script>

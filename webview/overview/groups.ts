@@ -35,11 +35,10 @@ const REAPED = stateCode("reaped");
  * split or a merge. Without a report, it has all that its lists suggest.
  */
 export function groupsOf({ view, meant }: ClusterPool, report?: Report): Group[] {
-  const answered = meant.map(({ finding }) => finding);
   const { datacenters, observers } = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
-    const reported = sidesIn(view, datacenter, answered).filter(
+    const reported = sidesIn(view, datacenter, meant).filter(
       (side) => report === undefined || isReported(side, view, report),
     );
     const sides: readonly Side[] = withUnplaced(ids, reported) ?? [{ by: "datacenter", title: name, ids }];

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
+import type { MeantPool } from "../../../engine/view/meant.ts";
 import { Playback } from "./incidents/playback.ts";
 import { poolJson } from "../../../engine/cli/poolOutput.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
@@ -272,5 +273,10 @@ it("can't tell anywhere about two groups that could each be a cluster, until the
   observer.handleReading(START_MS, { reporter: "10.0.0.1:7373", self: "blue-1", members, ...rest });
   const view = observer.viewBuilder.snapshot(START_MS);
   expect(new Set(Object.values(shownOutcomes(view)))).toEqual(new Set(["unknown"]));
-  expect(outcomeOf(reportOn({ view, meant: [{ finding: view.census?.question?.id ?? "" }] }))).toBe("well");
+
+  const { id = "", sides = [] } = view.census?.question ?? {};
+  const after = (answer: MeantPool): Outcome => outcomeOf(reportOn({ view, meant: [answer] }));
+  expect(after({ finding: id, sides })).toBe("well");
+  expect(after({ finding: "a merge", sides: [...sides].reverse() })).toBe("well");
+  expect(after({ finding: "a merge", sides: [...sides.slice(1), "red-*"] })).toBe("unknown");
 });

@@ -414,7 +414,7 @@ describe("a merge", () => {
 
   it("is only a question without a finding, until the user has answered it", () => {
     expect(read(asked).links).toEqual(["prod stage question"]);
-    expect(read({ view: asked, meant: [{ finding: "q" }] }).cards).toEqual([
+    expect(read({ view: asked, meant: [{ finding: "q", sides: [] }] }).cards).toEqual([
       "dc1: 2 of 2 servers · 2 clients",
     ]);
   });
