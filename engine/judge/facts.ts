@@ -84,6 +84,8 @@ function ofEach(all: readonly Leadership[], factsOf: (each: Leadership) => Facts
   return { status, facts: series(texts, 2) };
 }
 
+const VOTES_UNREAD = msg`which of them vote wasn't checked`;
+
 /** `3 of 3 run; none is behind; one may fail` */
 function servers(each: Leadership, seen: Seen): Facts {
   const { size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
@@ -92,11 +94,12 @@ function servers(each: Leadership, seen: Seen): Facts {
   const count = msg`${running} of ${size} ${running}{runs|run}`;
   const spare = mayFail === undefined ? "" : mayFailText(mayFail);
   if (isAnyDown(each, seen) || leader === "") return { status: "warning", facts: clauses(count, spare) };
-  if (leader === undefined)
-    return { status: "unchecked", facts: clauses(count, msg`which of them vote wasn't checked`) };
+  if (leader === undefined) return { status: "unchecked", facts: clauses(count, VOTES_UNREAD) };
 
-  if (areFollowersRead || size === 1) return { status: "ok", facts: clauses(count, spare) };
-  if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, spare) };
+  const votes = mayFail === undefined ? VOTES_UNREAD : spare;
+  if (size === 1) return { status: "ok", facts: clauses(count, spare) };
+  if (areFollowersRead) return { status: "ok", facts: clauses(count, votes) };
+  if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, votes) };
   return {
     status: "unchecked",
     facts: clauses(count, spare, msg`Autopilot's API hasn't confirmed that all follow`),
