@@ -43,6 +43,8 @@ not_read() {
 show() {
   text=$(run "$@" 2>/dev/null)
   code=$?
+  # While a region has no leader, Nomad prints the whole list and then fails.
+  case "$code $*:$text" in '1 nomad server members'*:Name*) code=0 ;; esac
   if [ "$code" -eq 0 ] && [ -n "$text" ]; then
     printf '[%s]$ %s\n%s\n\n' "$host" "$*" "$text"
   elif [ "$code" -eq 124 ]; then

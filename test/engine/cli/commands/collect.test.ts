@@ -68,6 +68,15 @@ describe("the script of `lanekeeper collect`", () => {
     },
   );
 
+  it("keeps Nomad's list of servers while a region has no leader", () => {
+    const list = "Name   Address   Port  Status  Leader\ns1.eu  10.1.0.4  4648  alive   false";
+    standIn("nomad", `[ "$1" = server ] && echo '${list}'; echo 'Error determining leaders' >&2; exit 1`);
+
+    const { out } = collect(["-"]);
+    expect(out).toContain(`$ nomad server members -verbose\n${list}\n`);
+    expect(out).toContain("not read: nomad agent-info");
+  });
+
   it("keeps the file of an earlier run", () => {
     writeFileSync(path.join(folder, FILE), "before the merge");
     standIn("serf", "echo 'fir-1  10.1.0.4:7946  alive'");
