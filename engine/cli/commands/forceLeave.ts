@@ -176,7 +176,10 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
   if (obstacle !== "") return exitWith(1, obstacle);
-  if (roster.testCluster !== undefined) warn(notForTestCluster(roster.testCluster));
+
+  // The notes are at the top of each script too, but a script that goes into a file may be run unread.
+  const forTestCluster = roster.testCluster === undefined ? [] : [notForTestCluster(roster.testCluster)];
+  for (const note of new Set([...forTestCluster, ...plan.notes])) warn(note);
   if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
 
   const files = sets.map((set) => forceLeaveFiles(plan, set, style));

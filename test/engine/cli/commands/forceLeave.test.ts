@@ -1,6 +1,6 @@
 /** `lanekeeper force-leave` after a cut, when gossip knows only the names of the dead. */
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -45,6 +45,19 @@ it.each([
   expect(code, stderr).toBe(0);
   expect(script).toContain("leave 'b1'");
   expect(stderr.includes('node_prefix ""')).toBe(isFiltered);
+});
+
+it("warns in the terminal that the sides may share Raft", async () => {
+  const output = mkdtempSync(path.join(tmpdir(), "lk-force-leave-"));
+  const list = path.join(output, "members.json");
+  const servers = MEMBERS.map((member) => ({ ...member, Tags: { role: "consul", dc: "dc1" } }));
+  writeFileSync(list, JSON.stringify(servers));
+
+  const code = await forceLeave({ ...SIDES, from: [list], output });
+  rmSync(output, { recursive: true });
+
+  expect(code, stderr).toBe(0);
+  expect(stderr).toContain("The two sides may share Raft.");
 });
 
 it("wants one source", async () => {
