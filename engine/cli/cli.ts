@@ -59,7 +59,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
   },
   other: {
     mcp: ["answer questions of an assistant (MCP)", () => import("./commands/mcp/index.ts")],
-    schema: ["print the JSON Schema of all JSON output", () => import("./commands/schema.ts")],
+    schema: ["print the JSON Schema of --format json", () => import("./commands/schema.ts")],
     completion: ["print a shell completion script", () => import("./commands/completion.ts")],
     manual: ["print the help of all commands as a manual page", () => import("./commands/manual.ts")],
   },

@@ -70,7 +70,7 @@ export function kubeOptions(command: Command): Command {
   return command
     .option(
       "--kube <namespace[/selector]>",
-      "read the pools of a Kubernetes namespace with your own kubectl; the selector is a release, a pod, or labels",
+      "read the pools of a Kubernetes namespace with your own kubectl; the selector is a pool's name, a pod, or labels",
     )
     .option("--kube-context <name>", "context of kubectl for --kube (default: the current one)");
 }

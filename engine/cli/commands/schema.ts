@@ -418,6 +418,6 @@ export const OUTPUT_SCHEMA = {
 export function addCommand(program: Command): void {
   program
     .command("schema")
-    .description("print the JSON Schema of all JSON output")
+    .description("print the JSON Schema of --format json")
     .action(() => void process.stdout.write(`${JSON.stringify(OUTPUT_SCHEMA, null, 2)}\n`));
 }

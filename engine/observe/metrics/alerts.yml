@@ -112,7 +112,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: No member of {{ $labels.pool }} that is asked answers.
-          description: Until one does, nothing is known of its members, and no other alert of this pool can fire.
+          description: Until one does, nothing is known of its members, and no alert about them can fire.
       - alert: GossipPoolSeenInPart
         expr: lanekeeper_seen_whole == 0
         for: 5m

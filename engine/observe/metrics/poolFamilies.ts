@@ -226,7 +226,7 @@ function trafficFamilies(seen: readonly Seen[]): MetricFamily[] {
     family(
       "lanekeeper_traffic_packets",
       "counter",
-      "Datagrams that the observer sent and received. With an API: requests and answers.",
+      "Datagrams that the observer sent and received. With an API: requests, and rounds that were answered.",
       directed(({ traffic }) => [traffic.packetsOut, traffic.packetsIn]),
     ),
     family(
