@@ -2,13 +2,15 @@
  * The command line as scripts use it: exit codes, environment variables, and whole programs that read its output, the
  * dashboard's routes and the metrics. Runs beside two test clusters of its own.
  */
-import { copyFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
+import { createServer as createHttpsServer } from "node:https";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { resolveApiTarget, type ApiFlags } from "../../engine/io/network/apiAccess.ts";
 import { proxyFor } from "../../engine/io/network/proxy.ts";
+import { makeCertificates } from "../support/agents/certificates.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { offered, OFFERED } from "./offered.ts";
 import { listening, printed, User } from "./user.ts";
@@ -33,6 +35,11 @@ const loneAlertmanager = createHttpServer((request, response) => {
   const cluster = { name: self.name, peers: [self], status: "ready" };
   response.writeHead(request.url === "/api/v2/status" ? 200 : 404).end(JSON.stringify({ cluster }));
 });
+/** Answers only those who trust the CA in `certificates`. */
+const secured = createHttpsServer((request, response) => {
+  heard += `${request.method ?? ""} over TLS`;
+  response.writeHead(403).end();
+});
 let variables: Readonly<Record<string, string>> = {};
 
 beforeAll(async () => {
@@ -44,6 +51,13 @@ beforeAll(async () => {
   const simulated = user.start("exec lanekeeper cluster start --simulate --dc dc1=0+2 --name virtual");
   const pool = await printed(sockets, /observe dc1: lanekeeper observe (\S+)/);
   await printed(simulated, /Press Ctrl-C/);
+
+  const certificates = path.join(user.folder, "certificates");
+  mkdirSync(certificates);
+  makeCertificates(certificates, false, ["IP:127.0.0.1"]);
+  const read = (name: string): Buffer => readFileSync(path.join(certificates, name));
+  secured.setSecureContext({ cert: read("server.pem"), key: read("server.key") });
+
   variables = {
     range,
     pool,
@@ -52,12 +66,14 @@ beforeAll(async () => {
     third: pool.replace(".1.1:", ".3.1:"),
     lone_alertmanager: `http://${await listening(loneAlertmanager)}`,
     quorum: path.resolve("test/fixtures/quorum"),
+    secured: `https://${await listening(secured)}`,
     silent: await listening(ear),
   };
 });
 afterAll(async () => {
   await user.leave();
   ear.close();
+  secured.close();
   loneAlertmanager.close();
 });
 
@@ -154,6 +170,8 @@ const SHOWN_BY: Readonly<Record<string, readonly [line: string, shown: RegExp]>>
     /webhook.*https:/,
   ],
   SERF_RPC_AUTH: ["SERF_RPC_AUTH=jkl lanekeeper observe --rpc $silent --once", /AuthKey.jkl/],
+  SSL_CERT_DIR: ["SSL_CERT_DIR=certificates lanekeeper observe $secured --once", /GET over TLS/],
+  SSL_CERT_FILE: ["SSL_CERT_FILE=certificates/ca.pem lanekeeper observe $secured --once", /GET over TLS/],
   XDG_STATE_HOME: [
     "XDG_STATE_HOME=$PWD/xdg lanekeeper unmix next runbook --from $pool; ls xdg/lanekeeper",
     /^confirmed$/m,

@@ -14,6 +14,7 @@ const offered = (kind) =>
     .split("\n")
     .flatMap((each) => (each.startsWith(`${kind} `) ? [each.slice(kind.length + 1)] : []));
 const PARAMS = {
+  allowRules: { members: [], format: "nftables" },
   forceLeaveCommands: { members: [0] },
   noteSelected: { members: [0] },
   previewRules: { members: [0] },
