@@ -35,11 +35,15 @@ function noLeader(servers: Leadership, reasons: readonly Reason[]): Reason {
   };
 }
 
-/** Servers that a list has as down have a reason of their own. */
-function tooFewServers(servers: Leadership, { seen }: Gathered): Reason[] {
-  const { cluster, size = 0, running = 0 } = servers;
+/** Servers that a list has as down have a reason of their own. So has one that is back, but not yet counted. */
+function tooFewServers(servers: Leadership, { seen, reasons }: Gathered): Reason[] {
+  const { cluster, size = 0, running = 0, gone = [] } = servers;
   const down = seen.down.filter((member) => member.isServer && ["", cluster].includes(member.cluster));
-  if (running + down.length >= size) return [];
+  const returned = reasons.flatMap(({ kind, member }) =>
+    kind === "returned" && member?.cluster === cluster ? member.name : [],
+  );
+  const back = gone.filter((name) => returned.includes(name) && !down.some((member) => member.name === name));
+  if (running + down.length + back.length >= size) return [];
 
   const place = placeOf(servers);
   return [

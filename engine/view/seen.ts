@@ -122,11 +122,14 @@ export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
   const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
   // An answer that was forwarded has the number of peers, but no list that shows which of them run.
   const counts = [best, ...all].filter((each) => each?.size);
-  const { size = 0, running = 0 } =
-    counts.find((each) => each?.running || each?.gone?.length) ?? counts[0] ?? {};
+  const {
+    size = 0,
+    running = 0,
+    gone = [],
+  } = counts.find((each) => each?.running || each?.gone?.length) ?? counts[0] ?? {};
   const { proof, failure } = all.find((each) => each.failure !== undefined) ?? {};
   const failed = { ...(proof && { proof }), ...(failure !== undefined && { failure }) };
-  return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running };
+  return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running, gone };
 }
 
 /** Gossip, the RPC port and pasted text may name a leader. Only an API shows that an agent's requests reach it. */
@@ -145,10 +148,7 @@ export function isKnownClient(
   if (isServer || !seen.clusters.includes(datacenter)) return false;
   if (isClient === true) return true;
 
-  const { size = 0, running = 0 } = leadershipOf(datacenter, seen);
-  // An answer that was forwarded lists no server, neither running nor gone.
-  const { gone = [] } =
-    seen.servers.find((each) => each.cluster === datacenter && (each.running || each.gone?.length)) ?? {};
+  const { size = 0, running = 0, gone = [] } = leadershipOf(datacenter, seen);
   return size > 0 && running + gone.length >= size;
 }
 

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import type { Fault } from "../../engine/view/cluster.ts";
+import { faultText } from "../../engine/view/faultTexts.ts";
 import { faultMenu } from "../../extension/testClusters/faultMenu.ts";
 import { headlinesAfter } from "./headlines.ts";
-import { faultText } from "../../engine/view/faultTexts.ts";
 
 const DATACENTERS = ["fra", "ams", "nyc", "sfo", "syd"].map((name) => ({ name, servers: 3, clients: 2 }));
 const WATCHED_S = 200;
