@@ -74,6 +74,20 @@ const withoutAjv = {
   },
 };
 
+/** An `import` of node:http reads all its exports, and since Node 22 that loads a whole WebSocket client. `require` doesn't. */
+const requireHttp = {
+  name: "require-http",
+  setup(bundle) {
+    bundle.onResolve({ filter: /^node:http$/, namespace: "file" }, () => ({
+      path: "http",
+      namespace: "required",
+    }));
+    bundle.onLoad({ filter: /.*/, namespace: "required" }, () => ({
+      contents: 'module.exports = require("node:http");',
+    }));
+  },
+};
+
 /**
  * Bundled CommonJS packages call `require` for Node's own modules, through a helper that esbuild puts into one chunk.
  * Only that chunk gets a `require`, because a banner in all of them would slow every start.
@@ -140,7 +154,7 @@ const BUNDLES = [
     entryPoints: ENGINE,
     splitting: true,
     chunkNames: "chunk-[hash]",
-    plugins: [withoutAjv, defineRequire],
+    plugins: [withoutAjv, requireHttp, defineRequire],
   },
   { ...launcher, ...esm },
   { ...launcher, ...cjs },

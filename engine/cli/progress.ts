@@ -7,7 +7,7 @@ let newLine: (() => ProgressLine) | undefined;
 
 /** Called once, before any command. Does nothing unless standard error is a terminal. */
 export async function startProgress(command: string): Promise<void> {
-  const { stdin, stdout, stderr } = process;
+  const { stdout, stderr } = process;
   if (!stderr.isTTY || process.env["TERM"] === "dumb") return;
   const { ProgressLine } = await import("../workers/progressLine.ts");
   const program = new URL("progressWorker.mjs", import.meta.url);
@@ -21,7 +21,7 @@ export async function startProgress(command: string): Promise<void> {
       return write(...args);
     };
   }
-  if (stdin.isTTY) stdin.on("newListener", noteTypedInput);
+  if (process.stdin.isTTY) process.stdin.on("newListener", noteTypedInput);
 }
 
 /** Says how far the work is, in place of the command's name. */

@@ -2,7 +2,7 @@
 import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { sidesByOrigin } from "../../engine/diagnose/evidence/member.ts";
-import { ownTable } from "../../engine/io/network/poolFeed.ts";
+import { ownTable } from "../../engine/observe/client/members/ownTable.ts";
 import { isMerge } from "../../engine/view/findingKinds.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";

@@ -8,6 +8,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { MemberContact, TICK_MS } from "../../observe/client/connection/memberContact.ts";
 import type { GuestEvent } from "../../observe/client/guest/guest.ts";
+import { ownTable } from "../../observe/client/members/ownTable.ts";
 import { laneGuard } from "../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
@@ -23,7 +24,6 @@ import type { OwnTraffic, PoolProblem, PoolView } from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
 import { wallMs } from "../clock.ts";
 import { GuestPool, type GuestPoolOptions } from "./guestPool.ts";
-import { ownTable } from "./poolFeed.ts";
 import { LiveMember } from "./liveMember.ts";
 
 export interface MemberPoolOptions extends GuestPoolOptions {

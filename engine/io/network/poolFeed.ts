@@ -2,18 +2,13 @@
  * Serves a pool's readers from its `ViewBuilder`: a snapshot, then deltas, and a notification when there are
  * changes.
  */
-import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Observer } from "../../observe/client/observer.ts";
-import type { SerfNode } from "../../protocol/serf/node.ts";
-import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import type { OwnTraffic, PoolView } from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
-import { encodePushPull } from "../../protocol/wire/pushPull.ts";
-import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { now, wallMs } from "../clock.ts";
 import { NameWatch, type NameAccess } from "./nameWatch.ts";
 
@@ -96,28 +91,4 @@ export abstract class FedPool {
     this.isNotified = true;
     this.listener();
   }
-}
-
-// A member's own table, in the form of its answer to a guest.
-
-export interface OwnTable {
-  readonly rows: PushPullColumns;
-  readonly serf: SerfState;
-}
-
-/** The current table of `node`; undefined if it can't be encoded. */
-export function ownTable({
-  swim,
-  members,
-  membership,
-}: Pick<SerfNode, "swim" | "members" | "membership">): OwnTable | undefined {
-  const state = encodePushPull({ kind: "pushPull", join: false, nodes: swim.rows(), userState: EMPTY_BYTES });
-  const rows = decodePushPullColumns(state);
-  if (!rows.ok) return undefined;
-  const serf = {
-    time: membership.clock.time,
-    known: members.statusTimes(),
-    left: new Set(members.leftNames()),
-  };
-  return { rows: rows.value, serf };
 }

@@ -9,10 +9,10 @@ import { openPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { decodePushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { PendingAnswer } from "../client/members/answer.ts";
 import { MemberPaces, ReadingAllowance } from "../client/guest/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guest/guestTransport.ts";
-import { isAboutKey, noState, wireProblem } from "../client/connection/problems.ts";
+import { isAboutKey, wireProblem } from "../client/connection/problems.ts";
+import { noState, PendingAnswer } from "../client/guest/pendingAnswer.ts";
 import { readMemberList, type MemberList } from "../client/members/memberList.ts";
 
 export const REQUESTS_PER_SECOND = 50;

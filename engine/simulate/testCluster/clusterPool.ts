@@ -5,9 +5,10 @@
 import { formatAddress, type Address } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { now } from "../../io/clock.ts";
+import { ownTable } from "../../observe/client/members/ownTable.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
-import { FedPool, ownTable } from "../../io/network/poolFeed.ts";
+import { FedPool } from "../../io/network/poolFeed.ts";
 import { WireTap } from "../../io/network/wireTap.ts";
 import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";

@@ -8,7 +8,6 @@ import { PRODUCTS } from "../../../base/products.ts";
 import type { PoolProblem } from "../../../view/view.ts";
 import type { WireError } from "../../../protocol/wire/error.ts";
 import type { Framing } from "../../../protocol/wire/packet.ts";
-import { decodeStreamMessage } from "../../../protocol/wire/streamMessage.ts";
 import { CLI } from "../../../view/commandWords.ts";
 import { keyFingerprint } from "../../../base/secret.ts";
 import { checkGossipPort } from "./usualPorts.ts";
@@ -114,17 +113,9 @@ export function wireProblem(
   }
 }
 
-function notGossip(address: string, what: Message, hasKey: boolean): PoolProblem {
+export function notGossip(address: string, what: Message, hasKey: boolean): PoolProblem {
   const advice = hasKey ? joinMessages([checkGossipPort(address), CHECK_KEY]) : checkGossipPort(address);
   return problem("garbage", msg`The answer of ${address} isn't gossip: ${what}.`, advice);
-}
-
-/** A member answered with something other than its state. */
-export function noState(address: string, plain: Uint8Array, hasKey: boolean): PoolProblem {
-  const message = decodeStreamMessage(plain);
-  if (!message.ok) return wireProblem(address, message.error, plain, hasKey);
-  if (message.value.kind === "err") return peerProblem(address, message.value.error);
-  return notGossip(address, msg`a ${message.value.kind} instead of a state`, hasKey);
 }
 
 /** The peer's own error text, as memberlist sends it. Source: memberlist net.go, errResp. */

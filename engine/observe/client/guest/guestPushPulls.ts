@@ -8,20 +8,19 @@ import type { Framing } from "../../../protocol/wire/packet.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import { decodeRingStore } from "../../../protocol/wire/ringStore.ts";
 import type { PoolProblem } from "../../../view/view.ts";
-import { PendingAnswer } from "../members/answer.ts";
 import type { GuestContext, Missed } from "./guestContext.ts";
 import type { GuestPings } from "./guestPings.ts";
 import type { Endpoint } from "./guestTransport.ts";
 import {
   isAboutKey,
   labelAppeared,
-  noState,
   OUTDATED_KEY,
   quarantined,
   waitsForUser,
   wireProblem,
   type PoolProblemsChanged,
 } from "../connection/problems.ts";
+import { noState, PendingAnswer } from "./pendingAnswer.ts";
 import type { Read } from "./readSchedule.ts";
 import { summarizeRings, type RingSummary } from "../rings/ringSummary.ts";
 

@@ -1,24 +1,14 @@
-/**
- * One member's answer, by push/pull or from its API: how it is received, and the state it gives each member.
- */
+/** One member's answer, by push/pull or from its API, and the state that it gives each member. */
 import { parseHostPort } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
-import type { StreamEnd, StreamId } from "../../../base/machine.ts";
-import type { Result } from "../../../base/result.ts";
-import { NEVER, type Instant } from "../../../base/time.ts";
 import type { SerfState } from "../../../protocol/serf/pushPullMessage.ts";
 import { stateCode, stateOf, type MemberId, type MemberState, type PoolProblem } from "../../../view/view.ts";
-import type { WireError } from "../../../protocol/wire/error.ts";
-import type { Framing, PacketSecurity } from "../../../protocol/wire/packet.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
-import { StreamOpener } from "../../../protocol/wire/stream.ts";
-import type { Endpoint } from "../guest/guestTransport.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
 import type { RaftReport } from "../raft/raftAnswers.ts";
 import type { RingSummary } from "../rings/ringSummary.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
-import { streamProblem, wireProblem } from "../connection/problems.ts";
 import type { VivaldiCoordinate } from "../../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../../protocol/serf/tags.ts";
 
@@ -129,62 +119,6 @@ export function answerOfKnown(
       answer.set(id, serf?.left.has(name) === true ? "left" : "failed", viewBuilder.incarnation(id));
   }
   return answer;
-}
-
-const HEAD_BYTES = 16;
-
-/** One push/pull in progress: the bytes so far, and the time by which it must be complete. */
-export class PendingAnswer {
-  /** The first bytes of the answer, used to recognize other services. */
-  head: Uint8Array = new Uint8Array(0);
-  /** When the connection counts as overdue; `NEVER` once it is open, or was reported as overdue. */
-  openDueAt: Instant = NEVER;
-  isOpen = false;
-  receivedBytes = 0;
-  private readonly opener: StreamOpener;
-
-  constructor(
-    readonly stream: StreamId,
-    readonly endpoint: Endpoint,
-    security: PacketSecurity,
-    readonly dueAt: Instant,
-  ) {
-    this.opener = new StreamOpener({ ...security, dialed: true });
-  }
-
-  /** The plain message once it is complete, or why it cannot be read. */
-  push(bytes: Uint8Array): Result<Uint8Array, WireError> | undefined {
-    if (this.receivedBytes < HEAD_BYTES) {
-      this.head = Uint8Array.from([...this.head, ...bytes.subarray(0, HEAD_BYTES - this.head.length)]);
-    }
-    this.receivedBytes += bytes.length;
-    return this.opener.push(bytes);
-  }
-
-  /** The layers around the message, such as encryption. */
-  get framing(): readonly Framing[] {
-    return this.opener.framing;
-  }
-
-  /** Whether the member accepted the connection and closed it without sending anything. */
-  isTurnedAway(reason: StreamEnd): boolean {
-    return this.receivedBytes === 0 && (reason === "ended" || reason === "reset");
-  }
-
-  /** Why the stream ended before the message was complete. */
-  problemAtEnd(reason: StreamEnd, hasKey: boolean, hasAnswered: boolean): PoolProblem {
-    const { text } = this.endpoint;
-    if (reason !== "ended" || this.receivedBytes === 0)
-      return streamProblem(text, reason, this.receivedBytes, {
-        hasAnswered,
-        isOpen: this.isOpen,
-        isRing: this.endpoint.owner.isRing,
-      });
-    const ended = this.opener.end();
-    return ended.ok
-      ? streamProblem(text, reason, this.receivedBytes)
-      : wireProblem(text, ended.error, this.head, hasKey);
-  }
 }
 
 /** The result of one round of requests to an agent's API, in the same form for all products. */
