@@ -60,7 +60,7 @@ async function lintWorkspace(linting: Linting): Promise<void> {
     );
 
   setContext(CONTEXTS.hasLinted, true);
-  await vscode.commands.executeCommand("workbench.actions.view.problems");
+  await vscode.commands.executeCommand("workbench.action.problems.focus");
   const findings = [...linting.allFindings()].flatMap((file) => file.findings);
   const text = t`${countText(findings.length, "finding")} in ${countText(fileCount, "file")} of ${countText(lanes.length, "pool")}`;
   showStatusMessage(gapCount === 0 ? text : t`${text}. ${gapCount}{1 place|# places} could not be checked.`);

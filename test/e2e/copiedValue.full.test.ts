@@ -21,6 +21,8 @@ it.skipIf(skip("vscode", canBoot(), "chromium is not installed"))(
     const { page } = workbench;
     // Its key binding is loaded a moment after the window.
     await workbench.until(page.locator(".markers-panel"), () => workbench.run("Lanekeeper: Lint Workspace"));
+    // A second run leaves the panel open.
+    await workbench.run("Lanekeeper: Lint Workspace");
     await workbench.openFile(STAGING);
     await page.locator(".view-line", { hasText: "shop-staging" }).click();
     for (const key of ["Control+Home", "End", "ArrowLeft", "Control+Backspace"])
