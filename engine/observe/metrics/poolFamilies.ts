@@ -146,19 +146,19 @@ function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
     family(
       "lanekeeper_cross_dc_members",
       "gauge",
-      "Members of other datacenters in a pool that should have only one.",
+      "Members of other datacenters in a LAN pool, or those that a merge brought in. Can be 0 during a merge.",
       seen.map(({ labels, view }) => gauge(labels, crossing(view))),
     ),
     family(
       "lanekeeper_mixed",
       "gauge",
-      "1 while a finding, however certain, says that the pool has merged with another one. A new federation may be intended.",
+      "1 while a finding says that the pool has merged, or may have. A federation that may be intended doesn't count.",
       seen.map(({ labels, report }) => gauge(labels, mergesIn(report).length > 0 ? 1 : 0)),
     ),
     family(
       "lanekeeper_accusations",
       "gauge",
-      "Open suspicions: one member reports that another one doesn't answer.",
+      "Open suspicions whose accuser Lanekeeper heard in gossip. 0 with an API.",
       seen.map(({ labels, view }) => gauge(labels, view.accusations.length)),
     ),
   ];
@@ -208,7 +208,7 @@ function raftFamily(seen: readonly Seen[]): MetricFamily {
   return family(
     "lanekeeper_raft_peers",
     "gauge",
-    "Raft peers as reported by a server. Not exported if Raft isn't read.",
+    "Raft peers in the longest list that a server reported. Not exported if Raft isn't read.",
     seen.flatMap(({ labels, view: { raft = [] } }) =>
       raft.length === 0 ? [] : [gauge(labels, Math.max(...raft.map(({ peers }) => peers.length)))],
     ),
@@ -232,20 +232,20 @@ function trafficFamilies(seen: readonly Seen[]): MetricFamily[] {
     family(
       "lanekeeper_traffic_bytes",
       "counter",
-      "Bytes that the observer sent and received.",
+      "Bytes that the observer sent and received. With HTTP: only paths and the bodies of answers.",
       directed(({ traffic }) => [traffic.bytesOut, traffic.bytesIn]),
       "bytes",
     ),
     family(
       "lanekeeper_traffic_streams",
       "counter",
-      "TCP connections that the observer opened to members.",
+      "TCP connections that the observer tried to open to members. 0 with an API.",
       seen.map(({ labels, view }) => total(labels, view.traffic.streamsOut)),
     ),
     family(
       "lanekeeper_unasked_packets",
       "counter",
-      "Datagrams that were not an answer: a member mistakes the observer for another member.",
+      "Datagrams that answered no open request, were unreadable, or were dropped in a flood.",
       seen.map(({ labels, view }) => total(labels, view.traffic.packetsUnasked)),
     ),
   ];
@@ -267,7 +267,7 @@ function eventFamilies(pools: readonly { labels: Labels; counters: PoolCounters 
     family(
       "lanekeeper_suspicions",
       "counter",
-      "Members that became suspect.",
+      "Times that a member was seen as suspect. Short suspicions can be missed.",
       counted(({ events }) => events.get("memberSuspected") ?? 0),
     ),
     family(
