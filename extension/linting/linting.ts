@@ -17,8 +17,10 @@ import type {
   MergedPool,
   RehearsalPage,
 } from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
 import type { Log } from "../log.ts";
 import { readLintSettings } from "../settings.ts";
+import { showWarning } from "../showMessage.ts";
 import { Thread } from "../thread.ts";
 import { folderPrefixes, isLintedName, nameInFolder, SEARCHED } from "./fileNames.ts";
 
@@ -216,6 +218,11 @@ export class Linting implements vscode.Disposable {
 
   private async sendVirtualFiles(thread: LintWorker): Promise<void> {
     const uris = await vscode.workspace.findFiles(SEARCHED, "**/node_modules/**", VIRTUAL_FILES_MAX);
+    if (uris.length === VIRTUAL_FILES_MAX)
+      void showWarning(
+        t`Lanekeeper lints only ${VIRTUAL_FILES_MAX} files of a virtual workspace. Clone it to lint all.`,
+      );
+
     for (const uri of uris.filter(({ scheme }) => scheme !== "file")) await sendVirtualFile(thread, uri);
   }
 
