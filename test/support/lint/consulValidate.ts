@@ -78,7 +78,7 @@ function table(rows: readonly { rule: Rule; answer: Answer }[], version: string)
     `Consul ${version} on the bad example of each rule, each file as one agent. Made by \`npm run lint:validate\`.`,
     "",
     `Of ${rows.length} rules it can look at the examples of ${asked.length}; it refuses ${refused.length} and remarks on ${remarked.length}.`,
-    "Only the answers to GM301, GM304 and GM308 are about the mistake: the community edition refuses segments as such, and the",
+    "Only the answers to GM301, GM304, GM308, GM310 and GM311 are about the mistake: the community edition refuses segments as such, and the",
     "remarks on bootstrapping come for right files too.",
     "",
     "| rule | `consul validate` |",
