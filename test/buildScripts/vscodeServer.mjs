@@ -119,6 +119,7 @@ async function preparePackage(work) {
   manifest.dependencies["node-pty"] = "1.2.0-beta.15";
   // With the version that VS Code 1.100 has, installing a VSIX never ends on Node 26.
   manifest.dependencies["yauzl"] = "3.4.0";
+  if (manifest.overrides?.yauzl) manifest.overrides.yauzl = "3.4.0";
   if (manifest.dependencies["@vscode/ripgrep"]) {
     manifest.dependencies["@vscode/ripgrep"] = "1.18.0";
     manifest.overrides = { ...manifest.overrides, "@vscode/ripgrep": "1.18.0" };
