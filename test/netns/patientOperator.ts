@@ -1,6 +1,7 @@
 /** An operator of secured clusters, whose shell has side A's address, CA and token in the usual variables. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
+import { eventually } from "../support/agents/agents.ts";
 import type { Outcome } from "./lab.ts";
 import { MergedClusters, siteOf, SITES, type Scene } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
@@ -34,7 +35,16 @@ export class PatientOperator extends Operator {
     const { lab, env } = this.clusters.driven;
     const save = `sh ${lab.folder}/rt/unmix/cure.sh save "$MARK_A" "$MARK_B"`;
     const servers = SITES.flatMap((site) => this.clusters.servers(site));
-    const outcomes = await Promise.all(servers.map((host) => lab.exec(host, "sh", ["-c", save], env(host))));
+    const saveOn = async (host: string): Promise<Outcome> => {
+      const first = await lab.exec(host, "sh", ["-c", save], env(host));
+      if (!first.stderr.includes("Restart this agent only")) return first;
+
+      console.log(first.stderr);
+      for (const action of ["stop", "start"] as const) await this.clusters.systemctl(host, action);
+      await eventually("a write", () => this.clusters.put(siteOf(host), host, "after-hang"));
+      return lab.exec(host, "sh", ["-c", save], env(host));
+    };
+    const outcomes = await Promise.all(servers.map(saveOn));
 
     const file = lab.write("rt", "saved.txt", outcomes.map(({ stdout }) => stdout).join(""));
     await this.follow(`lanekeeper unmix next unmix --from ${file}`, COMMANDS_MAX);

@@ -11,7 +11,7 @@ start_line='systemctl start consul'
 # The column of a member's state in the lists of members.
 state_column=3
 
-agent_info() { consul info; }
+agent_info() { timeout 60 consul info; }
 list_members() { consul members; }
 list_tags() { consul members -detailed; }
 show_servers() { show consul members -wan; }

@@ -11,7 +11,7 @@ start_line="sh cure.sh pause $leaves && systemctl start nomad"
 # The column of a member's state in the list of members.
 state_column=4
 
-agent_info() { nomad agent-info; }
+agent_info() { timeout 60 nomad agent-info; }
 list_members() { nomad server members; }
 list_tags() { nomad server members -verbose; }
 show_servers() { show nomad server members; }

@@ -78,6 +78,10 @@ describe() {
 }
 
 report_saved() {
+  # Without the end of the log, frozen data could pass for current. From 124 on, the exit code is that of a timeout.
+  info=$(agent_info 2>/dev/null) || [ $? -lt 124 ] ||
+    fail "The agent on $name hangs. Raft's folder has a copy. Restart this agent only, and run this again."
+
   begin_report save
   if is_client; then echo "also a client"; fi
   for file in "$work"/*.snap saved-*.snap "$@"; do
@@ -87,7 +91,7 @@ report_saved() {
   if [ "$outcome" = refused ]; then
     echo "token refused"
   else
-    agent_info 2>/dev/null | awk '$1 == "last_log_index" { last = $3 } $1 == "last_log_term" { print "log", $3 "-" last }'
+    echo "$info" | awk '$1 == "last_log_index" { last = $3 } $1 == "last_log_term" { print "log", $3 "-" last }'
     list_tags 2>/dev/null | awk '/[ ,](nonvoter|read_replica)=1/ { print "replica", $1 }'
     peers=$(show "$program" operator raft list-peers -stale) || echo "no peers"
     echo "== lists"

@@ -108,6 +108,17 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
     expect(run("b2", "leave b").status).toBe(0);
   });
 
+  it("gives no report for an agent that hangs, but copies its Raft", () => {
+    mkdirSync(at("data/raft/snapshots"));
+    writeFileSync(at("timeout"), "#!/bin/sh\nexit 124\n", { mode: 0o755 });
+    const { status, said } = run("b1", "save mark-a mark-b");
+
+    expect(status).toBe(1);
+    expect(said).toContain("The agent on b1 hangs");
+    expect(said).not.toContain("==");
+    expect(readdirSync(at("data")).join()).toContain("raft.copy-");
+  });
+
   it("waits for an election before a server leaves", () => {
     withRaft({ peers: SERVERS, leader: "b1" });
     const electing =
