@@ -1,17 +1,18 @@
 /** Runs every `lanekeeper` command of the README, on a laptop in a network namespace. */
-import { readFileSync } from "node:fs";
+import { readFileSync, symlinkSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 import { Terminals } from "../netns/terminals.ts";
 import { eventually, findAgent } from "../support/agents/agents.ts";
 
 /** How each command begins, and what it must print. Some go on until Ctrl-C. */
 const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goes on"])[] = [
-  ["cluster start", "Press Ctrl-C", "goes on"],
+  ["cluster start --product", "Press Ctrl-C", "goes on"],
   ["cluster join", "dc1-client-1 joined"],
   ["observe 127.77.1.1:7946 --once", "have probably merged"],
   ["dashboard", "open this address in a browser", "goes on"],
   ["check-pool  ", "web-3 failed"],
   ["force-leave", "consul force-leave web-3"],
+  ["firewall", "8301"],
   ["check-pool 10", "3 members answer and reach each other"],
   ["observe 10.1.0.4:8301 --via", "Members  3 alive", "goes on"],
   ["observe --kube", "A pod address was reused", "goes on"],
@@ -23,13 +24,18 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
   ["unmix plan", "Step 1 of"],
   ["unmix rehearse", "It holds"],
   ["unmix next", "Step 1 of"],
+  ["cluster start --real", "Press Ctrl-C", "goes on"],
 ];
 
-const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|check-pool +#)/;
+/** A command begins a line, or is quoted in one of the four uses. */
+const COMMAND = /(?<=^(?:\$ )?)lanekeeper .*|(?<=^- \*\*(?:Lint|Generate|Start).*`)lanekeeper [^`]+/gm;
+const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|firewall|check-pool +#)/;
 
 /** A server, and its client web-3, which has failed. */
 async function startConsul({ lab }: Terminals): Promise<void> {
   const consul = findAgent("consul") ?? "";
+  symlinkSync(consul, `${lab.folder}/bin/consul`);
+
   const start = (name: string, ip: string, more: string): void => {
     const words = `agent -node=${name} -bind=${ip} -client=${ip} -data-dir=${name} -hcl=disable_update_check=true ${more}`;
     lab.start("laptop", name, consul, words.split(" "));
@@ -55,13 +61,15 @@ export async function expectReadmeToRun(program: string): Promise<void> {
   for (const host of ["laptop", "rt"])
     await terminals.startCluster(host, "dc1=1+2,dc2=1+2 --name examples --range 127.10.0.0/16");
 
-  const lines = readFileSync("README.md", "utf8").match(/(?<=^(?:\$ )?)lanekeeper .*/gm) ?? [];
+  const lines = readFileSync("README.md", "utf8").match(COMMAND) ?? [];
   expect(lines).toHaveLength(COMMANDS.length);
   for (const [start, prints, goesOn] of COMMANDS) {
     const line = lines.find((each) => each.startsWith(`lanekeeper ${start}`)) ?? `echo no line for ${start}`;
     const onLoopback = line
       .replace(/\b10\.(\d)\.0\.4/g, "127.10.$1.1")
-      .replace("10.1.0.0/16", "127.10.0.0/16");
+      .replace("10.1.0.0/16", "127.10.0.0/16")
+      // The README's other test cluster still has the default name.
+      .replace("--real", "--real --name real");
     const variable = WITHOUT_ADDRESS.test(line) ? "env CONSUL_HTTP_ADDR=127.0.0.1:8500 " : "";
     expect(await terminals.type("laptop", variable + onLoopback, goesOn && prints), line).toContain(prints);
   }
