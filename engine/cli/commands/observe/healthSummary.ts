@@ -64,6 +64,6 @@ function coverage(view: PoolView, words: PoolWords | undefined): string {
   const alive = [...rttMs.subarray(0, view.count)].filter((_, id) => stateOf(state[id]) === "alive");
   const pinged = alive.filter((each) => !Number.isNaN(each)).length;
   if (pinged === alive.length) return "";
-  return t`Only ${pinged} of the ${alive.length} members that run answered a ping. To try them all, run
+  return t`Pings have confirmed ${pinged} of the ${alive.length} running members. Others may not have been tried. To try them all, run
     \`lanekeeper check-pool ${words.checking(view)}\`.`;
 }

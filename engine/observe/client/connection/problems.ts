@@ -12,10 +12,11 @@ import { CLI } from "../../../view/commandWords.ts";
 import { keyFingerprint } from "../../../base/secret.ts";
 import { checkGossipPort } from "./usualPorts.ts";
 
+const HTTP_SERVER = msg`an HTTP server`;
 const TLS_SERVER = msg`a TLS server`;
 /** First bytes that identify other services. */
 const BANNERS: readonly (readonly [RegExp, Message])[] = [
-  [/^HTTP\/|^<!doctype|^<html/i, msg`an HTTP server`],
+  [/^HTTP\/|^<!doctype|^<html/i, HTTP_SERVER],
   [/^SSH-/, msg`an SSH server`],
   [/^\x16\x03|^\x15\x03/, TLS_SERVER],
   [/^220[ -]/, msg`a mail or FTP server`],
@@ -85,8 +86,11 @@ export function wireProblem(
 ): PoolProblem {
   const banner = bannerOf(head);
   if (banner !== undefined) {
-    const advice =
-      banner === TLS_SERVER ? joinMessages([checkGossipPort(address), CHECK_TLS]) : checkGossipPort(address);
+    const advice = joinMessages([
+      banner === HTTP_SERVER ? msg`If it is an agent's API, give it as http://${address}.` : "",
+      checkGossipPort(address),
+      banner === TLS_SERVER ? CHECK_TLS : "",
+    ]);
     return problem("notGossip", msg`${address} is ${banner}, not a gossip port.`, advice);
   }
 

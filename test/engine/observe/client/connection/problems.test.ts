@@ -29,6 +29,7 @@ it.each([
     kind: "notGossip",
     message: `10.0.0.1:22 is ${what}, not a gossip port.`,
   });
+  expect(textOf(problem.advice).includes("http://10.0.0.1:22")).toBe(what === "an HTTP server");
 });
 
 it.each([
