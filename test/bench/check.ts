@@ -43,7 +43,7 @@ async function compareWith(dist: string): Promise<void> {
 
   const [now = NaN, before = NaN] = builds.map(({ times }) => median(times));
   report({
-    what: "the same, with the request that proves the leader",
+    what: "the same, in turns with an earlier build",
     measured: `${now.toFixed(0)} ms`,
     beside: `${(now / before).toFixed(2)} × the build before (${before.toFixed(0)} ms); at most ${RATIO_MAX}`,
   });
