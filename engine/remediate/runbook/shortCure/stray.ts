@@ -33,6 +33,9 @@ export function removableStray(journal: Journal): Result<Stray, Message> | undef
   const side = straySide(journal.case);
   if (side === undefined || unsavedServers(journal).some((server) => server.side !== side)) return undefined;
 
+  const loss = lostWritesText(journal, side);
+  if (loss !== undefined) return fail(loss);
+
   const reports = savedReports(journal);
   const stays = otherSide(side);
   const ofStaying = reportsOn(journal.case, reports, stays);
@@ -51,6 +54,16 @@ export function removableStray(journal: Journal): Result<Stray, Message> | undef
     .flatMap(({ files }) => files)
     .some(({ marks }) => marks.includes(stays));
   return ok({ side, hasRaftData: hasEntries || hasMark, replicas: replicasIn(ofStaying) });
+}
+
+/** Frozen servers that regain the lead overwrite the stray, which alone had applied the writes since the merge. */
+function lostWritesText(journal: Journal, side: SideKey): Message | undefined {
+  const data = judgeData(journal.case, savedReports(journal));
+  const stays = otherSide(side);
+  if (data[side].state !== "replaced" || !["frozen", "mixed"].includes(data[stays].state)) return undefined;
+
+  const name = strayName(journal.case, side);
+  return msg`${journal.case.names[stays]} may lack writes made since the merge, and the data of ${name} has been overwritten. Keep every copy of its data folder: those writes may be only in the Raft log there. This runbook can't restore them.`;
 }
 
 function dataObstacle(journal: Journal, stays: SideKey): Message | undefined {
@@ -78,7 +91,7 @@ function startAgainText(journal: Journal, side: SideKey): Message {
     state === "unknown"
       ? msg`Keep ${name} stopped, unless you have seen for yourself that ${staying} lacks its data. In that case:`
       : "",
-    msg`Copy the data folder of ${name}, start it, and run cure.sh on every server: this runbook then restores ${staying}.`,
+    msg`Copy the data folder of ${name} first, because the leader may overwrite it. Then start it, and run cure.sh on every server. If its data survives, this runbook restores ${staying}.`,
     file === undefined
       ? msg`No snapshot has the mark of ${staying}, so look for a backup.`
       : msg`If it is gone for good, restore ${staying} yourself. Its newest snapshot is \`${quoteIfNeeded(file.path)}\` on ${memberNames(holderOf(journal, file))}, whose data ends at ${dataTime(file)} or earlier.`,

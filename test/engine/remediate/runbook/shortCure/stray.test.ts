@@ -134,6 +134,16 @@ it("has a stopped stray started again if it took over, and believes its new repo
   expect(driver.journal.decision?.stays).toBe("b");
 });
 
+it("says where the writes are if the frozen side has overwritten the stray", () => {
+  const raft = { peers, leader: "a1" };
+  const driver = reported({ at: "2-5000", logEnd: "3-900", raft });
+  const text = saveOutput(runbookCase, "b1", { holds: "a", raft, wan: peers });
+  driver.paste({ text, name: "b1", agent: "", atMs: NOW + 2 });
+
+  expect(stepText(driver, driver.state().status)).toMatch(/may lack writes.*Keep every copy/);
+  expect(driver.answer("survivor", "unwanted")).toBe(false);
+});
+
 it.skipIf(process.platform !== "linux")("comes with a script that resets no server, on any host", () => {
   const driver = reported({});
   driver.answer("survivor", "unwanted");
