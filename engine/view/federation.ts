@@ -1,17 +1,17 @@
 /** Which observed pools belong together: a WAN pool, and the LAN pools whose servers are in it. */
 import type { Address } from "../base/address.ts";
-import { groupBy } from "../base/collections.ts";
+import { groupBy, memoize } from "../base/collections.ts";
 import { hasWanPool, productOfRole } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
 import { isInPool } from "./memberStates.ts";
 import { roleOf } from "./role.ts";
 import { memberRow, type MemberId, type MemberRow, type PoolView } from "./view.ts";
 
-export function serversOf(view: PoolView): MemberRow[] {
+export const serversOf = memoize((view: PoolView): readonly MemberRow[] => {
   const ids: MemberId[] = [];
   for (let id = 0; id < view.count; id += 1) if (roleOf(view, id) === "server") ids.push(id);
   return ids.map((id) => memberRow(view, id));
-}
+});
 
 /**
  * A key that identifies a server in both its LAN pool and the WAN pool, where its name ends with its datacenter.

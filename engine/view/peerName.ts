@@ -11,7 +11,7 @@ interface Peer {
 
 /** Whether it is a ULID, as Alertmanager's default names are. */
 export function isRandomName(name: string): boolean {
-  return /^0[0-9A-HJKMNP-TV-Z]{25}$/.test(name);
+  return name.length === 26 && /^0[0-9A-HJKMNP-TV-Z]+$/.test(name);
 }
 
 /** An address has its port only if that isn't the usual one. */

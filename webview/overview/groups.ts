@@ -1,4 +1,5 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
+import { memoize } from "../../engine/base/collections.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { shareOf, type Problem, type Report } from "../../engine/view/report/report.ts";
@@ -65,7 +66,7 @@ export function splitsIn(report: Report, view: PoolView): Problem[] {
   );
 }
 
-function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; observers: MemberId[] } {
+const datacentersOf = memoize((view: PoolView) => {
   const observers: MemberId[] = [];
   const byName = new Map<string, MemberId[]>();
   for (let id = 0; id < view.count; id += 1) {
@@ -86,7 +87,7 @@ function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; o
     ([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b),
   );
   return { datacenters, observers };
-}
+});
 
 /** Restricts the sides to `ids` and adds a group for the rest. Undefined if fewer than two sides have members. */
 function withUnplaced(ids: readonly MemberId[], sides: readonly Side[]): Side[] | undefined {
