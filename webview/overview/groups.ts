@@ -1,5 +1,4 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
-import { memoize } from "../../engine/base/collections.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { shareOf, type Problem, type Report } from "../../engine/view/report/report.ts";
@@ -66,7 +65,7 @@ export function splitsIn(report: Report, view: PoolView): Problem[] {
   );
 }
 
-const datacentersOf = memoize((view: PoolView) => {
+function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; observers: MemberId[] } {
   const observers: MemberId[] = [];
   const byName = new Map<string, MemberId[]>();
   for (let id = 0; id < view.count; id += 1) {
@@ -87,7 +86,7 @@ const datacentersOf = memoize((view: PoolView) => {
     ([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b),
   );
   return { datacenters, observers };
-});
+}
 
 /** Restricts the sides to `ids` and adds a group for the rest. Undefined if fewer than two sides have members. */
 function withUnplaced(ids: readonly MemberId[], sides: readonly Side[]): Side[] | undefined {

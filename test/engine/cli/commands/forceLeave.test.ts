@@ -50,7 +50,10 @@ it.each([
 it("warns in the terminal that the sides may share Raft", async () => {
   const output = mkdtempSync(path.join(tmpdir(), "lk-force-leave-"));
   const list = path.join(output, "members.json");
-  const servers = MEMBERS.map((member) => ({ ...member, Tags: { role: "consul", dc: "dc1" } }));
+  const servers = MEMBERS.map((member) => ({
+    ...member,
+    Tags: { role: "consul", dc: "dc1", port: "8300", vsn: "2", build: "1.21.4" },
+  }));
   writeFileSync(list, JSON.stringify(servers));
 
   const code = await forceLeave({ ...SIDES, from: [list], output });

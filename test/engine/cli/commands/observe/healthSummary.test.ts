@@ -26,7 +26,9 @@ it("names the check only if some members that run were never pinged", () => {
   const summary = (last: PoolView): string =>
     toTerminal(new HealthSummary(start).document(last, reportOn(last), "", words));
   expect(summary(healthy)).toBe("No unhealthy member found in 20 s.\n");
-  expect(summary(start)).toMatch(/confirmed \d of the 5 running members.*check-pool 10.1.0.1:7946 --cidr 10.1.0.0\/24/);
+  expect(summary(start)).toMatch(
+    /confirmed \d of the 5 running members.*check-pool 10.1.0.1:7946 --cidr 10.1.0.0\/24/,
+  );
   expect(summary({ ...start, info: { ...start.info, attach: "api" } })).not.toMatch(/ping/);
 });
 
