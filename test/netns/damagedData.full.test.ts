@@ -119,26 +119,16 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
     it("was frozen by a stray server, which was then stopped", async () => {
       const clusters = await startMerged("lkds", { ...FROZEN, servers: { a: 3, b: 1 }, isStray: true });
       await untilVoters(clusters, 4);
-      const writtenUnderStray = clusters.writes("a").acknowledged;
       await clusters.systemctl("b1", "stop");
       await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual(["a1", "a2", "a3", "a9"]);
 
       const operator = new PatientOperator(clusters);
       await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(/b1 has taken over.*start it/);
-      const copy = readFileSync(path.join(clusters.lab.folder, "b1/data/raft/raft.db"));
       await clusters.systemctl("b1", "start");
       await eventually("a write", () => clusters.put("b", "b1", "restarted"));
-      const stop = await operator.saveEverywhere().then(() => undefined, String);
+      await operator.saveEverywhere();
+
       const lost = await lostWrites(clusters, "a");
-
-      // It is up to Raft's elections whether the frozen side overwrites the stray.
-      if (stop !== undefined) {
-        expect(stop).toMatch(/a\* may lack writes.*Keep every copy/);
-        expect(lost.filter((key) => key.includes("/old/"))).toEqual([]);
-        expect(lost.filter((key) => writtenUnderStray.includes(key) && !copy.includes(key))).toEqual([]);
-        return;
-      }
-
       expect(lost.filter((key) => key.includes("/old/") || !operator.lastOutput.includes(key))).toEqual([]);
       await expectApart(clusters, []);
     });
