@@ -8,7 +8,7 @@ import { keysInSnapshot, SITES, type MergedClusters, type Site } from "./mergedC
 import { COMMANDS_MAX, PatientOperator, startMerged } from "./patientOperator.ts";
 import { AGED, expectApart, PATIENCE, untilAllVote, YOUNG } from "./shortCure.ts";
 
-const obstacle = labObstacle(["consul"], ["curl", "nft", "iptables"]);
+const obstacle = labObstacle(["consul", "nomad"], ["curl", "nft", "iptables"]);
 
 /** Side B leads with the shorter log. */
 const FROZEN = { ...YOUNG, tls: "oneCa", keys: { a: 3_000, b: 30 }, wins: "b" } as const;
@@ -60,7 +60,7 @@ async function lostWrites(clusters: MergedClusters, site: Site): Promise<string[
 }
 
 describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
-  "secured Consul",
+  "a secured cluster",
   { timeout: 1_800_000 },
   () => {
     it.each([false, true])("has a frozen side, and is cut in panic (ACLs: %s)", async (hasAcls) => {
@@ -116,22 +116,49 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
       await expectApart(clusters, ["b9"]);
     });
 
-    it("was frozen by a stray server, which was then stopped", async () => {
-      const clusters = await startMerged("lkds", { ...FROZEN, servers: { a: 3, b: 1 }, isStray: true });
-      await untilVoters(clusters, 4);
-      await clusters.systemctl("b1", "stop");
-      await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual(["a1", "a2", "a3", "a9"]);
+    it.each([
+      { product: "consul", hasAcls: false, isMarkMistyped: false },
+      { product: "consul", hasAcls: false, isMarkMistyped: true },
+      { product: "consul", hasAcls: true, isMarkMistyped: false },
+      { product: "nomad", hasAcls: false, isMarkMistyped: false },
+    ] as const)(
+      "was frozen by a stray server, which was then stopped (%j)",
+      async ({ isMarkMistyped, ...scene }) => {
+        const clusters = await startMerged("lkds", {
+          ...FROZEN,
+          ...scene,
+          servers: { a: 3, b: 1 },
+          isStray: true,
+        });
+        await untilVoters(clusters, 4);
+        await eventually("a write", () => clusters.put("b", "b1", "last-write"));
+        await clusters.systemctl("b1", "stop");
+        await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).not.toContain("b1");
 
-      const operator = new PatientOperator(clusters);
-      await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(/b1 has taken over.*start it/);
-      await clusters.systemctl("b1", "start");
-      await eventually("a write", () => clusters.put("b", "b1", "restarted"));
-      await operator.saveEverywhere();
+        const operator = new PatientOperator(clusters);
+        if (isMarkMistyped) {
+          // The first snapshots end the freeze, so the second reports alone would look healthy.
+          operator.user.marks.a = "a/odl/1";
+          await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(
+            /Check the marks.*Keep b1 stopped/,
+          );
+          await eventually("a write", () => clusters.put("a", "a1", "thawed"));
+          operator.user.marks.a = "a/old/1";
+          await operator.user.read(operator.typed.at(-1)?.stdout ?? "");
+          await operator.saveEverywhere(["a"]);
+        } else {
+          operator.user.marks.b = "";
+          await operator.follow(PLAN, COMMANDS_MAX);
+        }
 
-      const lost = await lostWrites(clusters, "a");
-      expect(lost.filter((key) => key.includes("/old/") || !operator.lastOutput.includes(key))).toEqual([]);
-      await expectApart(clusters, []);
-    });
+        expect(operator.user.text).toMatch(/has taken over.*Keep it stopped.*Copy them back/);
+        expect(await clusters.keys("b", "b1")).toContain("last-write");
+        const lost = await lostWrites(clusters, "a");
+        const listed = operator.lastOutput.replaceAll("~", ".");
+        expect(lost.filter((key) => key.includes("/old/") || !listed.includes(key))).toEqual([]);
+        await expectApart(clusters, []);
+      },
+    );
 
     it("had one Raft, until each side was recovered by hand", async () => {
       const clusters = await startMerged("lkdo", { ...AGED, tls: "oneCa", aged: ["b"] });

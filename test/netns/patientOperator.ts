@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
 import { eventually } from "../support/agents/agents.ts";
 import type { Outcome } from "./lab.ts";
-import { MergedClusters, siteOf, SITES, type Scene } from "./mergedClusters.ts";
+import { MergedClusters, siteOf, SITES, type Scene, type Site } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
 import { CureUser } from "./shortCure.ts";
 
@@ -31,13 +31,13 @@ export class PatientOperator extends Operator {
   }
 
   /** Runs step 2 on every server, also on those that the runbook takes for stopped, and goes on from there. */
-  async saveEverywhere(): Promise<void> {
+  async saveEverywhere(sites: readonly Site[] = SITES): Promise<void> {
     const { lab, env } = this.clusters.driven;
     const save = `sh ${lab.folder}/rt/unmix/cure.sh save "$MARK_A" "$MARK_B"`;
-    const servers = SITES.flatMap((site) => this.clusters.servers(site));
+    const servers = sites.flatMap((site) => this.clusters.servers(site));
     const saveOn = async (host: string): Promise<Outcome> => {
       const first = await lab.exec(host, "sh", ["-c", save], env(host));
-      if (!first.stderr.includes("Restart this agent only")) return first;
+      if (!first.stderr.includes("restart this agent only")) return first;
 
       console.log(first.stderr);
       for (const action of ["stop", "start"] as const) await this.clusters.systemctl(host, action);

@@ -144,6 +144,7 @@ const runbookCase = v.object({
   coversWan: v.exactOptional(v.literal(true)),
   edition: v.exactOptional(v.picklist([2, 3])),
   stray: v.exactOptional(v.object({ side, hasRaftData: v.boolean(), replicas: v.array(whole) })),
+  strayToRecover: v.exactOptional(side),
   firewallReason: v.exactOptional(v.string()),
   kind: v.picklist(Object.values(KIND_LETTERS)),
   certainty: v.picklist(["certain", "likely", "possible"]),

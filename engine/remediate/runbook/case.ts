@@ -65,6 +65,8 @@ export interface RunbookCase {
   readonly firewallReason?: string;
   /** The short cure only removes this server. */
   readonly stray?: Stray;
+  /** The side that stays is one stopped server, which the short cure starts alone. */
+  readonly strayToRecover?: SideKey;
   /** Two readings have shown a Raft on each side, although it lists the other side's servers. */
   readonly hasForeignPeers?: boolean;
   /** The runbook for LAN pools separates the servers' WAN pool too. A stored one without this keeps its steps and rules. */

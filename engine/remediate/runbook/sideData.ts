@@ -9,7 +9,7 @@ import { otherSide, SIDES, type RunbookCase } from "./case.ts";
 import type { DataState, Journal, SideData } from "./journal.ts";
 import { placedReading } from "./raftChecks.ts";
 import { savedReports, unsavedServers } from "./shortCure/members.ts";
-import { currentFile, leaderIn, reportsOn, type LogPosition, type ServerReport } from "./shortCure/report.ts";
+import { currentFile, isPastLog, leaderIn, reportsOn, type ServerReport } from "./shortCure/report.ts";
 import { newestClean, ownSnapshots } from "./shortCure/snapshots.ts";
 
 export function judgeData(
@@ -70,26 +70,30 @@ export function dataOn(
   return hasMark(report, other) || (foreignLeader && hasMark(foreignLeader, other)) ? "mixed" : "own";
 }
 
-/**
- * A server never applies an index twice. Under a leader with a shorter log, it votes and acknowledges writes, but
- * applies none. In one log, a later term always has a higher index, so these two prove it:
- *
- *     its data    term 3, index 19105
- *     the log     term 8, index 17212
- */
+/** Whether a server of that side has skipped writes, now or earlier. */
+export function hasFrozen(
+  runbookCase: RunbookCase,
+  reports: readonly ServerReport[],
+  side: SideKey,
+): boolean {
+  return reportsOn(runbookCase, reports, side).some((report) => {
+    const state = dataOn(runbookCase, reports, report);
+    return state === "frozen" || (state === "mixed" && report.wasFrozen === true);
+  });
+}
+
 function isFrozen(runbookCase: RunbookCase, reports: readonly ServerReport[], report: ServerReport): boolean {
-  const { term, index = 0 } = currentFile(report) ?? {};
+  const data = currentFile(report) ?? { index: 0 };
   const leader = leaderIn(report);
 
   const isInSharedRaft = isShared(placedReading(runbookCase, { server: report.agent, peers: report.peers }));
   const inSameRaft = reports.filter((each) => isInSharedRaft && leaderIn(each)?.id === leader?.id);
-  const isLaterTerm = (other: LogPosition | undefined): boolean =>
-    term !== undefined && other?.term !== undefined && other.term > term && other.index <= index;
-  if (isLaterTerm(report.logEnd) || inSameRaft.map(currentFile).some(isLaterTerm)) return true;
+  const logs = [report.logEnd, ...inSameRaft.map(currentFile)];
+  if (logs.some((log) => log !== undefined && isPastLog(data, log))) return true;
 
   // In the same term, it takes the leader's entries for its own, and so keeps a list in which the leader has no vote.
   const ofLeader = inSameRaft.filter(({ agent }) => agent === leader?.id).map(currentFile);
-  return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= index);
+  return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= data.index);
 }
 
 /**
@@ -124,7 +128,9 @@ function isForeign(marks: readonly SideKey[], side: SideKey): boolean {
 }
 
 /** Whether a new snapshot of that side could have writes that the first one lacks. */
-export function mayGainFromSaving({ data }: Journal, side: SideKey): boolean {
+export function mayGainFromSaving({ case: { strayToRecover }, data }: Journal, side: SideKey): boolean {
+  // Under a leader of their own, frozen servers apply writes again.
+  if (strayToRecover !== undefined) return true;
   return data?.[side].state !== "frozen" && data?.[side].state !== "replaced";
 }
 

@@ -12,6 +12,7 @@ export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verif
 /** What the short cure has the user run, in this order. */
 export type CureTask =
   | "copy"
+  | "copyStray"
   | "save"
   /** Also on a stray server, which `save` leaves to the user. */
   | "saveAll"

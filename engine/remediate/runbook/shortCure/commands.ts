@@ -8,8 +8,9 @@ import { otherSide, straySide, type CaseMember } from "../case.ts";
 import type { Decision, Journal, Snapshot } from "../journal.ts";
 import type { ActionCommands, CureTask } from "../step.ts";
 import {
+  cureMembers,
   holderOf,
-  isLoneLeaver,
+  skipsLeave,
   runningMembers,
   runningServers,
   serversToCheck,
@@ -25,10 +26,13 @@ type Block = readonly [hosts: readonly CaseMember[], when: string, ...lines: str
 /** What the lines that take servers out of Raft depend on. */
 export type Leaving = Pick<Decision, "stays" | "alsoClients">;
 
-export const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
+const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
 
-/** A Consul agent keeps the empty cluster's CA in memory. `check` passes once the server follows a leader again. */
-export const RESTART_LINE = "systemctl restart consul && until sh cure.sh check >/dev/null; do sleep 2; done";
+/** `check` passes once the server has a leader. */
+const UNTIL_LEADER = "until sh cure.sh check >/dev/null; do sleep 2; done";
+
+/** A Consul agent keeps the empty cluster's CA in memory. */
+export const RESTART_LINE = `systemctl restart consul && ${UNTIL_LEADER}`;
 
 /** For the other tasks, the hosts have the script already. In step 3, a new one would let a server leave too early. */
 const WITH_SCRIPT: readonly CureTask[] = [
@@ -50,6 +54,7 @@ export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
     notes: [],
   };
 
+  if (task === "copyStray") return { ...frame, lines: linesOf([copyStrayBlock(journal)]) };
   if (task === "removeStray") return { ...frame, lines: linesOf(strayBlocks(journal)) };
   if (task === "copy" || task === "save" || task === "saveAll" || decision === undefined)
     return { ...frame, lines: linesOf(savingBlocks(journal, task)) };
@@ -63,8 +68,16 @@ function linesOf(blocks: readonly Block[]): string[] {
   );
 }
 
+/** The user may know nothing about a stray server, so its mark defaults to a word that no data has. */
+export function saveLine(journal: Journal, stray = journal.case.strayToRecover): string {
+  if (stray === undefined) return SAVE_LINE;
+
+  const mark = `MARK_${stray.toUpperCase()}`;
+  return SAVE_LINE.replace(`$${mark}`, `\${${mark}:-no-mark-${journal.case.id}}`);
+}
+
 function savingBlocks(journal: Journal, task: CureTask): Block[] {
-  const { id, names, poolKind } = journal.case;
+  const { names, poolKind } = journal.case;
   const lines = task === "copy" ? [copyRaft(poolKind), ...copyKeystore(poolKind)] : [SAVE_LINE];
   const stray = straySide(journal.case);
   if (stray === undefined || task === "saveAll") {
@@ -79,13 +92,21 @@ function savingBlocks(journal: Journal, task: CureTask): Block[] {
   if (task === "save" && unsavedServers(journal).every(({ side }) => side === stray))
     return [[runningServers(journal), ifWanted, ...lines]];
 
-  // The user may know nothing about a stray server, so its mark defaults to a word that no data has.
-  const mark = `MARK_${stray.toUpperCase()}`;
-  const withDefault = lines.map((line) => line.replace(`$${mark}`, `\${${mark}:-no-mark-${id}}`));
   return [
-    [runningServers(journal, otherSide(stray)), "", ...withDefault],
+    [
+      runningServers(journal, otherSide(stray)),
+      "",
+      ...(task === "copy" ? lines : [saveLine(journal, stray)]),
+    ],
     [runningServers(journal, stray), ifWanted, ...lines],
   ];
+}
+
+/** It may only have been out of reach, so it is stopped first. */
+function copyStrayBlock({ case: runbookCase }: Journal): Block {
+  const { poolKind } = runbookCase;
+  const stray = cureMembers(runbookCase, straySide(runbookCase));
+  return [stray, "", stopLine(poolKind), copyRaft(poolKind), ...copyKeystore(poolKind)];
 }
 
 function strayBlocks(journal: Journal): Block[] {
@@ -99,7 +120,7 @@ function strayBlocks(journal: Journal): Block[] {
 
 export function leaveLine(journal: Journal, decision: Leaving): string {
   const stop = stopLine(journal.case.poolKind);
-  return isLoneLeaver(journal, decision) ? stop : `sh cure.sh leave ${otherSide(decision.stays)} && ${stop}`;
+  return skipsLeave(journal, decision) ? stop : `sh cure.sh leave ${otherSide(decision.stays)} && ${stop}`;
 }
 
 /** Starts a server that was stopped before it had left Raft. */
@@ -173,17 +194,17 @@ function restoreCommands(journal: Journal, decision: Decision): Pick<ActionComma
 function curingBlocks(
   journal: Journal,
   decision: Decision,
-  task: Exclude<CureTask, "copy" | "save" | "saveAll" | "removeStray" | "restore">,
+  task: Exclude<CureTask, "copy" | "copyStray" | "save" | "saveAll" | "removeStray" | "restore">,
 ): Block[] {
   const { stays, cleanIndex } = decision;
-  const { poolKind } = journal.case;
+  const { poolKind, strayToRecover } = journal.case;
   const leaves = otherSide(stays);
   const oneStaying = runningServers(journal, stays).slice(0, 1);
   const { servers, clients } = leavingHosts(journal, decision);
 
   switch (task) {
     case "saveAgain":
-      return [[servers, "", SAVE_LINE]];
+      return [[servers, "", saveLine(journal)]];
     case "stop": {
       // A server that is down still counts for the quorum, until it is forced out.
       const isAnyDown = stoppedMembers(journal, leaves).some(isServer);
@@ -191,14 +212,19 @@ function curingBlocks(
         (each) => !isServer(each) && each.state === "failed",
       );
       return [
-        [isAnyDown ? oneStaying : [], "", `sh cure.sh drop ${leaves}`],
+        [isAnyDown && strayToRecover === undefined ? oneStaying : [], "", `sh cure.sh drop ${leaves}`],
         [clients, "", stopLine(poolKind)],
         [failedClients, t`if you can reach the host`, stopLine(poolKind)],
         [servers, t`one at a time, in this order`, leaveLine(journal, decision)],
       ];
     }
-    case "remove":
-      return [[oneStaying, "", `sh cure.sh remove ${leaves}`]];
+    case "remove": {
+      const recover =
+        strayToRecover === undefined
+          ? []
+          : [`sh cure.sh recover && ${startLine(poolKind)} && ${UNTIL_LEADER}`];
+      return [[oneStaying, "", ...recover, `sh cure.sh remove ${leaves}`]];
+    }
     case "reset":
       return [[[...servers, ...clients], "", `sh cure.sh reset ${leaves}`]];
     case "check":

@@ -24,8 +24,20 @@ export function decide(journal: Journal, reports: readonly ServerReport[]): Resu
   const stays = able.find((side) => side === sides.leader?.side) ?? able[0];
   if (stays === undefined)
     return fail(msg`Neither side can stay. ${sides.whyNotStay("a") ?? ""} ${sides.whyNotStay("b") ?? ""}`);
+
+  const obstacle = sides.whyNotLeave(otherSide(stays));
+  return obstacle === undefined ? decideFor(journal, reports, stays) : fail(obstacle);
+}
+
+/** The rest of the decision, once it is known which side stays. */
+export function decideFor(
+  journal: Journal,
+  reports: readonly ServerReport[],
+  stays: SideKey,
+): Result<Decision, Message> {
+  const sides = new Sides(journal, reports);
   const leaves = otherSide(stays);
-  const obstacle = sides.whyNotLeave(leaves);
+  const obstacle = sides.unknownServer() ?? sides.whyNoNewKey(leaves);
   if (obstacle !== undefined) return fail(obstacle);
 
   const choice = choiceAmong(ownSnapshots(journal.case, reports, leaves));
@@ -76,13 +88,17 @@ class Sides {
     const refused = this.holding(this.reports, "unknown").filter(({ isRefused }) => isRefused);
     if (refused.length > 0)
       return msg`The token was refused on ${this.namesOf(refused)}, but nothing there shows the other side's data. Check the token and the marks. If they are right, give cure.sh the other side's token there.`;
-    const ofMarks = marksDoubt(this.journal.case, this.reports);
-    if (ofMarks !== undefined) return ofMarks;
+    const doubt = marksDoubt(this.journal.case, this.reports) ?? this.unknownServer();
+    if (doubt !== undefined) return doubt;
 
-    if (this.reports.some(({ peers }) => peers.some(({ id }) => id === undefined)))
-      return msg`Raft has a server that isn't in this runbook. If it runs, start a new runbook that gives it a side. If it is gone, remove it from Raft.`;
     return this.leader === undefined
       ? msg`The servers don't agree on one leader. Run cure.sh again in a minute.`
+      : undefined;
+  }
+
+  unknownServer(): Message | undefined {
+    return this.reports.some(({ peers }) => peers.some(({ id }) => id === undefined))
+      ? msg`Raft has a server that isn't in this runbook. If it runs, start a new runbook that gives it a side. If it is gone, remove it from Raft.`
       : undefined;
   }
 
@@ -112,14 +128,17 @@ class Sides {
       : msg`The quorum of ${this.names[side]} may need ${memberNames(silent)}: start it, or remove it from Raft.`;
   }
 
-  whyNotLeave(side: SideKey): Message | undefined {
+  whyNoNewKey(side: SideKey): Message | undefined {
     const shared = sharedCluster(caseSplit(this.journal.case));
     const regions = this.members.filter(
       (member) => member.side === side && isServer(member) && clusterName(member) !== shared,
     );
-    if (regions.length > 0)
-      return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(clusterName))])}.`;
+    return regions.length === 0
+      ? undefined
+      : msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(clusterName))])}.`;
+  }
 
+  whyNotLeave(side: SideKey): Message | undefined {
     const frozenLeader = this.holding(this.of(side), "frozen").filter(
       ({ agent }) => agent === this.leader?.id,
     );

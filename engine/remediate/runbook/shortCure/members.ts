@@ -42,9 +42,12 @@ export function stayingSide({ decision, case: { stray } }: Journal): SideKey | u
   return stray === undefined ? decision?.stays : otherSide(stray.side);
 }
 
-/** Whether a lone leaving voter can just be stopped without losing quorum. Removed from Raft, it would elect itself. */
-export function isLoneLeaver(journal: Journal, { stays }: Pick<Decision, "stays">): boolean {
-  if (journal.case.stray !== undefined) return true;
+/**
+ * Whether the leaving servers just stop. A lone one costs no quorum, and would elect itself once it is out of Raft. A
+ * stray that is recovered needs no quorum.
+ */
+export function skipsLeave(journal: Journal, { stays }: Pick<Decision, "stays">): boolean {
+  if (journal.case.stray !== undefined || journal.case.strayToRecover !== undefined) return true;
   return runningVoters(journal, otherSide(stays)).length === 1 && runningVoters(journal, stays).length > 1;
 }
 
@@ -72,12 +75,14 @@ export function withReturnedServers(
     .filter((report) => !known.has(filesOf(report)))
     .map(({ agent }) => agent)
     .filter((id) => !running.includes(id) && !stoppedSince.includes(id));
-  if (returned.length === 0) return journal;
+  return returned.length === 0 ? journal : withRunning(journal, returned);
+}
 
+export function withRunning(journal: Journal, ids: readonly number[]): Journal {
   const members = journal.case.members.map((member) =>
-    returned.includes(member.id) ? { ...member, state: "alive" as const } : member,
+    ids.includes(member.id) ? { ...member, state: "alive" as const } : member,
   );
-  const said = journal.said.filter(({ member = -1 }) => !returned.includes(member));
+  const said = journal.said.filter(({ member = -1 }) => !ids.includes(member));
   return { ...journal, case: { ...journal.case, members }, said };
 }
 

@@ -40,7 +40,7 @@ export function serverProblems(journal: Journal, decision: Leaving, report: Serv
   const inGossip = foreign.filter(({ id }) => listed.includes(id));
 
   if (leaderIn(report) === undefined) {
-    if (inRaft.length === 0)
+    if (inRaft.length === 0 || side === journal.case.strayToRecover)
       return [msg`${name} has no leader. Reset no server, and do what cure.sh said there.`];
     return [
       msg`${name} has no leader, and its Raft still counts ${memberNames(inRaft)}. Start them again: \`${startAgainLine(journal, decision)}\`. Then run on each in turn: \`${leaveLine(journal, decision)}\``,

@@ -44,9 +44,9 @@ export interface ServerReport {
   /** Whether the server refused its own side's token. It then shows its files, and nothing else. */
   readonly isRefused: boolean;
   readonly files: readonly SavedFile[];
-  /** The last entry of the server's log, just after its new snapshot. */
+  /** The last entry of the server's log, just before its new snapshot. */
   readonly logEnd?: LogPosition;
-  /** Set if an earlier report of this server showed that it applied no writes. */
+  /** Set if an earlier `save` on this server showed that it applied no writes. */
   readonly wasFrozen?: true;
   readonly peers: readonly RaftMember[];
   /** Members that the server lists as running in its own pool. */
@@ -85,6 +85,17 @@ export function leaderIn({ peers }: ServerReport): RaftMember | undefined {
   return peers.find(({ leader }) => leader);
 }
 
+/**
+ * Whether a server is frozen. It never applies an index twice. Under a leader with a shorter log, it votes and
+ * acknowledges writes, but applies none. In one log, a later term always has a higher index, so these two prove it:
+ *
+ *     its data    term 3, index 19105
+ *     the log     term 8, index 17212
+ */
+export function isPastLog(data: LogPosition, log: LogPosition): boolean {
+  return data.term !== undefined && log.term !== undefined && log.term > data.term && log.index <= data.index;
+}
+
 export function replicasIn(reports: readonly ServerReport[]): number[] {
   return [...new Set(reports.flatMap(({ replicas = [] }) => replicas))];
 }
@@ -93,6 +104,7 @@ const BEGIN = /^== (save|check) report (\w+)\/(\d+) .*$/gm;
 const END = /^== end$/m;
 const FILE = /^(now|file) (\d{1,15})-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
 const LOG_END = /^log (\d{1,15})-(\d{1,15})$/m;
+const EARLIER = /^earlier data (\d{1,15})-(\d{1,15}) log (\d{1,15})-(\d{1,15})$/gm;
 const NAMES_MAX = 20;
 
 /** Parses all reports in the text, if any. A truncated or damaged report is an error. */
@@ -148,13 +160,17 @@ function readBody(
   if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
 
   const logEnd = LOG_END.exec(facts);
+  const wasFrozen = [...facts.matchAll(EARLIER)].some((match) =>
+    isPastLog(positionOf(match.slice(1)), positionOf(match.slice(3))),
+  );
   const restoredFrom = RESTORE_SOURCES.find((source) => lines.includes(`from ${source}`));
   return {
     agent,
     task,
     isRefused,
     files: readFiles(facts),
-    ...(logEnd && { logEnd: { term: Number(logEnd[1]), index: Number(logEnd[2]) } }),
+    ...(logEnd && { logEnd: positionOf(logEnd.slice(1)) }),
+    ...(wasFrozen && { wasFrozen }),
     peers: raftMembers(runbookCase, raft[0]?.peers ?? []).map((peer) => ({
       ...peer,
       leader: peer.leader && !isLeaderless,
@@ -168,6 +184,10 @@ function readBody(
     isAlsoClient: lines.includes("also a client"),
     isClientPaused: lines.includes("client paused"),
   };
+}
+
+function positionOf([term, index]: readonly string[]): LogPosition {
+  return { term: Number(term), index: Number(index) };
 }
 
 function readFiles(facts: string): SavedFile[] {

@@ -10,6 +10,7 @@ import { decide } from "./decision.ts";
 import { cutOffText, lostLeaderText } from "./lostLeader.ts";
 import { runningServers, savedReports, unsavedServers } from "./members.ts";
 import { awaiting, failing } from "./problems.ts";
+import { checkRecovery, recoveryInstruction, strayRecovery, withRecovery } from "./stoppedStray.ts";
 import { removableStray, strayQuestion } from "./stray.ts";
 
 export const save = (runbookCase: RunbookCase): Step => ({
@@ -23,12 +24,18 @@ export const save = (runbookCase: RunbookCase): Step => ({
   otherwise: msg`Any name in the data will do as a mark, such as that of a policy. A side whose token is refused is already down. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(runbookCase.poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
   goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
   actions: ({ journal }) => {
+    if (strayRecovery(journal)?.ok) return [{ kind: "cure", task: "copyStray" }];
+
     const isRemovable = removableStray(journal)?.ok;
     if (isRemovable === true && isStrayStopped(journal)) return [];
     return [{ kind: "cure", task: isRemovable === false ? "saveAll" : "save" }];
   },
   check: (context) => {
     const { journal } = context;
+    const recovery = strayRecovery(journal);
+    if (recovery !== undefined)
+      return recovery.ok ? checkRecovery(journal, recovery.value) : failing([recovery.error]);
+
     const check = checkReports(context);
     const stray = removableStray(journal);
     if (stray === undefined || check.isDone) return check;
@@ -42,11 +49,19 @@ export const save = (runbookCase: RunbookCase): Step => ({
   },
   record: ({ journal }) => {
     const reports = savedReports(journal);
-    const decision = decide(journal, reports);
+    const recovery = strayRecovery(journal);
+    const decision = recovery ?? decide(journal, reports);
     if (!decision.ok) return {};
 
     const data = judgeData(journal.case, reports);
-    return { data, decision: decision.value, reports: [], case: { ...journal.case, certainty: "certain" } };
+    const next = recovery === undefined ? journal : withRecovery(journal, decision.value.stays);
+    return {
+      data,
+      decision: decision.value,
+      reports: [],
+      said: next.said,
+      case: { ...next.case, certainty: "certain" },
+    };
   },
 });
 
@@ -62,6 +77,9 @@ function isStrayStopped(journal: Journal): boolean {
 }
 
 function marksInstruction(journal: Journal): Message {
+  const recovery = strayRecovery(journal);
+  if (recovery?.ok) return recoveryInstruction(journal, recovery.value.stays);
+
   const { names, poolKind } = journal.case;
   const stray = straySide(journal.case);
   const removal = removableStray(journal);

@@ -15,7 +15,7 @@ import type { RuleFile } from "../../firewall/format.ts";
 import { serverFolder } from "../agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import type { Journal, Snapshot } from "../journal.ts";
-import { cureMembers, holderOf, isLoneLeaver, stayingSide } from "./members.ts";
+import { cureMembers, holderOf, skipsLeave, stayingSide } from "./members.ts";
 import check from "./tasks/check.sh?raw" with { type: "text" };
 import consul from "./tasks/consul.sh?raw" with { type: "text" };
 import guards from "./tasks/guards.sh?raw" with { type: "text" };
@@ -63,7 +63,7 @@ ${decisionLines(journal)}
 }
 
 function decisionLines(journal: Journal): string {
-  const { decision, verified } = journal;
+  const { decision } = journal;
   const holder = (file?: Snapshot): string =>
     shellWord(file ? holderOf(journal, file).map(safeName).join("") : "");
   const files = `# The newest snapshot of the side that leaves, and an older one if only that is from before the merge.
@@ -73,27 +73,35 @@ clean_holder=${holder(decision?.cleanFile)} clean_snapshot=${shellWord(decision?
   const stays = stayingSide(journal);
   if (stays === undefined)
     return `# Nothing is decided yet.
-step=2 stays='?' leaves='?' is_lone=false
+step=2 stays='?' leaves='?' skips_leave=false recovers_stray=false
 ${files}`;
 
-  const step = verified.forceLeave === undefined || decision === undefined ? 4 : 6;
   return `# The decision, and the step that the runbook had reached.
-step=${step} stays=${stays} leaves=${otherSide(stays)} is_lone=${isLoneLeaver(journal, { stays })}
+step=${reachedStep(journal)} stays=${stays} leaves=${otherSide(stays)} skips_leave=${skipsLeave(journal, { stays })} recovers_stray=${journal.case.strayToRecover !== undefined}
 ${files}`;
 }
 
-function bareCommands({ id }: RunbookCase, product: RaftProduct): string {
+function reachedStep({ decision, verified }: Journal): number {
+  if (decision !== undefined && verified.forceLeave !== undefined) return 6;
+  return verified.stopAll === undefined ? 4 : 5;
+}
+
+function bareCommands({ id, strayToRecover }: RunbookCase, product: RaftProduct): string {
   const { program, configFolder, commands, files } = product;
   const { snapshot, removePeer } = product.raft;
   const isNomad = program === "nomad";
   const pause = `# If it is a client too, ${PAUSE_FILE} gives it empty folders and no drivers. resume deletes that file.\n`;
+  const leave = `# leave, on each server that leaves
+${isNomad ? removePeer : "consul leave"}`;
+  const recover = `# recover, on the stray server, while all servers are stopped
+echo '[{"id": "NODE_ID", "address": "IP:RPC_PORT"}]' >"${serverFolder(program)}/raft/peers.json"`;
+
   return `# Lanekeeper cure commands of runbook ${id}: what cure.sh changes, without its checks.
 
 # save, on every server
 ${snapshot} save -stale FILE
 
-# leave, on each server that leaves
-${isNomad ? removePeer : "consul leave"}
+${strayToRecover === undefined ? leave : recover}
 
 # drop and remove, on a server that stays, for each member of the other side that has failed
 ${commands.forceLeave} NAME

@@ -86,7 +86,7 @@ export function withNewerFiles(
   decision: Decision,
   reports: readonly ServerReport[],
 ): Result<Decision, string> {
-  const { members, names } = journal.case;
+  const { members, names, strayToRecover } = journal.case;
   const { cleanFile: _replaced, ...kept } = decision;
   const { stays, file: earlier } = decision;
   const leaves = otherSide(stays);
@@ -101,8 +101,9 @@ export function withNewerFiles(
   const isOverwritten = ({ hasOtherMark }: Snapshot): boolean =>
     hasOtherMark === true && earlier.hasOtherMark === false && !earlier.isClean;
   // Once the leader's log is the longer one, a frozen side applies it again, but never the writes in between.
+  // While the other side is stopped, though, the later writes are nowhere else.
   const hasGap = ({ index = 0 }: Snapshot): boolean =>
-    journal.data?.[leaves].state === "frozen" && index > (earlier.index ?? 0);
+    strayToRecover === undefined && journal.data?.[leaves].state === "frozen" && index > (earlier.index ?? 0);
   const added = ownSnapshots(journal.case, reports, leaves).filter(
     (each) => !isOverwritten(each) && !hasGap(each),
   );

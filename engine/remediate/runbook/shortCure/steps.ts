@@ -21,11 +21,11 @@ import { mayGainFromSaving, withEarlierFreezes } from "../sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type Step } from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
-import { cureCommands, SAVE_LINE } from "./commands.ts";
+import { cureCommands, saveLine } from "./commands.ts";
 import {
   checkReportsOn,
   cureMembers,
-  isLoneLeaver,
+  skipsLeave,
   reportsOf,
   runningMembers,
   runningServers,
@@ -39,6 +39,7 @@ import type { ServerReport } from "./report.ts";
 import { save } from "./saveStep.ts";
 import { KEY_FILE, PAUSE_FILE } from "./script.ts";
 import { costText, dataTime, isFrozenFile, restoredFile, withNewerFiles } from "./snapshots.ts";
+import { recoveryWords } from "./stoppedStray.ts";
 import { afterStray, removeStray } from "./stray.ts";
 
 export function shortCure(runbookCase: RunbookCase): Runbook {
@@ -50,14 +51,15 @@ export function shortCure(runbookCase: RunbookCase): Runbook {
       remaining: (journal) => afterStray(journal, stray),
     };
 
+  const words = recoveryWords(runbookCase);
   return {
     steps: [
       copy,
       save(runbookCase),
       pause(runbookCase),
-      stop(runbookCase),
-      remove,
-      reset(runbookCase),
+      { ...stop(runbookCase), ...words.stop },
+      { ...remove, ...words.remove },
+      { ...reset(runbookCase), ...words.reset },
       restore,
       check,
     ],
@@ -173,7 +175,7 @@ const pause = (runbookCase: RunbookCase): Step => ({
 });
 
 function lossText(decision: Decision, journal: Journal): Message {
-  const { names, poolKind } = journal.case;
+  const { names, poolKind, strayToRecover } = journal.case;
   const leaving = names[otherSide(decision.stays)];
   return joinMessages([
     decision.isOverwritten
@@ -181,10 +183,12 @@ function lossText(decision: Decision, journal: Journal): Message {
       : msg`${leaving} is down until step 7; its writes may already fail.`,
     costText(journal, decision),
     needsSecondSave(journal)
-      ? msg`It wasn't saved again. To lose less, first pause its writes, run \`${SAVE_LINE}\` on its servers, and add that output as in step 2.`
+      ? msg`It wasn't saved again. To lose less, first pause its writes, run \`${saveLine(journal)}\` on its servers, and add that output as in step 2.`
       : "",
     poolKind === "nomad" ? msg`Newer allocations end, and lose their disks: copy \`alloc\` first.` : "",
-    msg`${names[decision.stays]} stays up, except for one election at most.`,
+    strayToRecover === undefined
+      ? msg`${names[decision.stays]} stays up, except for one election at most.`
+      : "",
   ]);
 }
 
@@ -196,7 +200,7 @@ const stop = ({ poolKind }: RunbookCase): Step => ({
     const { stays, staying, leaving } = decided(journal);
     return joinMessages([
       msg`${staying} stays, because it votes and has its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too. Copy cure.sh again.`,
-      isLoneLeaver(journal, decided(journal))
+      skipsLeave(journal, decided(journal))
         ? ""
         : msg`Stopping servers without \`leave\` can cost ${staying} its quorum.`,
       poolKind === "nomad" ? msg`First stop Nomad on its clients that aren't servers.` : "",
@@ -315,7 +319,7 @@ function countText(journal: Journal, side: SideKey): Message {
   const running = servers.filter(({ id }) => alive.has(id));
   const gone = runningMembers(journal, side).filter(({ id }) => !alive.has(id));
   return joinMessages([
-    msg`${journal.case.names[side]} has ${running.length} of ${servers.length}{one server|# servers}.`,
+    msg`${journal.case.names[side]} has ${running.length} of ${servers.length}{# server|# servers}.`,
     gone.length === 0 ? "" : msg`It has lost ${namesText(gone, NAMED_MAX)}.`,
   ]);
 }
@@ -332,6 +336,16 @@ function restoredText(journal: Journal): Message {
     : msg`${leaving} has the mixed snapshot. It may hold data of ${staying}, also older data, and lack some of its own.`;
 }
 
+function resumeText(journal: Journal): Message {
+  const { leaves, staying, leaving } = decided(journal);
+  if (journal.case.strayToRecover !== undefined)
+    return msg`${restoredText(journal)} It lacks the writes that ${staying} took as the leader. The first command below lists them. Copy them back, unless ${leaving} has a newer value. Then resume its writes.`;
+
+  return journal.data?.[leaves].state === "frozen"
+    ? msg`${restoredText(journal)} Its writes since the merge are only in ${staying}, where the first command below lists them. Copy them back, then resume its writes.`
+    : msg`${restoredText(journal)} Resume its writes.`;
+}
+
 function remainingNotes(journal: Journal): Message[] {
   const { stays, leaves, staying, leaving, isOverwritten } = decided(journal);
   const down = stoppedMembers(journal, leaves);
@@ -343,9 +357,7 @@ function remainingNotes(journal: Journal): Message[] {
     isOverwritten
       ? msg`${staying} keeps what ${leaving} wrote while they were merged. Values may have been overwritten or deleted.`
       : msg`${staying} keeps what ${leaving} wrote while they were merged, and maybe older data. Values may have been overwritten or deleted.`,
-    journal.data?.[leaves].state === "frozen"
-      ? msg`${restoredText(journal)} Its writes since the merge are only in ${staying}, where the first command below lists them. Copy them back, then resume its writes.`
-      : msg`${restoredText(journal)} Resume its writes.`,
+    resumeText(journal),
     down.length === 0
       ? ""
       : msg`Before an agent that was down starts again, run step 6 there: ${namesText(down, NAMED_MAX)}.`,

@@ -11,12 +11,13 @@ import { rotationText } from "../aftermath.ts";
 import { otherSide, straySide, type RunbookCase, type Stray } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Journal } from "../journal.ts";
-import { judgeData } from "../sideData.ts";
+import { hasFrozen, judgeData } from "../sideData.ts";
 import type { Remaining, Step } from "../step.ts";
 import {
   checkReportsOn,
   cureMembers,
   holderOf,
+  reportsOf,
   runningServers,
   savedReports,
   unsavedServers,
@@ -57,10 +58,12 @@ export function removableStray(journal: Journal): Result<Stray, Message> | undef
 }
 
 /** Frozen servers that regain the lead overwrite the stray, which alone had applied the writes since the merge. */
-function lostWritesText(journal: Journal, side: SideKey): Message | undefined {
-  const data = judgeData(journal.case, savedReports(journal));
+export function lostWritesText(journal: Journal, side: SideKey): Message | undefined {
+  // Its report counts even if it was stopped since.
+  const reports = reportsOf(journal, "save");
   const stays = otherSide(side);
-  if (data[side].state !== "replaced" || !["frozen", "mixed"].includes(data[stays].state)) return undefined;
+  const isReplaced = judgeData(journal.case, reports)[side].state === "replaced";
+  if (!isReplaced || !hasFrozen(journal.case, reports, stays)) return undefined;
 
   const name = strayName(journal.case, side);
   return msg`${journal.case.names[stays]} may lack writes made since the merge, and the data of ${name} has been overwritten. Keep every copy of its data folder: those writes may be only in the Raft log there. This runbook can't restore them.`;
@@ -86,16 +89,22 @@ function startAgainText(journal: Journal, side: SideKey): Message {
   if (state === "own")
     return msg`Start the servers of ${staying} that are down. If Raft still needs the vote of ${name} for a leader, start it too. Run cure.sh again in a minute.`;
 
-  const file = choiceAmong(ownSnapshots(journal.case, reports, stays))?.file;
   return joinMessages([
     state === "unknown"
-      ? msg`Keep ${name} stopped, unless you have seen for yourself that ${staying} lacks its data. In that case:`
+      ? msg`Keep ${name} stopped, unless you have seen for yourself that ${staying} lacks its older data. In that case:`
       : "",
     msg`Copy the data folder of ${name} first, because the leader may overwrite it. Then start it, and run cure.sh on every server. If its data survives, this runbook restores ${staying}.`,
-    file === undefined
-      ? msg`No snapshot has the mark of ${staying}, so look for a backup.`
-      : msg`If it is gone for good, restore ${staying} yourself. Its newest snapshot is \`${quoteIfNeeded(file.path)}\` on ${memberNames(holderOf(journal, file))}, whose data ends at ${dataTime(file)} or earlier.`,
+    goneForGoodText(journal, side),
   ]);
+}
+
+export function goneForGoodText(journal: Journal, side: SideKey): Message {
+  const cluster = journal.case.names[otherSide(side)];
+  const file = choiceAmong(ownSnapshots(journal.case, savedReports(journal), otherSide(side)))?.file;
+
+  return file === undefined
+    ? msg`No snapshot has the mark of ${cluster}, so look for a backup.`
+    : msg`If ${strayName(journal.case, side)} is gone for good, restore ${cluster} yourself. Its newest snapshot is \`${quoteIfNeeded(file.path)}\` on ${memberNames(holderOf(journal, file))}, whose data ends at ${dataTime(file)} or earlier.`;
 }
 
 function quorumObstacle(
@@ -179,6 +188,6 @@ export function afterStray(
   };
 }
 
-function strayName(runbookCase: RunbookCase, side: SideKey): Message {
+export function strayName(runbookCase: RunbookCase, side: SideKey): Message {
   return memberNames(cureMembers(runbookCase, side));
 }

@@ -3,7 +3,8 @@
 # leave SIDE: takes this server out of Raft. Two that were out and still ran could elect a leader, so
 # they take turns. The leader goes last, so that there is one election.
 leave() {
-  ! $is_lone || refuse "a lone server would elect itself once it is out of Raft." "Only stop it: systemctl stop $program"
+  ! $recovers_stray || refuse "no server has to leave Raft." "Only stop it: systemctl stop $program"
+  ! $skips_leave || refuse "a lone server would elect itself once it is out of Raft." "Only stop it: systemctl stop $program"
   [ "$name" != "$holder" ] || [ -s "$snapshot" ] ||
     refuse "$snapshot is gone, which has this side's data." "Run 'save' on this side again, add its output, and copy cure.sh again."
   wait_for 30 is_own_turn || refuse "it is the turn of $turn." \
@@ -21,6 +22,19 @@ is_own_turn() {
   turn=$(echo "$peers" | awk -v own="$(servers_of "$side")" 'index(own, " " $3 " ") { server = $1 " at " $3
     if ($4 == "leader") last = server; else if (!first) first = server } END { print first ? first : last }')
   [ "${turn##* }" = "$rpc" ] || not_yet "$turn to leave first"
+}
+
+# recover: makes this stopped server the only one in its Raft, from its next start on.
+recover() {
+  ! is_running || refuse "the agent runs." "If it has a leader, continue with the next command. If not, stop it, and run this again."
+  exists "$data"/raft.copy-* || refuse "Raft has no copy here." "Do step 1 on $name, and run this again."
+
+  id=${NODE_ID:-$(cat "$data/node-id" 2>/dev/null || :)}
+  echo "$id" | grep -qxE '[0-9a-f-]{36}' ||
+    refuse "the node ID isn't in $data/node-id." "Export the node_id of the agent's config as NODE_ID, and run this again."
+
+  printf '[{"id": "%s", "address": "%s"}]\n' "$id" "$rpc" >"$data/raft/peers.json"
+  give_to_agent "$data/raft/peers.json"
 }
 
 # drop SIDE: force-leaves the failed members of that side, and prints its members that haven't left.
@@ -52,7 +66,7 @@ is_removal_over() {
   find_leader || return 0
   rest=$(drop_failed) || return 1
   if [ -n "$rest" ]; then
-    if $is_lone; then remedy='stop it'; else remedy='do step 4 there'; fi
+    if $skips_leave; then remedy='stop it'; else remedy='do step 4 there'; fi
     not_yet "$(echo "$rest" | cut -d ' ' -f 1 | uniq | head -n 10 | paste -s -d ' ' -) to be gone. If one still runs, $remedy"
   else
     for address in $(servers_of "$leaves"); do ! in_peers "$address" || not_yet "Raft to drop $address" || return; done

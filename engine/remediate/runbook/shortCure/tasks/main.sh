@@ -45,24 +45,27 @@ claim_folder() { mkdir -p "$work"; echo "$name" >"$work/agent"; }
 # When and where each task may run. Only from step 4 on is it known which side leaves. The letter is checked last, so
 # that a user on the wrong host isn't told to change it.
 guard_task() {
+  ! $recovers_stray || tasks="$tasks, recover"
   case ", $tasks," in *", $task,"*) ;; *) fail "name a task: $tasks" ;; esac
   case $task in
     save) on_server; before_reset ;;
     leave) from_step 4; on_leaving; on_server; before_reset; with_letter ;;
     pause) from_step 4; on_leaving; before_reset; with_letter ;;
+    recover) on_staying; from_step 5 ;;
     drop | remove) from_step 4; on_staying; on_server; with_letter ;;
     reset | restore | resume) from_step 4; on_leaving; from_step 6; with_letter ;;
     check) on_server ;;
   esac
 
   # A server that can't be reset shouldn't leave either.
-  case $task in leave | reset | restore) with_sockets ;; esac
+  case $task in leave | recover | reset | restore) with_sockets ;; esac
 }
 
 # Advice that several tasks give.
 leave_line="systemctl stop $program"
-$is_lone || leave_line="sh cure.sh leave $leaves && $leave_line"
+$skips_leave || leave_line="sh cure.sh leave $leaves && $leave_line"
 start_again="Start each server of side $leaves that was stopped without 'leave': $start_line"
+! $recovers_stray || start_again="Start no server of side $leaves."
 leave_again="On each running server of this side that wasn't reset, in turn: $leave_line
 Then run 'sh cure.sh remove $leaves' on one of $(server_names "$stays"), and do step 6."
 restore_advice="On $holder, run: sh cure.sh restore $leaves $snapshot"

@@ -50,6 +50,7 @@ find_leader() { wait_for 30 is_election_over && $has_leader; }
 
 no_leader() {
   ! is_reset || fail "Raft has no leader. Start $(server_names "$side"), and run this again."
+  ! $recovers_stray || fail "Raft has no leader. $start_again Stop $name, and follow the runbook's open step from its first command."
   fail "Raft has no leader${down:+, because it still counts $down}. Stop and reset nothing now.
 If port ${rpc##*:} is blocked between the sides, open it. Start the servers of side $stays that are down. $start_again
 Then, on each one of side $leaves in turn: $leave_line"

@@ -11,6 +11,7 @@ save() {
   claim_folder
   now=$work/saved-$(date +%s)
   keep_old_snapshots
+  read_log_end
   take_snapshot
   pack_old_snapshots
   report_saved "$@"
@@ -26,6 +27,18 @@ keep_old_snapshots() {
     cp -a "$data/raft" "$now.raft" || { rm -rf "$now.raft"; fail "Raft has no copy here. Do step 1, and run this again."; }
     mv "$now.raft" "$data/raft.copy-$(date +%s)"
   fi
+}
+
+# Sets $log_end to TERM-INDEX, which shows whether the data is frozen. A frozen leader continues its log from its newest
+# snapshot, and then looks healthy. So this comes before the snapshot, and is kept for later reports.
+read_log_end() {
+  # From 124 on, the exit code is that of a timeout.
+  info=$(agent_info 2>/dev/null) || [ $? -lt 124 ] ||
+    fail "The agent on $name hangs. Its data may be only in its memory, so first save on another server of its side.
+Once that has passed, restart this agent only, and run this again. Raft may have no leader until it is back."
+
+  log_end=$(echo "$info" | awk '$1 == "last_log_index" { last = $3 } $1 == "last_log_term" { print $3 "-" last }')
+  echo "$log_end" >"$now.log-end"
 }
 
 # Sets $outcome. After servers were added, Raft takes no snapshot until something is written.
@@ -75,13 +88,10 @@ describe() {
 
   id=$(echo "$meta" | grep -oE '"[0-9]+-[0-9]+-[0-9]+"' | tr -d '"')
   echo "$1 $id marks=$marks servers=$servers $(readlink -f "$2")"
+  if [ "$1" = file ] && [ -s "${2%.snap}.log-end" ]; then echo "earlier data ${id%-*} log $(cat "${2%.snap}.log-end")"; fi
 }
 
 report_saved() {
-  # Without the end of the log, frozen data could pass for current. From 124 on, the exit code is that of a timeout.
-  info=$(agent_info 2>/dev/null) || [ $? -lt 124 ] ||
-    fail "The agent on $name hangs. Raft's folder has a copy. Restart this agent only, and run this again."
-
   begin_report save
   if is_client; then echo "also a client"; fi
   for file in "$work"/*.snap saved-*.snap "$@"; do
@@ -91,7 +101,7 @@ report_saved() {
   if [ "$outcome" = refused ]; then
     echo "token refused"
   else
-    echo "$info" | awk '$1 == "last_log_index" { last = $3 } $1 == "last_log_term" { print "log", $3 "-" last }'
+    [ -z "$log_end" ] || echo "log $log_end"
     list_tags 2>/dev/null | awk '/[ ,](nonvoter|read_replica)=1/ { print "replica", $1 }'
     peers=$(show "$program" operator raft list-peers -stale) || echo "no peers"
     echo "== lists"

@@ -17,6 +17,7 @@ import type { CaseMember } from "../../../../../engine/remediate/runbook/case.ts
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
 import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts";
 import { stepNumber } from "../../../../../engine/remediate/runbook/runbook.ts";
+import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
 import { commandBlocks } from "../../../../../engine/view/remediation.ts";
 import { NOW } from "./outputs.ts";
@@ -77,7 +78,7 @@ export class Hosts {
 
   /** Follows the runbook to its end, and returns its last screen. `run` gets each printed command. */
   follow(run = (command: Command): Ran => this.run(command)): string {
-    let script = "";
+    let script = cureFiles(this.journal)[0]?.text ?? "";
     for (;;) {
       const driver = this.driver();
       const { current } = driver.state().status;
@@ -96,11 +97,18 @@ export class Hosts {
           output += said;
         }
       driver.paste({ text: output, name: "output", agent: "", atMs: driver.nowMs });
-      if (current.report === undefined) driver.answer(current.id, "done");
+      if (current.report === undefined || output === "") driver.answer(current.id, "done");
       driver.advance();
       this.journal = driver.journal;
       if (driver.state().status.current?.id === current.id) throw new Error(output + screenOf(driver));
     }
+  }
+
+  /** Gives the runbook this output. */
+  add(text: string): void {
+    const driver = this.driver();
+    driver.paste({ text, name: "output", agent: "", atMs: driver.nowMs });
+    this.journal = driver.journal;
   }
 
   /** What the runbook would answer to this output. */

@@ -56,6 +56,7 @@ case $* in
   start* | restart*)
     awk -v me="$me" -v inode=$$ '$1 == me { printf "1: 00000000:%04X - 07 - - - - - %s\n", $3, inode }' ../agents >udp
     mkdir -p $data/raft/snapshots
+    if rm $data/raft/peers.json 2>/dev/null; then echo "$me" >../shared; fi
     if is_new "$me"; then
       case $last in nomad) echo new >$data/serf.keyring ;; *) echo new >$data/serf/local.keyring ;; esac
       [ ! -d data/client ] || [ -e config/zz-paused-client.hcl ] || [ -s ../restores ] || echo "the tasks of $me" >>../lost
@@ -64,6 +65,7 @@ case $* in
     [ "${INITIAL_TOKEN:-$token}" = "$token" ] || die "Unexpected response code: 403 (ACL not found: $token)"
     is_new "$me" || [ "$last" = -stale ] || [ "$token" = token-a ] || die "Unexpected response code: 403 (ACL not found)"
     list_peers "$last" ;;
+  info | agent-info) [ ! -e info ] || cat info ;;
   *members*) list_members "$last"; [ -z "${MEMBERS_ERROR:-}" ] || die "$MEMBERS_ERROR" ;;
   leave) unlist "$me"; echo heading >udp; : >left ;;
   *remove-peer*) unlist "$me" ;;

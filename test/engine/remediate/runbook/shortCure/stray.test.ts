@@ -123,15 +123,22 @@ it("checks the data although Raft has already dropped the stray", () => {
   );
 });
 
-it("has a stopped stray started again if it took over, and believes its new report", () => {
-  const driver = reported({ at: "2-5000", logEnd: "3-900", raft: { peers, leader: "b1" } });
+it("has a stopped stray started again if the others hold its data, and believes its new report", () => {
+  const driver = reported({ holds: "b", files: ["a/a"], raft: { peers, leader: "b1" } });
   driver.markStopped(peers.indexOf("b1"));
-  expect(stepText(driver, driver.state().status)).toMatch(/b1 has taken over.*start it.*a1-now\.snap` on a1/);
+  expect(stepText(driver, driver.state().status)).toMatch(/b1 has taken over.*start it.*a1-0\.snap` on a1/);
 
   const text = saveOutput(runbookCase, "b1", { holds: "b", raft: { peers, leader: "b1" }, wan: peers });
   driver.paste({ text, name: "b1", agent: "", atMs: NOW + 2 });
   driver.advance();
   expect(driver.journal.decision?.stays).toBe("b");
+});
+
+it("keeps a stray running beside mixed servers that never froze", () => {
+  const driver = reported({ holds: "ab" });
+  driver.paste({ text: saveOutput(runbookCase, "b1", HEALTHY), name: "b1", agent: "", atMs: NOW + 2 });
+
+  expect(stepText(driver, driver.state().status)).toMatch(/^(?!.*may lack writes).*Don't stop b1/s);
 });
 
 it("says where the writes are if the frozen side has overwritten the stray", () => {
@@ -142,6 +149,10 @@ it("says where the writes are if the frozen side has overwritten the stray", () 
 
   expect(stepText(driver, driver.state().status)).toMatch(/may lack writes.*Keep every copy/);
   expect(driver.answer("survivor", "unwanted")).toBe(false);
+
+  driver.markStopped(peers.indexOf("b1"));
+  expect(stepText(driver, driver.state().status)).toMatch(/may lack writes.*Keep every copy/);
+  expect(driver.answer("survivor", "done")).toBe(false);
 });
 
 it.skipIf(process.platform !== "linux")("comes with a script that resets no server, on any host", () => {
