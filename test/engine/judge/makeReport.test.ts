@@ -47,6 +47,12 @@ function failed(length: number, more: Partial<DownMember> = {}): DownMember[] {
   }));
 }
 
+it("says that votes weren't checked, instead of how many servers may fail", () => {
+  expect(printed(report({ servers: [{ ...PROVED, mayFail: undefined }] }))).toMatch(
+    /Servers +3 of 3 run; which of them vote wasn't checked$/m,
+  );
+});
+
 it("takes a few failed clients for a warning", () => {
   expect(printed(report({ down: failed(2) }))).toMatchInlineSnapshot(`
     "[WARN] 2 clients of fra have failed; all else is healthy
