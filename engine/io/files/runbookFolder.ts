@@ -17,11 +17,12 @@ import { correctClockSetback } from "../../remediate/runbook/clockSetback.ts";
 import {
   DATA_STATES,
   fromStoredJournal,
-  toStoredJournal,
   JOURNAL_VERSION,
   STEP_IDS,
+  toStoredJournal,
   type Access,
   type Journal,
+  type StoredJournal,
 } from "../../remediate/runbook/journal.ts";
 import { RESTORE_SOURCES } from "../../remediate/runbook/shortCure/report.ts";
 import { MEMBER_STATES } from "../../view/view.ts";
@@ -127,6 +128,7 @@ const member = v.object({
   wanPort: whole,
   rpcPort: whole,
   build: v.string(),
+  roles: v.exactOptional(v.string()),
   system: v.exactOptional(v.string()),
   partition: v.exactOptional(v.string()),
   nodeId: v.exactOptional(v.string()),
@@ -228,6 +230,7 @@ const report = v.object({
   ),
   peers: v.array(peer),
   logEnd: v.exactOptional(v.object(logPosition)),
+  wasFrozen: v.exactOptional(v.literal(true)),
   alive: v.array(whole),
   listed: v.array(whole),
   unknownMembers: names,
@@ -314,6 +317,23 @@ const journal = v.object({
   ),
 });
 
+/** The names of the fields, at any depth, that `Written` has and `Read` lacks. */
+type Dropped<Written, Read> = Written extends readonly (infer Item)[]
+  ? Dropped<Item, Read extends readonly (infer ReadItem)[] ? ReadItem : never>
+  : Written extends object
+    ? {
+        [Key in keyof Written]-?: Key extends keyof Read
+          ? Dropped<Written[Key], NonNullable<Read[Key]>>
+          : Key;
+      }[keyof Written]
+    : never;
+
+/** `expect` and `origin` only help to find the sides, and only the editor has practice runbooks. */
+type Unneeded = "expect" | "origin" | "isPractice";
+
+/** A schema silently drops the optional fields that it lacks. With this type, the compiler names them. */
+type Whole<Read> = Record<Exclude<Dropped<StoredJournal, Read>, Unneeded>, never>;
+
 /**
  * Reads a runbook's journal from disk, and checks all of it before anything is used.
  * The error says what is wrong and where in the journal, but never quotes the text itself.
@@ -325,7 +345,8 @@ export function parseJournal(text: string): Result<Journal, string> {
   const newer = newerFormat(field(asRecord(json), "version"), JOURNAL_VERSION);
   if (newer !== undefined) return fail(newer);
   const found = v.safeParse(journal, json);
-  if (found.success) return checkDecision(fromStoredJournal(found.output));
+  if (found.success)
+    return checkDecision(fromStoredJournal(found.output satisfies Whole<typeof found.output>));
   const [issue] = found.issues;
   return fail(`${v.getDotPath(issue) ?? "the whole"}: ${issue.message.replace(/ but received.*/s, "")}`);
 }

@@ -29,6 +29,17 @@ describe.each(FRONT_ENDS)("on $name", ({ open }) => {
     expect(await user.screen()).toMatch(/Step 5 .*on a1 sh cure\.sh recover && systemctl start/);
   });
 
+  it("remembers the freeze after a restart, although the servers look healthy by then", async () => {
+    const user = await open(atStep2);
+    onTestFinished(() => user.close());
+
+    await user.paste(output());
+    await user.paste(output({ at: "4-5100", logEnd: "4-5100" }));
+    await user.restart();
+    await user.answer("unwanted");
+    expect(await user.screen()).toMatch(/Step 2 .*Keep it stopped.*mixed/);
+  });
+
   it("stops nothing while Raft has an unknown server", async () => {
     const user = await open(atStep2);
     onTestFinished(() => user.close());
