@@ -332,7 +332,7 @@ type Dropped<Written, Read> = Written extends readonly (infer Item)[]
 type Unneeded = "expect" | "origin" | "isPractice";
 
 /** A schema silently drops the optional fields that it lacks. With this type, the compiler names them. */
-type Whole<Read> = Record<Exclude<Dropped<StoredJournal, Read>, Unneeded>, never>;
+type Whole<Read> = Read & Record<Exclude<Dropped<StoredJournal, Read>, Unneeded>, never>;
 
 /**
  * Reads a runbook's journal from disk, and checks all of it before anything is used.
