@@ -78,6 +78,8 @@ export interface Situation extends Facts {
   readonly isReadFromAfar?: boolean;
   /** A peer without a server, which the leader can remove. */
   readonly deadPeer?: RaftPeer | undefined;
+  /** A server that is down, and may have joined by mistake. */
+  readonly stray?: string | undefined;
   /** The pods, if Kubernetes itself was asked. */
   readonly podList?: PodList | undefined;
   /** The ring that has `members` as its instances. */

@@ -36,7 +36,16 @@ function whileMissing(situation: Situation, ...step: Parts): Parts {
   const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
     return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)];
-  return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
+  return kind === "serversDown" ? [...ifStray(situation), ...step, KEEP_OTHERS] : step;
+}
+
+function ifStray({ stray }: Situation): Parts {
+  if (stray === undefined) return [];
+  return [
+    caution(
+      msg`If ${stray} joined by mistake, keep it stopped, and use ${CLI.runbook} instead. It was set up as a cluster of its own, and may have the only copy of some writes.`,
+    ),
+  ];
 }
 
 /** For a cluster that may have been recovered without these servers. `recover` has that warning already. */

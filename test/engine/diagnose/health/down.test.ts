@@ -163,6 +163,16 @@ describe("Raft's peers", () => {
     );
   });
 
+  it.each([
+    ["aaa", { bootstrap: "1" }, /^If laptop joined by mistake, keep it stopped.*unmix plan.*Start laptop/],
+    ["aaa", { expect: "3" }, /^Start laptop/],
+    ["aa", { bootstrap: "1" }, /^Start laptop/],
+  ])("are started unless one may be a stray: %s and %j", (script, tags, step) => {
+    const laptop = server("laptop", "10.1.0.99", "dc1", { state: "failed", tags });
+    const found = findingsIn(evidence([[...servers(script), laptop]]));
+    expect(textOf(found.find(({ kind }) => kind === "serversDown")?.firstStep ?? "")).toMatch(step);
+  });
+
   it.each(["a", "aff", "all"])("keep the old servers of %s away once one has been recovered", (script) => {
     const [finding] = findingsIn(withRaft(script, 1, true));
     expect(textOf(finding?.sentence ?? "")).not.toContain("no leader");
