@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { eventually, skip } from "../support/agents/agents.ts";
+import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { labObstacle } from "./lab.ts";
 import { keysInSnapshot, SITES, type MergedClusters, type Site } from "./mergedClusters.ts";
 import { COMMANDS_MAX, PatientOperator, startMerged } from "./patientOperator.ts";
@@ -44,6 +44,14 @@ async function recoverByHand(clusters: MergedClusters, site: Site): Promise<void
     () => `a write: ${lab.log(`${site}1`).slice(-3_000)}`,
     () => clusters.put(site, `${site}1`, "recovered"),
   );
+}
+
+async function expectWaitsForForgottenServer(clusters: MergedClusters): Promise<void> {
+  const { lab, env } = clusters.driven;
+  await clusters.systemctl("a2", "start");
+  const { stderr } = await lab.exec("b1", "sh", [`${lab.folder}/rt/unmix/cure.sh`, "recover"], env("b1"));
+  expect(stderr).toMatch(new RegExp(`${lab.ip("a2")}:\\d+ still runs`));
+  await clusters.systemctl("a2", "stop");
 }
 
 async function lostWrites(clusters: MergedClusters, site: Site): Promise<string[]> {
@@ -136,19 +144,23 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
         await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).not.toContain("b1");
 
         const operator = new PatientOperator(clusters);
+        expect((await operator.type("lanekeeper check-pool")).stdout).toMatch(/If b1\S* joined by mistake/);
+
         if (isMarkMistyped) {
-          // The first snapshots end the freeze, so the second reports alone would look healthy.
+          // In Consul 1.8, the first snapshots end the freeze, so the second reports alone would look healthy.
           operator.user.marks.a = "a/odl/1";
           await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(
             /Check the marks.*Keep b1 stopped/,
           );
-          await eventually("a write", () => clusters.put("a", "a1", "thawed"));
+          if (!isConsulFrom(1, 21)) await eventually("a write", () => clusters.put("a", "a1", "thawed"));
           operator.user.marks.a = "a/old/1";
           await operator.user.read(operator.typed.at(-1)?.stdout ?? "");
           await operator.saveEverywhere(["a"]);
         } else {
           operator.user.marks.b = "";
-          await operator.follow(PLAN, COMMANDS_MAX);
+          await operator.follow(PLAN, COMMANDS_MAX, "Step 5");
+          await expectWaitsForForgottenServer(clusters);
+          await operator.follow("lanekeeper unmix next unmix", COMMANDS_MAX);
         }
 
         expect(operator.user.text).toMatch(/has taken over.*Keep it stopped.*Copy them back/);

@@ -337,9 +337,9 @@ function restoredText(journal: Journal): Message {
 }
 
 function resumeText(journal: Journal): Message {
-  const { leaves, staying, leaving } = decided(journal);
+  const { leaves, staying } = decided(journal);
   if (journal.case.strayToRecover !== undefined)
-    return msg`${restoredText(journal)} It lacks the writes that ${staying} took as the leader. The first command below lists them. Copy them back, unless ${leaving} has a newer value. Then resume its writes.`;
+    return msg`${restoredText(journal)} It lacks the writes that ${staying} took as the leader. They are among what the first command below lists. Copy them back, except those that were written again after ${staying} had stopped. Then resume its writes.`;
 
   return journal.data?.[leaves].state === "frozen"
     ? msg`${restoredText(journal)} Its writes since the merge are only in ${staying}, where the first command below lists them. Copy them back, then resume its writes.`

@@ -78,11 +78,11 @@ export function recoveryWords(runbookCase: RunbookCase): Record<"stop" | "remove
         poolKind === "nomad" ? msg`First stop Nomad on its clients that aren't servers.` : "",
       ]),
       why: msg`A server of ${cluster} that runs could overwrite ${name} when that starts.`,
-      goBack: msg`Keep ${name} stopped, and start the agents of ${cluster}.`,
+      goBack: msg`Keep ${name} stopped, and start the agents of ${cluster}. Its writes may fail until it is restored.`,
     },
     remove: {
       title: msg`Start the stray server alone`,
-      instruction: msg`Copy cure.sh to ${name}. No server of ${cluster} may run now. If ${name} doesn't start, keep it stopped, and start ${cluster} again.`,
+      instruction: msg`Copy cure.sh to ${name}. No server of ${cluster} may run now. If ${name} doesn't start, keep it stopped with its data, and start ${cluster} again. Its writes may fail until you restore it.`,
       why: msg`Its Raft still lists the servers of ${cluster}. With a peers.json that lists only itself, it keeps its log, and needs no other vote.`,
       goBack: msg`Stop ${name}, and only then start the agents of ${cluster}.`,
     },

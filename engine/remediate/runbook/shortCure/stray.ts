@@ -91,7 +91,7 @@ function startAgainText(journal: Journal, side: SideKey): Message {
 
   return joinMessages([
     state === "unknown"
-      ? msg`Keep ${name} stopped, unless you have seen for yourself that ${staying} lacks its older data. In that case:`
+      ? msg`Keep ${name} stopped. The rest applies only if you have seen for yourself that ${staying} lacks its older data.`
       : "",
     msg`Copy the data folder of ${name} first, because the leader may overwrite it. Then start it, and run cure.sh on every server. If its data survives, this runbook restores ${staying}.`,
     goneForGoodText(journal, side),

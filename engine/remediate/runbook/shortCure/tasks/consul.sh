@@ -49,7 +49,7 @@ needs_restart() { [ -s "$work/socket" ] && [ "$(sockets udp "$port")" = "$(cat "
 # review INDEX: lists what the other side may have written. Changes nothing.
 review() {
   keys=$(consul kv get -recurse -detailed -base64)
-  echo "Keys, the last changed first:"
+  echo "Keys, the last changed first. The numbers are Raft indexes, which can't be compared between the sides:"
   echo "$keys" | awk -v since="$1" '
     $1 == "Key" { sub(/^Key +/, ""); key = $0 }
     $1 == "ModifyIndex" && $2 > since { print $2, key }' | sort -rn

@@ -26,8 +26,12 @@ is_own_turn() {
 
 # recover: makes this stopped server the only one in its Raft, from its next start on.
 recover() {
+  $recovers_stray || refuse "this runbook recovers no server." "Run the command that the runbook shows."
   ! is_running || refuse "the agent runs." "If it has a leader, continue with the next command. If not, stop it, and run this again."
   exists "$data"/raft.copy-* || refuse "Raft has no copy here." "Do step 1 on $name, and run this again."
+  for address in $(servers_of "$leaves"); do
+    ! is_listening "$address" || refuse "the server at $address still runs." "Stop it, as in step 4, and run this again."
+  done
 
   id=${NODE_ID:-$(cat "$data/node-id" 2>/dev/null || :)}
   echo "$id" | grep -qxE '[0-9a-f-]{36}' ||
@@ -35,7 +39,11 @@ recover() {
 
   printf '[{"id": "%s", "address": "%s"}]\n' "$id" "$rpc" >"$data/raft/peers.json"
   give_to_agent "$data/raft/peers.json"
+  say "$name will start as the only server of its Raft."
 }
+
+# Whether IP:PORT takes a connection. Without bash, this can't tell, and says no.
+is_listening() { timeout 3 bash -c ": </dev/tcp/$(echo "${1%:*}" | tr -d '[]')/${1##*:}" 2>/dev/null; }
 
 # drop SIDE: force-leaves the failed members of that side, and prints its members that haven't left.
 drop() {

@@ -45,13 +45,13 @@ claim_folder() { mkdir -p "$work"; echo "$name" >"$work/agent"; }
 # When and where each task may run. Only from step 4 on is it known which side leaves. The letter is checked last, so
 # that a user on the wrong host isn't told to change it.
 guard_task() {
-  ! $recovers_stray || tasks="$tasks, recover"
-  case ", $tasks," in *", $task,"*) ;; *) fail "name a task: $tasks" ;; esac
+  # Few runbooks have recover, so it isn't offered.
+  case ", $tasks, recover," in *", $task,"*) ;; *) fail "name a task: $tasks" ;; esac
   case $task in
     save) on_server; before_reset ;;
     leave) from_step 4; on_leaving; on_server; before_reset; with_letter ;;
     pause) from_step 4; on_leaving; before_reset; with_letter ;;
-    recover) on_staying; from_step 5 ;;
+    recover) from_step 5; on_staying ;;
     drop | remove) from_step 4; on_staying; on_server; with_letter ;;
     reset | restore | resume) from_step 4; on_leaving; from_step 6; with_letter ;;
     check) on_server ;;

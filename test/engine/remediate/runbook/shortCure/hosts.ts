@@ -59,7 +59,7 @@ export class Hosts {
     const { members, poolKind } = journal.case;
     this.product = raftProductOf(poolKind);
     const standIn = readFileSync(path.join(import.meta.dirname, "standIn.sh"));
-    for (const name of [poolKind, "systemctl"])
+    for (const name of [poolKind, "systemctl", "bash"])
       writeFileSync(path.join(this.root, name), standIn, { mode: 0o755 });
     const rows = members.map((member) => {
       const { name, ip, port, side } = member;

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Stands in for consul, nomad and systemctl on the hosts of `hosts.ts`, and contacts nothing. It runs in a host's folder.
+# Stands in for consul, nomad, systemctl and bash on the hosts of `hosts.ts`, and contacts nothing. It runs in a host's folder.
 # ../agents has "name ip port rpcPort type side", and ../shared the servers of the merged Raft.
 program=${0##*/} me=${PWD##*/} data=data
 [ -d data/server ] && data=data/server
@@ -49,6 +49,12 @@ list_members() {
 }
 
 for last; do :; done
+if [ "$program" = bash ]; then
+  ip=${last#*tcp/}
+  runs "$(awk -v ip="${ip%/*}" '$2 == ip { print $1 }' ../agents)"
+  exit
+fi
+
 [ "$program" = systemctl ] || runs "$me" || case $* in *inspect*) ;; *) die "connect: connection refused" ;; esac
 token=${CONSUL_HTTP_TOKEN:-${NOMAD_TOKEN:-}}
 case $* in

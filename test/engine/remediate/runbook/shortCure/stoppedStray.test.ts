@@ -84,7 +84,7 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
     hosts.write("b2/meta.json", `{"ID":"5-950-${NOW + 1}"}`);
     hosts.write("b2/state.bin", "data of b, and a later write");
 
-    expect(hosts.follow()).toMatch(/^Done.*Copy them back, unless \S+ has a newer value/);
+    expect(hosts.follow()).toMatch(/^Done.*Copy them back, except those that were written again/);
     expect(hosts.state()).toMatchObject({ raft: "a1\n", restores: "data of b, and a later write", lost: "" });
   });
 
@@ -107,6 +107,10 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
         slip({ line: "systemctl start consul && sh cure.sh remove b" });
         slip({ line });
         goBack();
+
+        hosts.run({ ...command, host: "b2", line: "systemctl start consul" });
+        slip({ line });
+        goBack();
       }
 
       earlier = command.script;
@@ -119,6 +123,7 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
       expect.stringContaining("Export the node_id"),
       expect.stringContaining("Start no server of side b. Stop a1"),
       expect.stringContaining("the agent runs. Nothing was changed"),
+      expect.stringMatching(/:8300 still runs\. Nothing was changed/),
     ]);
   });
 });
