@@ -25,7 +25,8 @@ export function decide(journal: Journal, reports: readonly ServerReport[]): Resu
   if (stays === undefined)
     return fail(msg`Neither side can stay. ${sides.whyNotStay("a") ?? ""} ${sides.whyNotStay("b") ?? ""}`);
 
-  const obstacle = sides.whyNotLeave(otherSide(stays));
+  const leaves = otherSide(stays);
+  const obstacle = sides.whyNoNewKey(leaves) ?? sides.whyNotLeave(leaves);
   return obstacle === undefined ? decideFor(journal, reports, stays) : fail(obstacle);
 }
 
