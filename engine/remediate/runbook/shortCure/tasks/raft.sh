@@ -25,6 +25,8 @@ read_raft() {
   elif ask list_peers -stale; then
     peers=$answer
   elif ! echo "$answer" | grep -q 'response code: 5'; then
+    ! $recovers_stray || is_reset || fail "$name doesn't answer: $answer
+If it is stopped, start it only with the runbook's command. If it runs, wait, or correct $address_variable."
     fail "$name doesn't answer: $answer
 If 'leave' has passed here, keep it stopped: systemctl stop $program. If not, start it or correct $address_variable, and run this again."
   fi

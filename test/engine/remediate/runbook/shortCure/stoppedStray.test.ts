@@ -104,6 +104,7 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
         slip({ line, script: earlier });
         slip({ line, host: "b1" });
         slip({ line }, { NODE_ID: "a1" });
+        slip({ line: "sh cure.sh remove b" });
         slip({ line: "systemctl start consul && sh cure.sh remove b" });
         slip({ line });
         goBack();
@@ -121,6 +122,7 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
       expect.stringContaining("from before step 5. Nothing was changed"),
       expect.stringContaining("b1 is on the side that leaves. Nothing was changed"),
       expect.stringContaining("Export the node_id"),
+      expect.stringContaining("start it only with the runbook's command"),
       expect.stringContaining("Start no server of side b. Stop a1"),
       expect.stringContaining("the agent runs. Nothing was changed"),
       expect.stringMatching(/:8300 still runs\. Nothing was changed/),
