@@ -154,7 +154,9 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.pings.expire(now, out);
 
     this.pushPulls.startNext(now, out);
-    this.pings.sendNext(now, out);
+
+    // Probes share each member's rate limit with the pings, which would take every turn of a single member.
     this.probes.due(now, out);
+    this.pings.sendNext(now, out);
   }
 }

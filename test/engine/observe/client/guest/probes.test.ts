@@ -15,8 +15,8 @@ const security = { label: "" };
 const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: { ip: `10.1.0.${n}`, port: 8301 } }));
 const outside = { name: "far", address: { ip: "10.9.0.1", port: 8301 } };
 
-function watched(): FakeNetwork {
-  const transport = new GuestTransport(security, [seed], [{ base: "10.1.0.0", prefixBits: 24 }]);
+function watched(confirmed = [{ base: "10.1.0.0", prefixBits: 24 }]): FakeNetwork {
+  const transport = new GuestTransport(security, [seed], confirmed);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
   const guest = new Guest(
     transport,
@@ -81,6 +81,19 @@ it("pings over TCP, so that no member uses up a retransmit", () => {
   network.run(6_000);
   const overTcp = network.uttered.filter(({ over, message }) => over === "tcp" && message.kind === "ping");
   expect(overTcp.map(({ to, message }) => [to.ip, message])).toMatchObject([["10.1.0.2", { node: "m2" }]]);
+});
+
+it("gets its turn if every routine ping goes to the same member", () => {
+  const network = watched([]);
+  network.command({ kind: "probe", probeId: 1, probe: { kind: "ping", member: "m1" } });
+  network.run(4_000);
+  expect(network.events.filter(({ kind }) => kind === "probed")).toMatchObject([
+    { answer: { kind: "reached" } },
+  ]);
+
+  network.run(8_000);
+  const pings = network.uttered.filter(({ message }) => message.kind === "ping");
+  expect(pings.at(-1)?.over).toBe("udp");
 });
 
 it("asks no member more than once a second, however many questions wait", () => {
