@@ -3,7 +3,7 @@ import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf, rpcPortOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
-import { expectedServers, isPresent, isWanSelf } from "../evidence/member.ts";
+import { isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
@@ -190,7 +190,6 @@ function tooFew(tally: Tally, servers: Servers): Found {
     ...aboutServers(tally, servers),
     ...(isOneOffWan && { subject: aboutMembers(servers.down) }),
     kind: "serversDown",
-    stray: possibleStray(servers),
     sentence: joinMessages([
       lacksLeader(servers) ? noLeaderSentence(placeOf(servers), servers.raft?.mayHaveLeader) : "",
       whoIsDown(tally, servers),
@@ -199,12 +198,6 @@ function tooFew(tally: Tally, servers: Servers): Found {
         : whatIsLeft(servers),
     ]),
   };
-}
-
-/** The three servers that expect three all run. The fourth, a laptop, was set up to lead a cluster of its own. */
-function possibleStray({ down, running, expected }: Servers): string | undefined {
-  if (expected < 2 || running.length < expected) return undefined;
-  return down.find((server) => expectedServers(server) === 1)?.name;
 }
 
 /** A server that the WAN pool has never listed may run, and vote, behind a closed port. */

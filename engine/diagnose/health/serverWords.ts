@@ -2,18 +2,30 @@
 import { either, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { serverOf } from "./raftCluster.ts";
 import { isStillVoter, knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
+import type { Situation } from "../model/finding.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
 
 export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;
 }
 
+export function whomToStart(tally: Tally, servers: Servers): Pick<Situation, "who" | "whoCount" | "stray"> {
+  return { ...neededServers(tally, servers), stray: possibleStray(servers) };
+}
+
+/** The three servers that expect three all run. The fourth, a laptop, was set up to lead a cluster of its own. */
+function possibleStray({ down, running, expected }: Servers): string | undefined {
+  if (expected < 2 || running.length < expected) return undefined;
+  return down.find((server) => expectedServers(server) === 1)?.name;
+}
+
 /** Those that a survivor lists as voters come first. Without Raft's word, those that have left have probably lost their votes. */
-export function whomToStart(tally: Tally, servers: Servers): { who: Message; whoCount: number } {
+function neededServers(tally: Tally, servers: Servers): Pick<Situation, "who" | "whoCount"> {
   const { down, raft, tolerance, size, running } = servers;
 
   // Autopilot removed kv-1, and then kv-2 failed. Only kv-2 can end the outage.

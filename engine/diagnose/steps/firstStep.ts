@@ -18,6 +18,7 @@ import {
   type Finding,
   type Situation,
 } from "../model/finding.ts";
+import { ifStray } from "./healthSteps.ts";
 import { podsOfMissing } from "./serverPods.ts";
 import { FIRST } from "./steps.ts";
 import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts.ts";
@@ -86,7 +87,7 @@ export function chooseStep(situation: Situation): { readonly step: FirstStep; re
   const { step } = rule ?? row;
   const usually = (situation.usually ?? []).filter((text) => text !== "").map((text) => say(text));
   const pods = row.countsServers ? podsOfMissing(situation) : [];
-  return { step, parts: [...usually, ...pods, ...partsOf(FIRST[step], situation)] };
+  return { step, parts: [...ifStray(situation), ...usually, ...pods, ...partsOf(FIRST[step], situation)] };
 }
 
 /** The first step for a merged Raft, for use in texts other than findings. */

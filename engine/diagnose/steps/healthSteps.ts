@@ -36,10 +36,11 @@ function whileMissing(situation: Situation, ...step: Parts): Parts {
   const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
     return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)];
-  return kind === "serversDown" ? [...ifStray(situation), ...step, KEEP_OTHERS] : step;
+  return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
 }
 
-function ifStray({ stray }: Situation): Parts {
+/** Comes before any step about missing servers, because most of them say to start those. */
+export function ifStray({ stray }: Situation): Parts {
   if (stray === undefined) return [];
   return [
     caution(

@@ -173,6 +173,20 @@ describe("Raft's peers", () => {
     expect(textOf(found.find(({ kind }) => kind === "serversDown")?.firstStep ?? "")).toMatch(step);
   });
 
+  it.each([
+    ["noLeader", 3],
+    ["quorumLost", 1],
+  ])("have the warning about a stray in an outage too: %s", (kind, voters) => {
+    const laptop = server("laptop", "10.1.0.99", "dc1", { state: "failed", tags: { bootstrap: "1" } });
+    const raft = raftOf([...servers("aaa").slice(0, voters), laptop]);
+    const peers = raft.peers.map((peer) => ({ ...peer, leader: false }));
+
+    const found = findingsIn(evidence([[...servers("aaa"), laptop]], { raft: [{ ...raft, peers }] }));
+    expect(textOf(found.find((each) => each.kind === kind)?.firstStep ?? "")).toMatch(
+      /^If laptop joined by mistake.*Start laptop/,
+    );
+  });
+
   it.each(["a", "aff", "all"])("keep the old servers of %s away once one has been recovered", (script) => {
     const [finding] = findingsIn(withRaft(script, 1, true));
     expect(textOf(finding?.sentence ?? "")).not.toContain("no leader");
