@@ -20,9 +20,9 @@ export function nextStep(
   if (first === undefined) return [];
 
   const own = stepOf(first);
-  const urgent = own.some(isUrgent) ? [] : (problems.map(stepOf).find((step) => step.some(isUrgent)) ?? []);
-  const step = [...urgent.filter(isUrgent), ...own, ...remediesFor(first, problems, seen, commands)].map(
-    (part) => withSource(part, commands),
+  const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
+  const step = [...urgent, ...own, ...remediesFor(first, problems, seen, commands)].map((part) =>
+    withSource(part, commands),
   );
 
   if (isMergeInDoubt(first))
@@ -43,6 +43,16 @@ export function nextStep(
       ? aboutFailed(first, seen, isCleanUp, commands)
       : withoutFinding(first, seen, commands)),
   ];
+}
+
+/** A dead server has the headline, but a merge below it puts data at risk. That advice can't wait for its turn. */
+function urgentParts(problems: readonly Problem[], first: Problem, { sides = [], separate }: Hints): Step {
+  const problem = problems.find((each) => stepOf(each).some(isUrgent));
+  if (problem === undefined) return [];
+
+  const parts = stepOf(problem).filter(isUrgent);
+  if (!isMergeInDoubt(problem) || first.check === "merges" || sides.length < 2) return parts;
+  return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
 }
 
 function stepOf({ step = [] }: Problem): Step {

@@ -3,7 +3,7 @@ import { textOf } from "../../../engine/base/message.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { rangesToType } from "../../../engine/observe/client/connection/ranges.ts";
-import type { Gap, PlainFinding } from "../../../engine/view/report/inputs.ts";
+import type { Gap, Hints, PlainFinding } from "../../../engine/view/report/inputs.ts";
 import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/released.ts";
 import { reportDocument, type Report } from "../../../engine/view/report/report.ts";
 import { NOTHING_SEEN, type DownMember, type Seen } from "../../../engine/view/seen.ts";
@@ -23,10 +23,11 @@ function report(
   seen: Partial<Seen>,
   found: (Pick<PlainFinding, "kind" | "certainty"> & Partial<PlainFinding>)[] = [],
   gaps: Gap[] = [],
+  hints: Hints = {},
 ): Report {
   const unsaid = { id: "", sentence: "", evidence: [], toBeCertain: "", firstStep: "", members: [] };
   const findings = found.map((finding) => ({ ...unsaid, ...finding }));
-  return makeReport({ examined: { findings, gaps, seen: { ...HEALTHY, ...seen } } });
+  return makeReport({ examined: { findings, gaps, seen: { ...HEALTHY, ...seen } } }, hints);
 }
 
 function printed(shown: Report): string {
@@ -127,6 +128,20 @@ it.each([
   const shown = report({}, [{ kind: "raft", certainty: "possible", sentence: "", brief }]);
   expect([shown.status, textOf(shown.headline)]).toEqual([status, expect.stringContaining("?")]);
   expect(printed(shown)).not.toContain("merged");
+});
+
+it("names the runbook with the urgent copy, although a dead server has the headline", () => {
+  const brief = { names: ["b3"], step: [{ text: "Start b3." }] };
+  const shown = report(
+    {},
+    [{ kind: "serversDown", certainty: "certain", brief }],
+    [{ kind: "question", sentence: "", step: [{ text: "Copy.", caution: "urgent" }] }],
+    { sides: ["a*", "b*"], separate: "lanekeeper unmix plan" },
+  );
+
+  expect(printed(shown)).toMatch(
+    /Copy\.\nIf a\* and b\* should be two pools.*\n +lanekeeper unmix plan\nStart b3/,
+  );
 });
 
 it("has plain marks unless the terminal has both color and Unicode", () => {
