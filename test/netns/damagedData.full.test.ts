@@ -40,9 +40,12 @@ async function recoverByHand(clusters: MergedClusters, site: Site): Promise<void
   for (const host of servers) await clusters.systemctl(host, "stop");
   for (const host of servers) lab.write(host, "data/raft/peers.json", JSON.stringify(peers));
   for (const host of servers) await clusters.systemctl(host, "start");
+
+  // Consul may first try each server behind the blocked port, for a minute each.
   await eventually(
     () => `a write: ${lab.log(`${site}1`).slice(-3_000)}`,
     () => clusters.put(site, `${site}1`, "recovered"),
+    300_000,
   );
 }
 

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, describe, expect, it } from "vitest";
-import { isConsulFrom, skip } from "../support/agents/agents.ts";
+import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { labObstacle } from "./lab.ts";
 import {
   AGED_BY_DEFAULT,
@@ -57,10 +57,7 @@ function describeJob(
 
     it("are separated, keep their writes, and issue service certificates", async () => {
       await clusters.startApart();
-      const domains = {
-        a: await trustDomain(clusters, "a1", "before"),
-        b: await trustDomain(clusters, "b1", "before"),
-      };
+      const domains = { a: await domainOnceReady(clusters, "a1"), b: await domainOnceReady(clusters, "b1") };
       expect(domains.a).not.toBe(domains.b);
       await clusters.merge();
       await clusters.settle();
@@ -78,6 +75,16 @@ function describeJob(
 async function trustDomain(clusters: MergedClusters, host: string, service: string): Promise<string> {
   const { stdout } = await clusters.api(siteOf(host), host, `agent/connect/ca/leaf/${service}`, "--no-fail");
   return /"ServiceURI": ?"spiffe:\/\/([^/]+)/.exec(stdout)?.[1] ?? `${service}: ${stdout}`;
+}
+
+/** A new leader takes writes before its CA is ready. An agent may cache the error, so each try names another service. */
+function domainOnceReady(clusters: MergedClusters, host: string): Promise<string> {
+  let tries = 0;
+  return eventually(`a certificate from ${host}`, async () => {
+    tries += 1;
+    const domain = await trustDomain(clusters, host, `before-${tries}`);
+    return domain.endsWith(".consul") && domain;
+  });
 }
 
 async function followFromCheck(
