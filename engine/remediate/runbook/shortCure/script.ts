@@ -105,6 +105,7 @@ ${strayToRecover === undefined ? leave : recover}
 
 # drop and remove, on a server that stays, for each member of the other side that has failed
 ${commands.forceLeave} NAME
+${removePeer}    # if all have left, and Raft still has one
 
 # reset, on each stopped agent that leaves
 cd "${serverFolder(program)}" && mv raft serf* OLD/

@@ -17,6 +17,7 @@ list_tags() { consul members -detailed; }
 show_servers() { show consul members -wan; }
 show_pools() { show consul members && show_servers; }
 force_leave() { consul force-leave "$1"; }
+remove_peer() { consul operator raft remove-peer -id "$1"; }
 raft_snapshot() { consul snapshot "$@"; }
 harmless_write() { consul kv delete lanekeeper-no-such-key; }
 key_setting() { printf 'encrypt = "%s"\n' "$1"; }

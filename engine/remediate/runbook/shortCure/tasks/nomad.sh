@@ -17,14 +17,12 @@ list_tags() { nomad server members -verbose; }
 show_servers() { show nomad server members; }
 show_pools() { show_servers; }
 force_leave() { nomad server force-leave "$1"; }
+remove_peer() { nomad operator raft remove-peer -peer-id "$1"; }
 raft_snapshot() { nomad operator snapshot "$@"; }
 harmless_write() { nomad system reconcile summaries; }
 key_setting() { printf 'server { encrypt = "%s" }\n' "$1"; }
 
-leave_raft() {
-  id=$(echo "$peers" | awk -v rpc="$rpc" '$3 == rpc { print $2 }')
-  ask nomad operator raft remove-peer -peer-id "$id" || fail "$answer"
-}
+leave_raft() { ask remove_peer "$(peer_id "$rpc")" || fail "$answer"; }
 
 # review: lists what the other side may have written. Changes nothing.
 review() {

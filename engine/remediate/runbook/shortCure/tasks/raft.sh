@@ -14,6 +14,8 @@ list_peers() { "$program" operator raft list-peers "$@"; }
 
 in_peers() { case $peers in *" $1 "*) ;; *) return 1 ;; esac; }
 
+peer_id() { echo "$peers" | awk -v address="$1" '$3 == address { print $2 }'; }
+
 # Sets $peers and $has_leader. Without a leader, the peers are those that this server knew last.
 read_raft() {
   peers='' has_leader=false

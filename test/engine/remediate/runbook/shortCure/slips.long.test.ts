@@ -362,6 +362,15 @@ describe.skipIf(process.platform !== "linux").each([
     );
   });
 
+  it("removes a server that has left the pool, but stays in Raft", () => {
+    const moment = before("remove");
+    hosts.write(`b1${suffix}/left`, "");
+    hosts.write("shared", `${hosts.state().raft}b1${suffix}\n`);
+
+    expect(slip(moment, moment.host, moment.line)).toMatch(PASSES);
+    expect(hosts.state()).toEqual(moment.after);
+  });
+
   it.runIf(product === "nomad")("keeps a client paused until the restore has passed", () => {
     expect(slip(before("restore"), "b2", momentOf("resume").line)).toMatch(/^exit 1.*would end its tasks/);
   });

@@ -74,7 +74,7 @@ case $* in
   info | agent-info) [ ! -e info ] || cat info ;;
   *members*) list_members "$last"; [ -z "${MEMBERS_ERROR:-}" ] || die "$MEMBERS_ERROR" ;;
   leave) unlist "$me"; echo heading >udp; : >left ;;
-  *remove-peer*) unlist "$me" ;;
+  *remove-peer*) unlist "$(awk -v id="$last" '$2 ":" $4 == id { print $1 }' ../agents)" ;;
   *force-leave*) : >"../$last/left"; if leader >/dev/null; then unlist "$last"; fi ;;
   *"snapshot save"*) tar czf "$last" meta.json state.bin ;;
   *"snapshot inspect"*) gzip -t <"$last" ;;
