@@ -77,12 +77,12 @@ is_removal_over() {
     if $skips_leave; then remedy='stop it'; else remedy='do step 4 there'; fi
     not_yet "$(echo "$rest" | cut -d ' ' -f 1 | uniq | head -n 10 | paste -s -d ' ' -) to be gone. If one still runs, $remedy"
   else
-    for address in $(servers_of "$leaves"); do is_peer_gone "$address" || return; done
+    for address in $(servers_of "$leaves"); do drop_peer "$address" || return; done
   fi
 }
 
-# The leader usually removes a server that has left the pool, but not always.
-is_peer_gone() {
+# drop_peer ADDRESS: removes a server that has left the pool, if the leader has not. Passes once Raft no longer lists it.
+drop_peer() {
   in_peers "$1" || return 0
   ask remove_peer "$(peer_id "$1")" || :
   not_yet "Raft to drop $1: $answer"
