@@ -10,6 +10,7 @@ export { explain } from "./diagnose/explain/explain.ts";
 export { explainMarkdown } from "./diagnose/explain/explainText.ts";
 export { firewallFormatOf, FIREWALL_FORMATS } from "./remediate/firewall/formats/index.ts";
 export { sideChoices } from "./remediate/firewall/sideChoices.ts";
+export { ownerOfSide } from "./remediate/runbook/access.ts";
 export { serversOf } from "./remediate/runbook/raftChecks.ts";
 export { unreadAgents } from "./remediate/runbook/readingsView.ts";
 export { buildPolicy, CAREFUL } from "./remediate/firewall/buildPolicy.ts";

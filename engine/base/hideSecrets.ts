@@ -11,7 +11,7 @@ const SECRET_NAME = `(?<name>${WITH_SECRET_WORD})`;
 
 /** Name endings whose value is no secret despite a secret word: a file, a switch, a name, a count. */
 const HARMLESS_ENDING =
-  "file|path|dir|name|names|ref|verify\\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address|existing[_-]?secret";
+  "file|file-b|path|dir|name|names|ref|verify\\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address|existing[_-]?secret";
 const HARMLESS_NAME = new RegExp(`(?:${HARMLESS_ENDING})$`, "i");
 
 /**

@@ -94,17 +94,20 @@ export function poolOptions(command: Command): Command {
     );
 }
 
-/** Options to ask an agent's API instead of a gossip port. */
-export function apiOptions(command: Command): Command {
+const SECRET_FILES = {
+  tokenFile:
+    "file with the ACL token for an HTTP API (default: CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN or NOMAD_TOKEN)",
+  authFile: "file with the auth key for --rpc (default: SERF_RPC_AUTH)",
+};
+
+/** Options to ask an agent's API instead of a gossip port. `help` says whose secrets they take. */
+export function apiOptions(command: Command, help = SECRET_FILES): Command {
   return command
     .option(
       "--http [url]",
       "read the pool from the HTTP API of a Consul or Nomad agent (default: CONSUL_HTTP_ADDR or NOMAD_ADDR), or of Alertmanager, Loki, Tempo or Mimir",
     )
-    .option(
-      "--token-file <file>",
-      "file with the ACL token for an HTTP API (default: CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN or NOMAD_TOKEN)",
-    )
+    .option("--token-file <file>", help.tokenFile)
     .option(
       "--ca-file <file>",
       "CA certificate for https addresses, PEM (default: CONSUL_CACERT or NOMAD_CACERT)",
@@ -122,7 +125,7 @@ export function apiOptions(command: Command): Command {
       "server name in the agent's certificate (default: CONSUL_TLS_SERVER_NAME or NOMAD_TLS_SERVER_NAME)",
     )
     .option("--rpc [host:port]", "read the pool from the RPC port of a Serf agent (default: SERF_RPC_ADDR)")
-    .option("--auth-file <file>", "file with the auth key for --rpc (default: SERF_RPC_AUTH)");
+    .option("--auth-file <file>", help.authFile);
 }
 
 /** Lets these options of the command be repeated. */

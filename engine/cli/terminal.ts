@@ -105,7 +105,8 @@ export function describeProblem(
   problem: PoolProblem,
   ownHints: typeof HINTS = {},
 ): Pick<PoolProblem, "message" | "advice"> {
-  const { kind, message } = problem;
+  const { kind, message, cause } = problem;
   const advice = adviceWithFlags(problem);
+  if (cause === "withheld") return { message, advice };
   return { message, advice: joinMessages([advice, ownHints[kind] ?? HINTS[kind] ?? ""]) };
 }

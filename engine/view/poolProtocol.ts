@@ -3,6 +3,7 @@
  * message can name a second one. Structured-clone safe; keys travel as bytes, and only to the worker.
  */
 import type { Address } from "../base/address.ts";
+import type { Message } from "../base/message.ts";
 import type { RaftKind } from "../base/products.ts";
 import type { Via } from "../base/via.ts";
 import type { Background } from "./background.ts";
@@ -41,6 +42,35 @@ export interface HttpLogin {
   readonly basicAuth?: Uint8Array;
 }
 
+/** A cluster, or a side of a runbook, with the secret that only its own agents may get. */
+export interface SecretOwner {
+  readonly name: string;
+  /** The IP addresses of its members, and the `ip:port` at which Raft reaches each of its servers. */
+  readonly ips: readonly string[];
+  readonly servers: readonly string[];
+  /** The user has said that the address is this owner's. */
+  readonly isAssigned?: boolean;
+  /** Empty if the user gave none. For Serf's RPC, its token is the auth key. */
+  readonly login: HttpLogin;
+  /** What to do if it has none. */
+  readonly ifMissing: Message;
+}
+
+/** The clusters that an address may belong to. */
+export interface SecretOwners {
+  readonly all: readonly SecretOwner[];
+  /** What to do if nothing shows whose the address is. */
+  readonly ifUnknown: Message;
+}
+
+/** An address is first asked without a secret. `io/network/chooseSecret.ts` decides what it gets then. */
+export interface AskFirst {
+  /** If absent, any agent may have the secret. Otherwise its owner's comes before the one of the address itself. */
+  readonly owners?: SecretOwners;
+  /** The user has paired the address with a secret, so it may be a gateway that answers 404 without one. */
+  readonly mayBeGateway?: boolean;
+}
+
 /**
  * Access to an agent's HTTP API or RPC, which is asked instead of its gossip port. Secrets are UTF-8 bytes.
  */
@@ -57,6 +87,7 @@ export type ApiAccess =
       readonly logins?: { readonly consul: HttpLogin; readonly nomad: HttpLogin };
       /** Whose login to use if a proxy refuses every request without one. */
       readonly likelyProduct?: HttpLogin["product"];
+      readonly askFirst?: AskFirst;
       /**
        * The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent.
        */
@@ -66,7 +97,7 @@ export type ApiAccess =
       /** Where `tls` came from. They are read again after a refusal. */
       readonly tlsFiles?: TlsFiles;
     })
-  | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array }
+  | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array; readonly askFirst?: AskFirst }
   /** The page /memberlist, or Alertmanager's /api/v2/status, below `url`. */
   | (Pick<HttpLogin, "basicAuth"> & {
       readonly kind: "ringPage";

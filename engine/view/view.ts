@@ -211,9 +211,10 @@ export interface PoolProblem {
   /**
    * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
    * `ownKey`: most members refuse our gossip key. `disabled`: the agent's configuration turns this route off.
-   * `noServers`: the agent says that it knows no server.
+   * `noServers`: the agent says that it knows no server. `noLeader`: it knows no leader, and so can't check a token.
+   * `withheld`: we kept a secret from this address.
    */
-  readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers";
+  readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers" | "noLeader" | "withheld";
   /** Set with the cause `rpc`. */
   readonly fault?: PathFault;
   /** What a TLS connection lacked, so that the editor can ask for just that. */

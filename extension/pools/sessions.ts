@@ -19,6 +19,7 @@ import {
   type WorkerCommand,
 } from "../../engine/index.ts";
 import type { PingResult } from "../../engine/view/checkResult.ts";
+import type { SecretOwner } from "../../engine/view/poolProtocol.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { Log } from "../log.ts";
 import { cancellable } from "../quickInput.ts";
@@ -235,7 +236,26 @@ export class Sessions implements vscode.Disposable {
   async observeUnlisted(pool: KnownPool, secretsId: string): Promise<PoolSession> {
     requireNetwork();
     const request = this.requestFor(pool, await this.secretsOf({ ...pool, id: secretsId }));
-    return this.startSession(pool, isNamed(pool) ? request : { ...request, watch: "listOnly" });
+    return this.startSession(pool, { ...request, watch: "listOnly" });
+  }
+
+  /** The same for an API that we picked ourselves. It gets the token stored under `secretsId` of the owner that it proves to be. */
+  async observeForOwner(
+    pool: KnownPool,
+    owners: readonly (SecretOwner & { readonly secretsId: string })[],
+  ): Promise<PoolSession> {
+    requireNetwork();
+    const all: SecretOwner[] = [];
+    for (const { secretsId, ...owner } of owners) {
+      const token = await this.secrets.token(secretsId);
+      all.push({ ...owner, login: { ...(token && { token }) } });
+    }
+
+    const request = this.requestFor(pool, await this.secretsOf(pool));
+    if (request.api?.kind !== "consulHttp" || all.every(({ login }) => login.token === undefined))
+      return this.startSession(pool, request);
+    const askFirst = { owners: { all, ifUnknown: t`Paste its Raft peers instead.` } };
+    return this.startSession(pool, { ...request, api: { ...request.api, askFirst } });
   }
 
   private startGuest(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {

@@ -10,6 +10,7 @@ import {
   type SideKey,
   type Via,
 } from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
 import { poolId, type KnownTls, type KnownPool } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
@@ -63,16 +64,21 @@ export class RaftReaders {
       const before = this.readers.get(id);
       if (ip === "" || side === "apart" || (before !== undefined && !needsRestart(before))) continue;
       if (before !== undefined) void stop(before);
+
+      // It is that server's own address, but the port may lead to another program or cluster.
+      const owners = (["a", "b"] as const).map((each) => ({
+        ...tools.ownerOfSide(journal.case, each),
+        secretsId: tokenId(journal.case, each),
+        ifMissing: t`Enter a token for ${journal.case.names[each]}.`,
+      }));
       const reader: Reader = {
         startedAtMs: Date.now(),
         problem: before && problemOf(before),
-        started: this.sessions
-          .observeUnlisted(this.poolOf(journal.case, name, ip), tokenId(journal.case, side))
-          .then(
-            (session) => (reader.session = session),
-            (cause: unknown) =>
-              void (reader.problem = { kind: "internal", message: String(cause), advice: "" }),
-          ),
+        started: this.sessions.observeForOwner(this.poolOf(journal.case, name, ip), owners).then(
+          (session) => (reader.session = session),
+          (cause: unknown) =>
+            void (reader.problem = { kind: "internal", message: String(cause), advice: "" }),
+        ),
       };
       this.readers.set(id, reader);
     }

@@ -10,8 +10,9 @@ import { textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/examine/joinCheck.ts";
+import { withoutCredentials } from "../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/clusterAccess.ts";
-import { readJoinSide, withoutCredentials, type JoinAccess } from "../input/joinSide.ts";
+import { readJoinSide, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, poolTypeOption, ringOption, viaOption } from "../options.ts";
 import { exitWith, streams } from "../terminal.ts";
 

@@ -43,11 +43,6 @@ export async function readJoinSide(
   }
 }
 
-/** Removes tokens and logins, which another cluster must never get. A client certificate gives away no secret. */
-export function withoutCredentials(environment: Environment): Environment {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$/.test(name)));
-}
-
 /** Retries without the key or the label, which the user may have given for the other side only. */
 async function attachWithFallback(
   request: AttachRequest,

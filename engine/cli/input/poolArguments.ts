@@ -9,7 +9,7 @@ import { warn } from "../terminal.ts";
 export interface UsualApi {
   /** Such as `CONSUL_HTTP_ADDR (https://consul:8501)`. */
   readonly name: string;
-  readonly flags: Pick<ApiFlags, "http" | "rpc">;
+  readonly flags: Pick<ApiFlags, "http" | "rpc" | "isUnpaired">;
 }
 
 type PoolFlags = RepeatedApis & { readonly via?: string | undefined; readonly ring?: boolean };

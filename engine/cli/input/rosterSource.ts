@@ -41,7 +41,8 @@ import {
 } from "../../remediate/runbook/case.ts";
 import type { MergeKind } from "../../view/findingKinds.ts";
 import { capital } from "../../view/formatting.ts";
-import type { PoolKind, PoolType, PoolView } from "../../view/view.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import type { PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 
@@ -212,13 +213,20 @@ async function readLive(
 
 /** Rules and runbooks rest on what each agent says by itself, so nothing is shared between the views. */
 async function askEach(access: ClusterAccess): Promise<Result<PoolView[], string>> {
-  const attached = await Promise.all(requestsOf(access).map((request) => attachPool(request)));
-  const pools = attached.flatMap((each) => (each.ok ? each.value : []));
-  const views = pools.map((pool) => pool.snapshot());
-  await Promise.all(pools.map((pool) => pool.detach()));
+  const answers = await Promise.all(requestsOf(access).map(askOnce));
+  const failure = answers.find((each) => !each.ok);
+  return failure === undefined
+    ? ok(answers.flatMap((each) => (each.ok ? each.value : [])))
+    : fail(problemText(failure.error));
+}
 
-  const failure = attached.find((each) => !each.ok);
-  return failure === undefined ? ok(views) : fail(problemText(failure.error));
+export async function askOnce(request: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
+  const attached = await attachPool(request);
+  if (!attached.ok) return attached;
+
+  const view = attached.value.snapshot();
+  await attached.value.detach();
+  return ok(view);
 }
 
 /** Seen on real agents and in virtual time: gossip alone may miss a member, and the next push/pull tells it. */
@@ -308,8 +316,9 @@ export interface CaseSourceOptions extends RosterOptions, SideOptions {
 export async function readCase(
   options: CaseSourceOptions,
   nowMs: number,
+  readViews?: ViewsReader,
 ): Promise<Result<RunbookCase, CommandProblem>> {
-  const source = await readRoster(options);
+  const source = await readRoster(options, readViews);
   if (!source.ok) return fail({ code: 2, text: source.error });
   const sides = readSides(source.value.roster, options);
   if (!sides.ok) return sides;

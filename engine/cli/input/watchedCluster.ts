@@ -1,7 +1,12 @@
 /** Runs the engine's `ClusterWatch` for a command or an MCP tool: one session for each way into the cluster. */
 import { t } from "../../base/message.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/clusterAccess.ts";
+import {
+  NAME_THE_API,
+  requestsOf,
+  spareRequest,
+  type ClusterAccess,
+} from "../../io/network/clusterAccess.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
@@ -166,7 +171,7 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     if (guest === undefined || view === undefined || product === undefined) return;
 
     for (const spare of this.access.spareApis.filter((each) => (each.product ?? product) === product)) {
-      const request = await spareRequest(this.access, spare);
+      const request = await spareRequest(this.access, spare, view);
       if (!request.ok) {
         this.notes.push(request.error);
         continue;
@@ -177,9 +182,10 @@ export class WatchedCluster implements SessionHost<LocalSession> {
       if (api.view !== undefined && isProvenApiOf(view, api.view)) return void this.spares.push(api);
 
       const message = t`Nothing shows that it belongs to this cluster.`;
-      const { pool, problem = { kind: "refused", message, advice: "" } } = api;
+      const { pool, problem = { kind: "refused", message, advice: NAME_THE_API } } = api;
       if (isServerHost(view, pool.host)) this.failedSpares.push({ guest, pool, problem });
-      else this.notes.push(t`${pool.name} didn't say who leads: ${problem.message}`);
+      else
+        this.notes.push(t`${pool.name} didn't say who leads: ${problem.message} ${problem.advice}`.trimEnd());
       await api.end();
     }
   }

@@ -8,7 +8,9 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Result } from "../../base/result.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import { accessArguments } from "../../remediate/runbook/access.ts";
+import { SIDES, type RunbookCase } from "../../remediate/runbook/case.ts";
 import type { Access } from "../../remediate/runbook/journal.ts";
 import { writeFiles, type WriteFailure } from "./writeFiles.ts";
 
@@ -20,6 +22,21 @@ export function isAccessConfirmed(runbookId: string, access: Access): boolean {
 export function confirmAccess(runbookId: string, access: Access): Result<undefined, WriteFailure> {
   const marker = { path: markerFile(runbookId, access), content: "", mode: 0o600 };
   return writeFiles([marker], { createFolders: true });
+}
+
+/** Records the side that this user's plan was read from, with the secrets in the variables. */
+export function confirmOwnSide(runbookCase: RunbookCase, side: SideKey): Result<undefined, WriteFailure> {
+  return confirmAccess(sideMark(runbookCase, side), {});
+}
+
+/** Undefined for anybody else, whose variables may be those of the other side. */
+export function ownSide(runbookCase: RunbookCase): SideKey | undefined {
+  const [side, other] = SIDES.filter((each) => isAccessConfirmed(sideMark(runbookCase, each), {}));
+  return other === undefined ? side : undefined;
+}
+
+function sideMark({ id, openedAtMs }: RunbookCase, side: SideKey): string {
+  return `${id} ${openedAtMs} ${side}`;
 }
 
 function markerFile(runbookId: string, access: Access): string {

@@ -29,6 +29,8 @@ export interface ApiFlags {
   readonly clientCertFile?: string;
   readonly clientKeyFile?: string;
   readonly tlsServerName?: string;
+  /** `http` is one of several URLs, or our own guess, so the user hasn't paired it with `tokenFile`. */
+  readonly isUnpaired?: boolean;
 }
 
 /** For commands that take several `--http` or `--rpc`. */
@@ -118,6 +120,7 @@ async function consulTarget(
   // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
   const ownLogin = asked.value.login || ofOwner;
+  const askFirst = { mayBeGateway: given !== true && flags.isUnpaired !== true };
   const { CONSUL_PARTITION: partition = "", NOMAD_REGION: region = "" } = environment;
   return ok({
     address: url,
@@ -130,6 +133,7 @@ async function consulTarget(
       ...(url.startsWith("https:") && { tlsFiles: tlsFilesOf(flags, environment, product) }),
       ...login.value,
       ...(login.value.logins && { likelyProduct: product }),
+      ...(login.value.token && exactOwner === undefined && { askFirst }),
       ...(ownLogin === "" ? {} : { basicAuth: bytesOf(ownLogin) }),
       ...(partition === "" || owner === "nomad" ? {} : { partition }),
       ...(region === "" ? {} : { region }),
@@ -260,6 +264,25 @@ async function readLogin(
   if (!consul.ok) return consul;
   const nomad = await loginFor("nomad");
   return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
+}
+
+/** Removes tokens and logins, which another cluster must never get. A client certificate gives away no secret. */
+export function withoutCredentials(environment: Environment): Environment {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$/.test(name)));
+}
+
+/** The token or auth key in a file; empty without a file. */
+export async function loginInFile(
+  file: string | undefined,
+  what?: "auth",
+): Promise<Result<HttpLogin, string>> {
+  if (file === undefined) return ok({});
+  const text = await readTokenFile(file, what);
+  if (!text.ok) return text;
+  // Serf's key may be any text.
+  return what === "auth" && text.value !== ""
+    ? ok({ token: bytesOf(text.value) })
+    : login(text.value, "", file);
 }
 
 export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {

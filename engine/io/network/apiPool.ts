@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { fail, type Result } from "../../base/result.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { isRefusal, raftOnly } from "../../observe/client/connection/apiProblems.ts";
 import { readScale } from "../../observe/client/guest/budget.ts";
@@ -32,6 +32,8 @@ export interface ApiAgent {
   readonly keyring?: (() => Promise<KeyringAnswer>) | undefined;
   /** Whether the agent is a server that has ever had a leader; undefined if it doesn't say. Never rejects. */
   hasRaftData?(): Promise<boolean | undefined>;
+  /** Absent for a product without servers. */
+  isServer?(): Promise<Result<boolean, PoolProblem>>;
   /** Closes connections; a read in progress fails. */
   end(): void;
 }
@@ -52,6 +54,8 @@ const BACKOFF_MS_MAX = 60_000;
 const REPEATS_MAX = 6;
 
 export class ApiPool extends FedPool implements PoolSource {
+  /** Why the agent is asked without a secret, although the user gave one. */
+  withheld: PoolProblem | undefined;
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private answers = 0;
@@ -101,6 +105,11 @@ export class ApiPool extends FedPool implements PoolSource {
 
   hasRaftData(): Promise<boolean | undefined> {
     return this.agent.hasRaftData?.() ?? Promise.resolve(undefined);
+  }
+
+  /** A client passes most requests on to a server, so only this shows whether the agent itself is one. */
+  isServer(): Promise<Result<boolean, PoolProblem>> {
+    return this.agent.isServer?.() ?? Promise.resolve(ok(false));
   }
 
   setRaft(raft: SharedRaft): void {

@@ -8,12 +8,13 @@ import { withPort } from "../../base/hostPort.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, t } from "../../base/message.ts";
-import { CONSUL, productOfRole, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
+import { CONSUL, productOfRole, RAFT_KINDS } from "../../base/products.ts";
 import { raftProductsAt } from "../../observe/client/connection/usualPorts.ts";
 import { readKeysAgain } from "../files/secretFiles.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
+import { chooseSecret, type Choice, type HttpAccess } from "./chooseSecret.ts";
 import { ConsulAgent } from "./consulAgent.ts";
 import { ConsulHttp } from "./consulHttp.ts";
 import type { GuestPool } from "./guestPool.ts";
@@ -30,7 +31,7 @@ import {
   refusalToJoin,
   type JoinIdentity,
 } from "../../observe/client/connection/admission.ts";
-import { tokenWithheld } from "../../observe/client/connection/apiProblems.ts";
+import { isRefusal, tokenWithheld } from "../../observe/client/connection/apiProblems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/connection/problems.ts";
 import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
@@ -169,9 +170,13 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
     }
     case "serfRpc": {
       const { SerfAgent } = await import("./serfAgent.ts");
-      return firstThatAnswers(request, (ip) =>
-        startPolling(request, new SerfAgent({ ip, port: request.seed.port }, secretOf(api.authKey), tunnel)),
-      );
+      const { port } = request.seed;
+      return firstThatAnswers(request, async (ip) => {
+        const choice = await chooseSecret(api, { port, ips: () => Promise.resolve([ip]), tunnel });
+        if (!choice.ok) return choice;
+        const agent = new SerfAgent({ ip, port }, secretOf(choice.value.login.token), tunnel);
+        return withReasonOf(choice.value, await startPolling(request, agent));
+      });
     }
     default:
       return unreachable(api);
@@ -187,21 +192,37 @@ async function ringAgentAt(
   return RingAgent.at(api, tunnel, ip);
 }
 
-type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
-
 /** Attaches to the URL as a Consul or Nomad agent, and falls back to Alertmanager, Loki, Tempo or Mimir. */
 async function attachHttp(
   request: AttachRequest,
   api: HttpAccess,
   tunnel: Tunnel | undefined,
 ): Promise<Result<ApiPool, PoolProblem>> {
-  const login = await loginFor(api, tunnel);
-  const agent = login.ok ? await attachAgent(request, api, login.value, tunnel) : login;
+  const { host, port } = request.seed;
+  const ips = async (): Promise<readonly string[]> => {
+    const resolved = isResolvedHere(request) ? await resolveHost(host) : undefined;
+    return resolved?.ok ? resolved.value : [];
+  };
+  const choice = await chooseSecret(api, { port, ips, tunnel });
+  const agent = choice.ok
+    ? withReasonOf(choice.value, await attachAgent(request, api, choice.value.login, tunnel))
+    : choice;
   if (agent.ok || agent.error.kind !== "notAgent") return agent;
+
   const page = await ringAgentAt({ ...api, kind: "ringPage" }, tunnel);
   const ring = await startPolling({ ...request, kind: "ring" }, page);
-  if (ring.ok || raftProductsAt(withPort(request.seed.host, request.seed.port)).length === 0) return ring;
-  return login.ok ? agent : fail(tokenWithheld(api.url, agent.error));
+  if (ring.ok || raftProductsAt(withPort(host, port)).length === 0) return ring;
+  return choice.ok ? agent : fail(tokenWithheld(api.url, agent.error));
+}
+
+/** If a secret was withheld, that is why the agent refuses. */
+function withReasonOf(
+  { withheld }: Choice,
+  attached: Result<ApiPool, PoolProblem>,
+): Result<ApiPool, PoolProblem> {
+  if (!attached.ok) return withheld !== undefined && isRefusal(attached.error) ? fail(withheld) : attached;
+  attached.value.withheld = withheld;
+  return attached;
 }
 
 async function attachAgent(
@@ -235,27 +256,6 @@ async function attachAgent(
     { ...request, kind: "nomad", poolType: "wan" },
     new NomadAgent(nomad, serversBeside(nomad)),
   );
-}
-
-/** Detects the product first, so that Consul never gets Nomad's credentials or the reverse. */
-async function loginFor(
-  api: HttpAccess,
-  tunnel: Tunnel | undefined,
-): Promise<Result<HttpLogin, PoolProblem>> {
-  const { logins, url, tls, basicAuth } = api;
-  if (logins === undefined) return ok(api);
-  if (Object.keys({ ...logins.consul, ...logins.nomad }).length === 0) return ok(loginOf(api, undefined));
-  const http = new ConsulHttp(new URL(url), undefined, tls, { basicAuth: secretOf(basicAuth), tunnel });
-  const product = await http.product();
-  http.end();
-  return product.ok ? ok(loginOf(api, product.value)) : product;
-}
-
-function loginOf(
-  { logins, likelyProduct = "consul", basicAuth }: HttpAccess,
-  product: RaftKind | undefined,
-): HttpLogin {
-  return { ...logins?.[product ?? likelyProduct], ...(basicAuth && { basicAuth }) };
 }
 
 async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Result<ApiPool, PoolProblem>> {

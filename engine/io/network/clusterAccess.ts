@@ -1,13 +1,16 @@
 /** How to reach a cluster, and the one parser that works it out from a command's words, flags and variables. */
 import { parseHostPort } from "../../base/address.ts";
+import { msg } from "../../base/message.ts";
 import { gossipPortOf, RAFT_KINDS, raftProductOf, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { addressesOfOwner, onlyFor } from "../../observe/client/connection/secretOwners.ts";
 import { READ_INTERVAL_MS_DEFAULT } from "../../observe/client/guest/budget.ts";
 import { splitMember } from "../../observe/client/connection/tunnels.ts";
 import { parseVia, type Via } from "../../base/via.ts";
 import { kubeTarget } from "../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../files/secretFiles.ts";
-import type { PoolType, PoolInfo } from "../../view/view.ts";
+import type { PoolType, PoolInfo, PoolView } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import {
   apiOf,
@@ -25,6 +28,9 @@ export const NO_VIA = "none";
 
 export const NAME_A_POOL =
   "give the gossip address of one member (HOST:8301), the URL of an API (http://127.0.0.1:8500), or rpc://HOST:PORT; or set CONSUL_HTTP_ADDR or NOMAD_ADDR";
+
+/** For an API that isn't shown to be of the pool. */
+export const NAME_THE_API = msg`To use it for this cluster, give its URL beside the gossip address.`;
 
 export interface PoolAccess extends ApiFlags {
   readonly via?: string | undefined;
@@ -67,6 +73,8 @@ interface GossipAddress extends Pick<
 interface SpareApi {
   /** Undefined if it may be either's. */
   readonly product: RaftKind | undefined;
+  /** Its address is from a variable, which may name another cluster than the one that `--token-file` is for. */
+  readonly needsProof: boolean;
   /** Its token and certificates are read only when it is needed. */
   readonly resolve: () => Promise<Result<Way, string>>;
 }
@@ -81,9 +89,12 @@ export async function parseClusterAccess(
   variables: Environment = process.env,
 ): Promise<Result<ClusterAccess, string>> {
   const { http: _http, rpc: _rpc, kube: _kube, ...shared } = options;
+  const all = hasApi(options) ? [...places, options] : places;
+  const urls = all.filter((place) => (typeof place === "string" ? apiOf(place) : place)?.http !== undefined);
+
   const ways: Way[] = [];
-  for (const place of hasApi(options) ? [...places, options] : places) {
-    const way = await parseWay(place, shared, variables);
+  for (const place of all) {
+    const way = await parseWay(place, { ...shared, ...(urls.length > 1 && { isUnpaired: true }) }, variables);
     if (!way.ok) return way;
     ways.push(way.value);
   }
@@ -116,9 +127,16 @@ export function requestsOf(access: ClusterAccess): AttachRequest[] {
 export async function spareRequest(
   access: ClusterAccess,
   spare: SpareApi,
+  pool: PoolView,
 ): Promise<Result<AttachRequest, string>> {
   const way = await spare.resolve();
-  return way.ok ? ok(requestOf(access, way.value)) : way;
+  if (!way.ok) return way;
+  const request = requestOf(access, way.value);
+  if (!spare.needsProof || request.api === undefined) return ok(request);
+
+  const { members } = new ViewReader().list(pool);
+  const cluster = { name: pool.info.name, kind: spare.product ?? "consul", ...addressesOfOwner(members) };
+  return ok({ ...request, api: onlyFor(request.api, cluster, NAME_THE_API) });
 }
 
 /** For a command that asks one agent. `address` is undefined if a flag names it. */
@@ -200,7 +218,8 @@ async function parseGossipAddress(
 function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
   const spareAt = (http: string, product?: RaftKind): SpareApi => ({
     product,
-    resolve: () => parseWay({ http }, options, variables),
+    needsProof: options.spareUrls === undefined && options.tokenFile !== undefined,
+    resolve: () => parseWay({ http, isUnpaired: true }, options, variables),
   });
   if (options.spareUrls !== undefined) return options.spareUrls.map((url) => spareAt(url));
 

@@ -13,6 +13,7 @@ import type { SourceReading } from "../../remediate/runbook/readings.ts";
 import { actionKey } from "../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem, PoolView } from "../../view/view.ts";
+import { ApiPool } from "./apiPool.ts";
 import { attachPool, waitUntil } from "./attach.ts";
 
 /** A `source` is the `poolId` of its request. */
@@ -95,6 +96,8 @@ async function readPool(
       ),
       // An API may show the members and refuse Raft.
       ...answered.flatMap(({ request, pool }) => {
+        if (pool instanceof ApiPool && pool.withheld)
+          return { source: request.poolId, problem: pool.withheld };
         const { raft = [], problems: found } = pool.snapshot();
         const isRaftMissing = request.api?.kind === "consulHttp" && raft.length === 0;
         return isRaftMissing ? found.map((problem) => ({ source: request.poolId, problem })) : [];

@@ -10,7 +10,7 @@ interface FoundApi {
   readonly origin: string;
   /** Without a login, so that it can be shown. */
   readonly address: string;
-  readonly flags: Pick<ApiFlags, "http" | "rpc">;
+  readonly flags: Pick<ApiFlags, "http" | "rpc" | "isUnpaired">;
 }
 
 const LOCAL_AGENTS = [
@@ -42,7 +42,7 @@ export async function localApis(variables: Environment = process.env): Promise<F
   for (const { product, http } of LOCAL_AGENTS) {
     const port = product.api.ports.http;
     if (await isListening(port))
-      local.push({ origin: product.name, address: `127.0.0.1:${port}`, flags: { http } });
+      local.push({ origin: product.name, address: `127.0.0.1:${port}`, flags: { http, isUnpaired: true } });
   }
   return local;
 }

@@ -6,13 +6,16 @@ import { t } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { coveringRanges, missingRanges } from "../../observe/client/connection/ranges.ts";
+import { addressesOfOwner } from "../../observe/client/connection/secretOwners.ts";
 import { looksLikeTunnel, splitMember } from "../../observe/client/connection/tunnels.ts";
 import { parseApiUrl } from "../../protocol/products/apiUrl.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import { NO_POD } from "../../diagnose/evidence/pods.ts";
+import type { SecretOwner } from "../../view/poolProtocol.ts";
 import { commandBlocks } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
-import { hasSharedRaft, isShortCure, type CaseMember } from "./case.ts";
+import { addressesOf, hasSharedRaft, isShortCure, type CaseMember, type RunbookCase } from "./case.ts";
 import { agentsToRead } from "./checks.ts";
 import type { Access, Journal } from "./journal.ts";
 
@@ -30,10 +33,12 @@ export const ACCESS_OPTIONS: Readonly<Record<keyof Access, string>> = {
   tokenFile: "--token-file",
   tokenFileB: "--token-file-b",
   authFile: "--auth-file",
+  authFileB: "--auth-file-b",
   caFile: "--ca-file",
   clientCertFile: "--client-cert-file",
   clientKeyFile: "--client-key-file",
   tlsServerName: "--tls-server-name",
+  assign: "--assign",
 };
 
 const FIELDS = Object.keys(ACCESS_OPTIONS) as (keyof Access)[];
@@ -79,15 +84,23 @@ export function tunnelsOf(
   ];
 }
 
-export function withoutLoopback({ gossip = [], http = [], rpc = [], ...rest }: Access): Access {
-  const kept = Object.entries({ gossip, http, rpc })
-    .map(([field, all]) => [field, all.filter((text) => !isLoopback(placeOf(text).host))] as const)
+export function withoutLoopback({ gossip = [], http = [], rpc = [], assign = [], ...rest }: Access): Access {
+  const isRemote = (text: string): boolean => !isLoopback(placeOf(text.replace(/=[ab]$/, "")).host);
+  const kept = Object.entries({ gossip, http, rpc, assign })
+    .map(([field, all]) => [field, all.filter(isRemote)] as const)
     .filter(([, all]) => all.length > 0);
   return { ...rest, ...Object.fromEntries(kept) };
 }
 
 export function isOnSideB({ case: { members } }: Journal, url: string): boolean {
   return members.some(({ side, ip }) => side === "b" && ip !== "" && ip === placeOf(url).host);
+}
+
+/** A side as the owner of a secret, still without that secret. */
+export function ownerOfSide({ names, members }: RunbookCase, side: SideKey): SecretOwner {
+  const own = members.filter((member) => member.side === side);
+  const everywhere = own.flatMap((member) => addressesOf(member).map(({ ip }) => ({ ...member, ip })));
+  return { name: names[side], ...addressesOfOwner(everywhere), login: {}, ifMissing: "" };
 }
 
 function placeOf(text: string, usualPort = 1): { readonly host: string; readonly port: number } {

@@ -109,10 +109,14 @@ export interface Access {
   /** Installations in Kubernetes, as `--kube` names them. */
   readonly kube?: readonly string[];
   readonly kubeContext?: string;
+  /** `ADDRESS=a` or `ADDRESS=b`: the side of an address in `http` or `rpc`, where nothing else shows it. */
+  readonly assign?: readonly string[];
+  /** For side A, or the first installation. */
   readonly tokenFile?: string;
-  /** For the agents of side B, or the second installation, instead of `tokenFile`. */
+  /** For side B, or the second installation. */
   readonly tokenFileB?: string;
   readonly authFile?: string;
+  readonly authFileB?: string;
   readonly caFile?: string;
   readonly clientCertFile?: string;
   readonly clientKeyFile?: string;

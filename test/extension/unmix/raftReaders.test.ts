@@ -23,12 +23,13 @@ const REFUSED: PoolProblem = { kind: "refused", message: "Refused.", advice: "" 
 /** Readers whose sessions send nothing, and have `problem` from the start. */
 function readersWith(problem: PoolProblem | undefined) {
   const started: { pool: KnownPool; token: string; end: () => void }[] = [];
-  const observeUnlisted = (pool: KnownPool, token: string) => {
+  const observeForOwner = (...[pool, owners]: Parameters<Sessions["observeForOwner"]>) => {
     const end = vi.fn();
+    const token = owners.find(({ ips }) => ips.includes(pool.host))?.secretsId ?? "";
     started.push({ pool, token, end });
     return Promise.resolve({ problem, hasEnded: false, worker: { end } });
   };
-  const sessions = { observeUnlisted } as unknown as Sessions;
+  const sessions = { observeForOwner } as unknown as Sessions;
   return { started, readers: new RaftReaders(sessions, { scheme: "https", port: 8501, tls: {} }) };
 }
 

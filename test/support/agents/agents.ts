@@ -124,6 +124,8 @@ export interface SerfOptions {
   /** Base64. */
   readonly key?: string;
   readonly join?: string;
+  /** What its RPC port asks for. */
+  readonly authKey?: string;
   readonly args?: readonly string[];
   /** Hears each line of the agent's log as it arrives. */
   readonly onLine?: (line: string) => void;
@@ -139,9 +141,16 @@ export async function startSerf(options: SerfOptions): Promise<RunningAgent> {
   for (const [tag, value] of Object.entries(options.tags ?? {})) args.push("-tag", `${tag}=${value}`);
   if (options.key !== undefined) args.push(`-encrypt=${options.key}`);
   if (options.join !== undefined) args.push(`-retry-join=${options.join}`, "-retry-interval=1s");
-  const child = launch(program, [...args, ...(options.args ?? [])], undefined, options.onLine);
+  const { authKey } = options;
+  const folder = authKey === undefined ? undefined : mkdtempSync(path.join(tmpdir(), "lk-serf-"));
+  if (folder !== undefined) {
+    writeFileSync(path.join(folder, "agent.json"), JSON.stringify({ rpc_auth: authKey }));
+    args.push(`-config-dir=${folder}`);
+  }
+  const child = launch(program, [...args, ...(options.args ?? [])], folder, options.onLine);
+  const env = { ...process.env, ...(authKey !== undefined && { SERF_RPC_AUTH: authKey }) };
   const command = async (...words: string[]): Promise<string> =>
-    (await run(program, [words[0] ?? "", `-rpc-addr=${rpc}`, ...words.slice(1)])).stdout;
+    (await run(program, [words[0] ?? "", `-rpc-addr=${rpc}`, ...words.slice(1)], { env })).stdout;
   const members = async (): Promise<ListedMember[]> => {
     const list = JSON.parse(await command("members", "-format=json")) as {
       members: { name: string; addr: string; status: string; tags: Record<string, string> | null }[];
@@ -257,6 +266,8 @@ export interface NomadOptions {
   readonly name: string;
   readonly ip: string;
   readonly region: string;
+  /** The region whose ACLs it replicates. */
+  readonly authoritativeRegion?: string;
   readonly bootstrapExpect?: number;
   /** Base64. */
   readonly key?: string;
@@ -322,6 +333,7 @@ function nomadConfig(options: NomadOptions, folder: string): Record<string, unkn
       enabled: true,
       bootstrap_expect: bootstrapExpect,
       raft_multiplier: 1,
+      ...(options.authoritativeRegion && { authoritative_region: options.authoritativeRegion }),
       ...(key === undefined ? {} : { encrypt: key }),
       ...(join === undefined ? {} : { server_join: { retry_join: [join], retry_interval: "1s" } }),
     },

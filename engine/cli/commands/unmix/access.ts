@@ -10,19 +10,28 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { confirmAccess, isAccessConfirmed } from "../../../io/files/confirmedAccess.ts";
 import { Kubectl } from "../../../io/kubernetes/kubectl.ts";
 import { ownAddresses } from "../../../io/network/addresses.ts";
-import { resolveApiTarget, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
+import {
+  resolveApiTarget,
+  withoutCredentials,
+  type ApiFlags,
+  type RepeatedApis,
+} from "../../../io/network/apiAccess.ts";
 import { attachRequest, NO_VIA } from "../../../io/network/clusterAccess.ts";
-import { hasAddress, isOnSideB, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/access.ts";
+import { hasAddress, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/access.ts";
 import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
 import { warn } from "../../terminal.ts";
+import { addressVariables, withSideSecrets } from "./sideSecrets.ts";
 
 export interface AccessOptions extends Omit<ApiFlags, "http" | "rpc" | "kube">, RepeatedApis {
   readonly kube?: string | readonly string[];
   readonly via?: string | undefined;
   readonly keyFile?: string;
   readonly tokenFileB?: string;
+  readonly authFileB?: string;
+  /** As `parseAssigned` returns them. */
+  readonly assign?: readonly string[];
   readonly label?: string;
   readonly cidr?: readonly string[];
 }
@@ -32,6 +41,7 @@ const FILE_FIELDS = [
   "tokenFile",
   "tokenFileB",
   "authFile",
+  "authFileB",
   "caFile",
   "clientCertFile",
   "clientKeyFile",
@@ -76,7 +86,18 @@ export async function poolRequests(
     return fail("--http and --rpc are two ways to ask; give one of them");
 
   const remembered = keptAccess(journal, options);
-  const { http, rpc, kube = [], cidr = [], tokenFileB, ...rest } = { ...remembered, ...options };
+  const given = { ...remembered, ...options };
+  const {
+    http,
+    rpc,
+    kube = [],
+    cidr = [],
+    tokenFile,
+    tokenFileB,
+    authFile: _a,
+    authFileB: _b,
+    ...rest
+  } = given;
   const { poolType, poolKind, members } = journal.case;
   const shared = {
     ...rest,
@@ -84,39 +105,61 @@ export async function poolRequests(
     poolType,
     ring: poolKind === "ring" && !isAlertmanager(members),
   };
-  const tokenFor = (url: string | true) =>
-    tokenFileB !== undefined && url !== true && isOnSideB(journal, url) ? { tokenFile: tokenFileB } : {};
 
-  const results = await Promise.all([
-    ...(gossip.length > 0 ? gossip : (remembered.gossip ?? [])).map((at) => attachRequest(at, shared)),
-    ...listOf(http).map((at) => attachRequest(undefined, { ...shared, ...tokenFor(at), http: at })),
-    ...listOf(rpc).map((at) => attachRequest(undefined, { ...shared, rpc: at })),
-    ...[kube].flat().map((target, at) => {
-      const { tokenFile: _token, via: _via, ...others } = shared;
+  const places = gossip.length > 0 ? gossip : (remembered.gossip ?? []);
+  const byGossip = await allOf(places.map((at) => attachRequest(at, shared)));
+  if (!byGossip.ok) return byGossip;
+
+  const variables = withoutCredentials(process.env);
+  const secrets = { ...given, assign: allAssigned(remembered, options) };
+  const byApi: AttachRequest[] = [];
+  for (const way of ["http", "rpc"] as const) {
+    const addresses = listOf({ http, rpc }[way]);
+    const bare = await allOf(
+      addresses.map((at) => attachRequest(undefined, { ...shared, [way]: at }, variables)),
+    );
+    const requests = bare.ok ? await withSideSecrets(journal.case, way, bare.value, secrets) : bare;
+    if (!requests.ok) return requests;
+    byApi.push(...requests.value);
+  }
+
+  const { via: _via, ...withoutVia } = shared;
+  const byKube = await allOf(
+    [kube].flat().map((target, at) => {
       // The first `--kube` uses `--token-file`, and the second `--token-file-b`.
-      const tokenFile = [shared.tokenFile, tokenFileB][at];
-      return attachRequest(undefined, {
-        ...others,
-        ...(tokenFile === undefined ? {} : { tokenFile }),
-        kube: target,
-      });
+      const file = [tokenFile, tokenFileB][at];
+      return attachRequest(undefined, { ...withoutVia, ...(file && { tokenFile: file }), kube: target });
     }),
-  ]);
+  );
+  return byKube.ok ? ok([...byGossip.value, ...byApi, ...byKube.value]) : byKube;
+}
 
+async function allOf(
+  pending: readonly Promise<Result<AttachRequest, string>>[],
+): Promise<Result<AttachRequest[], string>> {
+  const results = await Promise.all(pending);
   const failure = results.find((result) => !result.ok);
-  return failure?.ok === false ? failure : ok(results.flatMap((result) => (result.ok ? [result.value] : [])));
+  return failure ?? ok(results.flatMap((result) => (result.ok ? result.value : [])));
 }
 
 /**
  * Adds the typed options to what this user has confirmed, confirms the result, and keeps it in the journal.
  */
 export function rememberAccess(journal: Journal, typed: Access): Journal {
-  const { via = NO_VIA, ...rest } = { ...keptAccess(journal, typed), ...typed };
+  const kept = keptAccess(journal, typed);
+  const assign = allAssigned(kept, typed);
+  const { via = NO_VIA, ...rest } = { ...kept, ...typed, ...(assign.length > 0 && { assign }) };
   const access = via === NO_VIA ? rest : { via, ...rest };
   if (Object.keys(typed).length === 0 || !hasAddress(access)) return journal;
   const confirmed = confirmAccess(journal.case.id, access);
   if (!confirmed.ok) warn(t`note: these addresses must be given again next time: ${confirmed.error.message}`);
   return { ...journal, access };
+}
+
+/** Each address keeps its side until the user gives it another. */
+function allAssigned(remembered: Access, typed: Pick<Access, "assign">): string[] {
+  const words = [...(remembered.assign ?? []), ...(typed.assign ?? [])];
+  return [...new Map(words.map((word) => [word.slice(0, -2), word])).values()];
 }
 
 /** Names the context, so that a later step reads the same cluster after `kubectl config use-context`. */
@@ -134,9 +177,10 @@ export async function withKubeContext<Options extends AccessOptions>(
 /** The options without logins, and with absolute paths, so that they work from any folder. */
 export async function typedAccess(gossip: readonly string[], options: AccessOptions): Promise<Access> {
   const access: { -readonly [Field in keyof Access]: Access[Field] } = {};
-  const { cidr = [] } = options;
+  const { cidr = [], assign = [] } = options;
   if (gossip.length > 0) access.gossip = gossip;
   if (cidr.length > 0) access.cidr = cidr;
+  if (assign.length > 0) access.assign = assign;
   if (options.kube !== undefined) access.kube = [options.kube].flat();
   for (const field of TEXT_FIELDS) if (options[field] !== undefined) access[field] = options[field];
 
@@ -146,12 +190,9 @@ export async function typedAccess(gossip: readonly string[], options: AccessOpti
     if (file !== undefined && !isStream(file) && existsSync(file)) access[field] = path.resolve(file);
   }
 
-  // Pass on only the variables with addresses, so that no token file is read.
-  const { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR } = process.env;
-  const environment = { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR };
   for (const field of ["http", "rpc"] as const) {
     const places = await Promise.all(
-      listOf(options[field]).map((at) => resolveApiTarget({ [field]: at }, environment)),
+      listOf(options[field]).map((at) => resolveApiTarget({ [field]: at }, addressVariables())),
     );
     const urls = places.flatMap((place) =>
       place.ok && place.value !== undefined ? [place.value.address] : [],

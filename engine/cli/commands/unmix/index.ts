@@ -158,8 +158,12 @@ function parseWholeNumber(text: string): number {
 }
 
 function readOptions(command: Command): Command {
+  const ofSideA = {
+    tokenFile: "file with the ACL token for the agents of side A, or for the first --kube",
+    authFile: "file with the auth key for the Serf agents of side A",
+  };
   // Each server has a Raft configuration of its own, so a runbook asks several APIs.
-  return repeatable(kubeOptions(apiOptions(command)), "--http", "--rpc", "--kube")
+  return repeatable(kubeOptions(apiOptions(command, ofSideA)), "--http", "--rpc", "--kube")
     .argument("<folder>", "folder of the runbook")
     .option(
       "--from <source...>",
@@ -169,6 +173,12 @@ function readOptions(command: Command): Command {
     .option(
       "--token-file-b <file>",
       "file with the ACL token for the agents of side B, or for the second --kube",
+    )
+    .option("--auth-file-b <file>", "file with the auth key for the Serf agents of side B")
+    .option(
+      "--assign <address=side...>",
+      "say whose an API is, if nothing else shows it: URL=a or URL=b (remembered)",
+      [],
     )
     .addOption(viaOption())
     .addOption(keyFileOption())

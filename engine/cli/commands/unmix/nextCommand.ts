@@ -34,6 +34,7 @@ import {
 } from "../../../remediate/runbook/runbook.ts";
 import { hasOptionalReport, type ActionCommands } from "../../../remediate/runbook/step.ts";
 import { confirmedAccess, confirmedTunnels } from "./access.ts";
+import { sideSecretsHint } from "./sideSecrets.ts";
 
 interface ShownStep extends RunbookState {
   readonly commands: readonly ActionCommands[];
@@ -162,7 +163,7 @@ function apiHint(journal: Journal, urls: readonly string[]): string {
   const isOneSide = new Set(urls.map((url) => isOnSideB(journal, url))).size === 1;
   return isOneSide && journal.case.hasForeignPeers === true
     ? t`The other side may have another CA, so you will paste its Raft peers. To read them too, put both CAs into one --ca-file, and add its URLs and token.`
-    : t`Raft is read from the servers' API at its usual port. With ACLs, add --token-file and --token-file-b.`;
+    : t`Raft is read from the servers' API at its usual port. With ACLs, ${sideSecretsHint(journal.case, "http")}.`;
 }
 
 /** Why tunnels didn't give every list, and the two ways to read all agents live. */

@@ -16,6 +16,7 @@ import { openingText } from "../../../remediate/runbook/stepText.ts";
 import { readCase, sourcesOf, type CaseSourceOptions } from "../../input/rosterSource.ts";
 import { exitWith, terminalOf, warn } from "../../terminal.ts";
 import { rememberAccess, typedAccess, withKubeContext } from "./access.ts";
+import { FirstApi } from "./firstApi.ts";
 import { isPasted } from "./pastedOutput.ts";
 import { offerCommands, printScreen } from "./screen.ts";
 import { withApiFlags } from "../../input/poolArguments.ts";
@@ -31,7 +32,8 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
       2,
       `${output} already has a runbook. Lanekeeper never overwrites one; name another folder`,
     );
-  const opened = await readCase(options, nowMs);
+  const firstApi = new FirstApi();
+  const opened = await readCase(options, nowMs, firstApi.readViews);
   if (!opened.ok) return exitWith(opened.error.code, opened.error.text);
   const runbookCase = opened.value;
   const hasRules = runbookOf(runbookCase).steps.some(
@@ -45,11 +47,13 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
   // Where Raft may be shared, the rules are written by their step, after Raft was read.
   const rules = hasSharedRaft(runbookCase) ? undefined : ruleSet;
 
-  const access = withApiFlags(sourcesOf(options), options);
+  // Here, `--assign` is about members.
+  const { assign: _assign, ...access } = withApiFlags(sourcesOf(options), options);
   const gossip = access.from.filter((from) => !isPasted(from));
+  const typed = await typedAccess(gossip, await withKubeContext(access));
   let journal = rememberAccess(
     openJournal(runbookCase, nowMs),
-    await typedAccess(gossip, await withKubeContext(access)),
+    firstApi.toRemember(runbookCase, typed, options),
   );
   if (rules !== undefined) journal = recordRules(journal, rules.value, nowMs);
   const screen = offerCommands(new RunbookDriver(journal, nowMs));

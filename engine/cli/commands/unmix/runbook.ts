@@ -64,7 +64,7 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
   const wait = new Wait((options.wait ?? 0) * 1_000);
   for (let known = stored.value, isFirst = true; ; isFirst = false) {
     const answers = await askAgents(known, sources.value);
-    if (isFirst && isWrongAddress(sources.value, answers)) return 2;
+    if (isFirst && isWrongAddress(stored.value, sources.value, answers)) return 2;
     const live = liveObservation(sources.value, answers);
     const updated = await updateRunbook(folder, (journal) => {
       const remembered = isFirst ? rememberAccess(journal, sources.value.typed) : journal;
@@ -85,7 +85,11 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
     reportDoneSteps(known, screen);
     if (outcome !== "waiting") {
       const isBrief = why !== true && outcome === "ready";
-      warnOfProblems(isBrief ? withoutKnownProblems(answers, stored.value, sources.value) : answers, notes);
+      warnOfProblems(
+        known,
+        isBrief ? withoutKnownProblems(answers, stored.value, sources.value) : answers,
+        notes,
+      );
       // Behind tunnels, an agent that wasn't read is no reason to suggest stopping it.
       const isStuck = outcome === "gaveUp" && confirmedTunnels(screen.journal).length === 0;
       printScreen(folder, screen, { why: why === true || isStuck, live });
@@ -104,7 +108,7 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
   const sources = await openSources(stored.value, options);
   if (!sources.ok) return exitWith(2, sources.error);
   const answers = await askAgents(stored.value, sources.value);
-  if (isWrongAddress(sources.value, answers)) return 2;
+  if (isWrongAddress(stored.value, sources.value, answers)) return 2;
 
   const { pasted, requests, typed } = sources.value;
   const read = (journal: Journal) => {
@@ -121,7 +125,7 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
       : await updateRunbook(folder, (journal) => ok(read(journal)));
   if (saved?.ok === false) warn(t`note: this reading was not saved: ${saved.error}`);
   const screen = saved?.ok === true ? saved.value : read(stored.value);
-  warnOfProblems(answers, screen.notes);
+  warnOfProblems(stored.value, answers, screen.notes);
   printScreen(folder, screen, { why: options.why, live: liveObservation(sources.value, answers) });
   return exitCodeOf(screen);
 }
@@ -188,10 +192,14 @@ function confirmStep(journal: Journal, number: number): Result<Screen, string> {
  * Whether the user typed addresses and nothing at all could be read. If so, prints the reasons, and the caller
  * doesn't remember the addresses.
  */
-function isWrongAddress({ typed, pasted, requests }: Sources, answers: AgentReadings): boolean {
+function isWrongAddress(
+  journal: Journal,
+  { typed, pasted, requests }: Sources,
+  answers: AgentReadings,
+): boolean {
   const wereAsked = (hasAddress(typed) || typed.via !== undefined) && requests.length > 0;
   const isWrong = wereAsked && pasted.length + answers.readings.length === 0;
-  if (isWrong) warnOfProblems(answers);
+  if (isWrong) warnOfProblems(journal, answers);
   return isWrong;
 }
 

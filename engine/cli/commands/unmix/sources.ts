@@ -1,17 +1,20 @@
 /** The sources that `unmix next` and `unmix status` read, and how their readings get into the journal. */
-import { listed, t } from "../../../base/message.ts";
+import { groupBy } from "../../../base/collections.ts";
+import { joinMessages, listed, msg, t, textOf } from "../../../base/message.ts";
+import { hasRaft } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { readAgents, type AgentReadings } from "../../../io/network/readAgents.ts";
-import { isLabelRunbook, isShortCure } from "../../../remediate/runbook/case.ts";
+import { isInKubernetes, isLabelRunbook, isShortCure } from "../../../remediate/runbook/case.ts";
 import { isFileTimeReliable, recordFileTime } from "../../../remediate/runbook/clockSetback.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
 import { combineObservations, type Observation } from "../../../remediate/runbook/observation.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../../view/view.ts";
-import { problemText, warn } from "../../terminal.ts";
+import { describeProblem, warn } from "../../terminal.ts";
 import { poolRequests, typedAccess, withKubeContext, type AccessOptions } from "./access.ts";
 import { isPasted, readPastedOutput, type PastedOutput } from "./pastedOutput.ts";
+import { parseAssigned, sideSecretsHint } from "./sideSecrets.ts";
 import { withApiFlags } from "../../input/poolArguments.ts";
 
 export interface SourceOptions extends AccessOptions {
@@ -31,7 +34,12 @@ export interface Sources {
 
 /** Reads the files, and prepares the requests. Nothing is contacted yet. */
 export async function openSources(journal: Journal, given: SourceOptions): Promise<Result<Sources, string>> {
-  const options = await withKubeContext(withApiFlags(given.from, given), journal);
+  const assign = await parseAssigned(given.assign ?? []);
+  if (!assign.ok) return assign;
+  const options = await withKubeContext(
+    { ...withApiFlags(given.from, given), assign: assign.value },
+    journal,
+  );
   if (!/^\d{1,4}$/.test(options.readFor)) return fail("--read-for needs a number of seconds");
 
   const gossip = options.from.filter((from) => !isPasted(from));
@@ -134,13 +142,23 @@ export function withoutKnownProblems(
   };
 }
 
-/** One note for each kind of problem, since all servers often have the same one. */
-export function warnOfProblems({ problems }: AgentReadings, notes: readonly string[] = []): void {
+/** One note for each kind of problem and its advice, since all servers often have the same one. */
+export function warnOfProblems(
+  { case: runbookCase }: Journal,
+  { problems }: AgentReadings,
+  notes: readonly string[] = [],
+): void {
   for (const note of notes) warn(`note: ${note}`);
-  for (const kind of new Set(problems.map(({ problem }) => problem.kind))) {
-    const [first, ...others] = problems.filter(({ problem }) => problem.kind === kind);
+
+  const way = hasRaft(runbookCase.poolKind) ? "http" : "rpc";
+  const hints = { forbidden: msg`To give one, ${sideSecretsHint(runbookCase, way)}.` };
+  const groups = groupBy(problems, ({ problem: { kind, cause, advice } }) =>
+    cause === "withheld" ? textOf(advice) : kind,
+  );
+  for (const [first, ...others] of groups.values()) {
     if (first === undefined) continue;
-    const same = others.length === 0 ? "" : t` The same at ${listed(others.map(({ source }) => source))}.`;
-    warn(`${problemText(first.problem)}${same}`);
+    const { message, advice } = describeProblem(first.problem, isInKubernetes(runbookCase) ? {} : hints);
+    const same = others.length === 0 ? "" : msg`The same at ${listed(others.map(({ source }) => source))}.`;
+    warn(joinMessages([message, advice, same]));
   }
 }

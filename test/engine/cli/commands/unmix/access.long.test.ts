@@ -67,7 +67,8 @@ function runAsColleague(line: string): Promise<Ended> {
 it("reads the remembered API with the remembered token file, and never stores the token", async () => {
   await plan("own");
   const { code, out } = await user.run("cd own && lanekeeper unmix next .");
-  expect([code, new Set(a.tokens)]).toEqual([0, new Set([TOKEN])]);
+  // It is first asked without one.
+  expect([code, [...new Set(a.tokens)]]).toEqual([0, [undefined, TOKEN]]);
   expect(out).toMatch(/last read +one member list, \d+ s ago/);
   expect((await user.run(`grep -rl ${TOKEN} own "$XDG_STATE_HOME/lanekeeper"`)).out).toBe("");
 });
@@ -85,8 +86,12 @@ it("contacts nothing for another user, until that user has typed the address", a
   await runAsColleague(`lanekeeper unmix next cloned --http ${b.address}`);
   expect([a.tokens, b.tokens.includes(TOKEN)]).toEqual([[], false]);
   b.tokens = [];
-  await runAsColleague("lanekeeper unmix next cloned");
+  await runAsColleague(`CONSUL_HTTP_ADDR=${b.address} lanekeeper unmix next cloned`);
   expect(b.tokens).toContain("of-the-colleague");
+
+  // The plan was read from a-1, but not with this user's variables.
+  await runAsColleague(`lanekeeper unmix next cloned --http ${a.address} --assign http://${a.address}=a`);
+  expect(new Set(a.tokens)).toEqual(new Set([undefined]));
 });
 
 it("contacts nothing after the remembered address was changed in the folder", async () => {
