@@ -131,6 +131,8 @@ interface Raft {
   readonly port: number;
   /** Whether a server says in its tags that this port uses TLS. */
   readonly hasTlsTag: boolean;
+  /** While a server is listed as left, the leader keeps removing whichever peer has its address. Source: nomad leader.go. */
+  readonly removesByAddress?: true;
   readonly listPeers: Command;
   readonly removePeer: Command;
   /** Followed by `save`, `inspect` or `restore`. */
@@ -253,6 +255,7 @@ export const NOMAD: RaftProduct = {
   raft: {
     port: 4647,
     hasTlsTag: false,
+    removesByAddress: true,
     listPeers: "nomad operator raft list-peers",
     removePeer: "nomad operator raft remove-peer -peer-id=ID",
     snapshot: "nomad operator snapshot",

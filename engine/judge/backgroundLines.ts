@@ -1,9 +1,30 @@
-/** The two lines below the rows: the leftovers, and what the user has accepted. */
+/** The lines below the rows: retired servers, the leftovers, and what the user has accepted. */
 import { joinMessages, listed, msg, type Message } from "../base/message.ts";
 import { conditionText } from "../view/background.ts";
 import { CLI, withValues } from "../view/commandWords.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import type { Accepted, Problem } from "../view/report/report.ts";
+import { leadershipOf, type Seen } from "../view/seen.ts";
+import { afterRemoval, removalOf } from "../view/servers.ts";
+import type { Retired } from "./retired.ts";
+
+/** The removal costs a server for a while, so it is offered for one at a time, and only while the servers are well. */
+export function retiredLine(
+  [first, ...others]: readonly Retired[],
+  problems: readonly Problem[],
+  seen: Seen,
+): Message {
+  if (first === undefined) return "";
+  const more =
+    others.length === 0 ? "" : msg`So ${others.length}{was|were} ${listed(others.map(({ name }) => name))}.`;
+  const what = joinMessages([msg`Retired: ${first.name} was rebuilt as ${first.successor}.`, more]);
+
+  const isBusy = problems.some(
+    ({ check }) => check === "merges" || check === "servers" || check === "leader",
+  );
+  if (isBusy || !leadershipOf(first.cluster, seen).mayFail) return what;
+  return msg`${what} To remove the old name, run \`${removalOf(first, seen.kind)}\` in ${first.cluster}. ${afterRemoval(first, seen.kind)}`;
+}
 
 /** `isListRead`: no member is hidden, so the failed ones can't be one side of an unseen merge. */
 export function leftoversLine(

@@ -16,7 +16,7 @@ import { isReadFromMemory, type PoolView } from "../view/view.ts";
 import { conditionsFor } from "./accepted/acceptable.ts";
 import { stillOpen, withoutAccepted } from "./accepted/remainder.ts";
 import { setAside, type SetAside } from "./accepted/setAside.ts";
-import { acceptedLine, leftoversLine } from "./backgroundLines.ts";
+import { acceptedLine, leftoversLine, retiredLine } from "./backgroundLines.ts";
 import { withUntriedAddresses } from "./clientAddresses.ts";
 import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
@@ -31,6 +31,7 @@ import { peeringProblems } from "./peerings.ts";
 import { withSplitAsCause } from "./peers/apart.ts";
 import { NO_ANSWER } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
+import { retiredIn, withoutRetired, type Retired } from "./retired.ts";
 import { hidesMembers, rowsOf } from "./rows.ts";
 import { seenIn } from "./seenInPools.ts";
 import { withServers } from "./servers.ts";
@@ -61,7 +62,9 @@ function reportOn(readings: Readings, given: Hints): Report {
   const without =
     cluster !== undefined && isReadFromMemory(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
 
-  const gathered = gather(readings);
+  const all = gather(readings);
+  const retired = retiredIn(all);
+  const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
   const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };
   // Pasted text has no clock, so nothing in it is known to be old.
   const { reasons, seen } =
@@ -77,9 +80,12 @@ function reportOn(readings: Readings, given: Hints): Report {
   const shares = new Map<string, Report>();
   if (cluster !== undefined && cluster.pools.length > 1)
     for (const pool of cluster.pools)
-      shares.set(pool.view.info.id, compose(shareFor(pool, open, cluster), aside, hints, without));
+      shares.set(
+        pool.view.info.id,
+        compose(shareFor(pool, open, cluster), { aside, retired: [] }, hints, without),
+      );
 
-  const report = { ...compose({ reasons: open, seen }, aside, hints, without), shares };
+  const report = { ...compose({ reasons: open, seen }, { aside, retired }, hints, without), shares };
   if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
   return cluster === undefined ? report : withUntriedAddresses(report, cluster.view);
 }
@@ -115,7 +121,7 @@ function gatherMembers({ cluster, examined, gaps = [], isFailing, cause }: Readi
 
 function compose(
   gathered: Gathered,
-  aside: readonly SetAside[],
+  { aside, retired }: { readonly aside: readonly SetAside[]; readonly retired: readonly Retired[] },
   hints: Hints,
   without: readonly Check[],
 ): Report {
@@ -138,7 +144,9 @@ function compose(
     notes,
     explained,
     accepted,
+    retired: rate({ seen, reasons: retired.flatMap(({ reasons }) => reasons) }).problems,
     backgroundLines: {
+      retired: retiredLine(retired, problems, seen),
       leftovers: leftoversLine(problems, isListRead, hints),
       accepted: acceptedLine(accepted),
     },

@@ -1,5 +1,7 @@
 /** What the servers of Consul and Nomad say about Raft. `diagnose/health/servers.ts` makes the summaries. */
 import { msg, type Message } from "../base/message.ts";
+import { raftProductOf, type PoolKind } from "../base/products.ts";
+import { quoteIfNeeded } from "../base/shell.ts";
 
 /** Source: consul /v1/operator/raft/configuration. */
 export interface RaftPeer {
@@ -43,13 +45,20 @@ export interface RaftAnswer {
   /** No server answered the agent, so `peers` means nothing. See `isAnswered`. */
   readonly hasOnlyProof?: true;
   /** Absent if it was refused, or not asked. `health` then has only the trouble that was last read. */
-  readonly autopilot?: { readonly mayFail?: number | undefined; readonly failure?: Message } | undefined;
+  readonly autopilot?: AutopilotFacts | undefined;
   /** How many elections followed each other closely, if a rolling restart can't explain them. */
   readonly elections?: number | undefined;
   /** Absent if they weren't read. */
   readonly peerings?: readonly Peering[] | undefined;
   /** The ID of Consul's service mesh. It is stored in Raft, and federated datacenters share it. */
   readonly clusterId?: string | undefined;
+}
+
+interface AutopilotFacts {
+  readonly mayFail?: number | undefined;
+  /** The leader, and the servers that were seen to follow it since we began to read. */
+  readonly confirmed?: readonly RaftPeer[];
+  readonly failure?: Message;
 }
 
 /** `pending`: its token hasn't been used yet. `ended`: one side has deleted it. */
@@ -120,6 +129,8 @@ export interface ServerSummary {
   readonly isNoneBehind?: boolean;
   /** Absent if there are none. */
   readonly unready?: readonly UnreadyServer[];
+  /** Absent if there are none, or Raft isn't known to be whole without them. */
+  readonly rebuilt?: readonly RebuiltServer[];
   /** Absent unless an API was asked to reach the leader. */
   readonly proof?: LeaderProof["outcome"];
   readonly isAutopilotRead?: boolean;
@@ -127,6 +138,31 @@ export interface ServerSummary {
   readonly failure?: string;
   /** Absent if they weren't read. */
   readonly peerings?: readonly Peering[];
+}
+
+/** A server that is gone, and the one that runs at its address under another name and ID. */
+export interface RebuiltServer {
+  readonly name: string;
+  readonly successor: string;
+}
+
+/**
+ * The command that removes the old name. Without `-prune`, the name stays as left, and does the harm of `afterRemoval`
+ * again: in Nomad every few minutes, and in Consul when it expires.
+ */
+export function removalOf({ name }: RebuiltServer, kind: PoolKind): string {
+  const flags = name.startsWith("-") ? ["-prune", "--"] : ["-prune"];
+  return [raftProductOf(kind).commands.forceLeave, ...flags, quoteIfNeeded(name)].join(" ");
+}
+
+/**
+ * Both products take the successor for the server that goes. Consul's other servers forget its address until it joins
+ * again, and can't pass on a request if it leads. Source: consul server_lookup.go, RemoveServer.
+ */
+export function afterRemoval({ successor }: RebuiltServer, kind: PoolKind): Message {
+  return raftProductOf(kind).raft.removesByAddress
+    ? msg`That costs ${successor} its vote for a minute, so keep the other servers running.`
+    : msg`Then restart ${successor}, or writes can fail when it leads.`;
 }
 
 export const UNREADY_REASONS = ["leaving", "noVote", "behind"] as const;

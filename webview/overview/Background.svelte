@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The quiet lines below the picture: the leftovers, and what is accepted. */
+  /** The quiet lines below the picture: retired servers, the leftovers, and what is accepted. */
   import { conditionText } from "../../engine/view/background.ts";
   import type { Report } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
@@ -14,8 +14,11 @@
   const leftovers = $derived(problems.find(({ subkind }) => subkind === "leftovers"));
 </script>
 
-{#if leftovers !== undefined || accepted.length > 0}
+{#if backgroundLines.retired !== "" || leftovers !== undefined || accepted.length > 0}
   <div class="other-lines">
+    {#if backgroundLines.retired !== ""}
+      <p class="quiet"><Sentence text={backgroundLines.retired} /></p>
+    {/if}
     {#if leftovers !== undefined}
       <p class="quiet">
         <Sentence text={backgroundLines.leftovers} />

@@ -2,7 +2,8 @@
  * A server is retired if Raft's configuration lacks it, and it was replaced. It is not missing, and must not be started
  * with its data. "Left" alone proves nothing: Autopilot marks a crashed server so too.
  */
-import { expectedServers, isPresent } from "../evidence/member.ts";
+import type { RebuiltServer } from "../../view/servers.ts";
+import { clusterName, expectedServers, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { isFullSet } from "./clusterSize.ts";
@@ -20,6 +21,39 @@ export function isRetired(
   const expected = Math.max(0, ...servers.map(expectedServers));
   const voters = (raft?.answers ?? []).map(({ peers }) => peers.filter(({ voter }) => voter).length);
   return [...voters, ...countsSince(server, servers)].some((count) => isFullSet(count, expected));
+}
+
+/** The retired servers whose address a voter has taken over. None unless every voter is known to run. */
+export function rebuiltServers(
+  servers: readonly HealthMember[],
+  raft: RaftCluster | undefined,
+): RebuiltServer[] {
+  if (!raft?.leader || !raft.areVotersRead || raft.missing.length + raft.notFollowing.length > 0) return [];
+  const voters = { peers: raft.peers.filter(({ voter }) => voter) };
+
+  return servers.flatMap((server) => {
+    const successor = successorOf(server, servers);
+    const isReplaced =
+      successor !== undefined && isPeer(successor, voters) && isRetired(server, servers, raft);
+    return isReplaced ? { name: server.name, successor: successor.name } : [];
+  });
+}
+
+/** The server that runs at the gossip address of one that is gone. */
+export function successorOf<Server extends Member>(
+  gone: Member,
+  members: readonly Server[],
+): Server | undefined {
+  if (!isServer(gone) || isPresent(gone) || gone.ip === "") return undefined;
+  return members.find(
+    (each) =>
+      isServer(each) &&
+      isPresent(each) &&
+      each.ip === gone.ip &&
+      each.port === gone.port &&
+      each.name !== gone.name &&
+      clusterName(each) === clusterName(gone),
+  );
 }
 
 function isOutOfRaft(server: HealthMember, { answers, peers, leader, unlisted }: RaftCluster): boolean {

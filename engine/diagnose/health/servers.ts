@@ -17,7 +17,7 @@ import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
-import { isRetired } from "./retired.ts";
+import { isRetired, rebuiltServers } from "./retired.ts";
 import { unreadyServers } from "./unready.ts";
 
 export interface Servers {
@@ -71,6 +71,7 @@ export function summaryOf(servers: Servers): ServerSummary {
   const { cluster, size, running, gone, down, tolerance, raft } = servers;
   const [server] = whyNoLeader(servers) === "portBlocked" ? running : [];
   const unready = unreadyServers(running, servers.expected, raft);
+  const rebuilt = rebuiltServers([...running, ...gone], raft);
   const peerings = servers.attempts.find((answer) => answer.peerings)?.peerings;
 
   return {
@@ -91,6 +92,7 @@ export function summaryOf(servers: Servers): ServerSummary {
       raft?.notFollowing.length === 0 &&
       raft.unheard.every((server) => healthOf(server, raft.answers).includes(true)),
     ...(unready.length > 0 && { unready }),
+    ...(rebuilt.length > 0 && { rebuilt }),
     ...(peerings && { peerings }),
     ...proofOf(servers),
   };
@@ -254,6 +256,7 @@ function toleranceOf({ answers, peers, leader, missing, moved, notFollowing }: R
   return Math.max(0, Math.min(counted, ...answers.flatMap(({ autopilot }) => autopilot?.mayFail ?? [])));
 }
 
-function spareVotes(votes: number, silent: number): number {
+/** How many more of `votes` may be lost, if `silent` already are. */
+export function spareVotes(votes: number, silent: number): number {
   return votes - silent - (Math.floor(votes / 2) + 1);
 }

@@ -52,7 +52,7 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
           ...report,
           rows: report.rows.filter(({ status, problems }) => status !== "unchecked" || problems.length > 0),
         };
-  const backgroundLines = { leftovers: "", accepted: "" };
+  const backgroundLines = { retired: "", leftovers: "", accepted: "" };
   return {
     atMs,
     examined,

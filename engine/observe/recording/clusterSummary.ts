@@ -71,6 +71,7 @@ function redacted({ atMs, views, report, story, events }: ClusterState, redactor
       })),
       // The user may have accepted a name that no list has, and that therefore has no pseudonym.
       backgroundLines: {
+        retired: "",
         leftovers: "",
         accepted:
           report.accepted.length === 0

@@ -142,6 +142,7 @@ const serverSummary = v.object({
   areFollowersRead: v.boolean(),
   isNoneBehind: v.exactOptional(v.boolean()),
   unready: v.exactOptional(v.array(v.object({ name: text, why: v.picklist(UNREADY_REASONS) }))),
+  rebuilt: v.exactOptional(v.array(v.object({ name: text, successor: text }))),
   proof: v.exactOptional(v.picklist(PROOF_OUTCOMES)),
   isAutopilotRead: v.exactOptional(v.boolean()),
   failure: v.exactOptional(text),

@@ -143,6 +143,7 @@ export class Redactor {
     leader,
     gone,
     unready,
+    rebuilt,
     failure,
     peerings,
     ...counts
@@ -153,6 +154,12 @@ export class Redactor {
       leader: leader && this.member(leader),
       ...(gone && { gone: gone.map(this.member) }),
       ...(unready && { unready: unready.map(({ name, why }) => ({ name: this.member(name), why })) }),
+      ...(rebuilt && {
+        rebuilt: rebuilt.map(({ name, successor }) => ({
+          name: this.member(name),
+          successor: this.member(successor),
+        })),
+      }),
       ...(failure !== undefined && { failure: "" }),
       ...(peerings && {
         peerings: peerings.map(({ name, state }) => ({ name: this.datacenter(name), state })),

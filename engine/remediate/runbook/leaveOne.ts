@@ -6,8 +6,10 @@ import { membersAgainstRest } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
+import { successorOf } from "../../diagnose/health/retired.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
+import { afterRemoval, removalOf } from "../../view/servers.ts";
 import { isReadFromMemory, type MemberId, type PoolView } from "../../view/view.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
@@ -80,6 +82,14 @@ function leaveMember(
     return refuse(t`${name} can't be force-left: ${refused.reason}. ${refused.advice}`);
 
   const where = whereToRun(source, id);
+  const successor =
+    isWan || roster.testCluster !== undefined ? undefined : successorOf(member, roster.members);
+  if (successor !== undefined) {
+    const rebuilt = { name: member.name, successor: lineText(successor.name, 128) };
+    const advice = t`${rebuilt.successor} runs at the address of ${name}. Wait until it votes, and remove the old name. ${afterRemoval(rebuilt, roster.kind)} Run this on ${where}:`;
+    return ok({ line: removalOf(rebuilt, roster.kind), advice });
+  }
+
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
 
   // The editor applies the usual command to its own built-in members, which no terminal can reach.

@@ -55,6 +55,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
   const isSplit = suspectedSplit(report) !== undefined;
   const named = problemsByRow(report.problems, whole);
   const explained = problemsByRow(report.explained, whole);
+  const retired = problemsByRow(report.retired, whole);
   const accepted = problemsByRow(
     report.accepted.flatMap(({ problems }) => problems),
     whole,
@@ -71,6 +72,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
     if (isSplit && runsOnItsSide(whole.placeOf(row))) return { look: "warned", word: t`split off` };
     if (problems.length > 0 && hasCrashed(view, row)) return { look: state, word: t`failed, then left` };
     if (problems.length > 0) return ofDown(state, problems);
+    if (retired.has(row)) return { look: "known", word: t`retired` };
     if (accepted.has(row)) return { look: "known", word: t`accepted` };
 
     // A datacenter that is cut off accuses all others. The report believes only what is said about that one.

@@ -40,8 +40,10 @@ export interface Report {
   readonly explained: readonly Problem[];
   /** What the user has accepted. It marks no row. */
   readonly accepted: readonly Accepted[];
-  /** One line for the leftovers, and one for what is accepted. Each is "" if there is nothing to say. */
-  readonly backgroundLines: { readonly leftovers: Message; readonly accepted: Message };
+  /** What the old name of a rebuilt server causes. It marks no row. */
+  readonly retired: readonly Problem[];
+  /** One line each for retired servers, the leftovers, and what is accepted. It is "" if there is nothing to say. */
+  readonly backgroundLines: Readonly<Record<"retired" | "leftovers" | "accepted", Message>>;
   readonly step: Step;
   /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
   readonly steps: ReadonlyMap<Problem, Step>;
@@ -195,7 +197,7 @@ export function reportDocument({ status, headline, rows, backgroundLines, step, 
     rows.flatMap(({ check, status, facts, moreErrors }) =>
       [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, seen))),
     ),
-    [backgroundLines.leftovers, backgroundLines.accepted]
+    [backgroundLines.retired, backgroundLines.leftovers, backgroundLines.accepted]
       .filter((line) => line !== "")
       .map((line) => paragraph(line)),
     step.flatMap(({ text, commands = [] }) => [

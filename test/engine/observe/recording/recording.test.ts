@@ -364,6 +364,7 @@ describe("the servers and the subjects of findings", () => {
     areFollowersRead: true,
     isNoneBehind: true,
     unready: [{ name: "planted-restarted", why: "noVote" }],
+    rebuilt: [{ name: "planted-old", successor: "planted-new" }],
     proof: "failed",
     isAutopilotRead: true,
     failure: "planted-agent could not answer",
