@@ -18,6 +18,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   "check-pool": [
     "lanekeeper check-pool http://127.0.0.1:8500",
+    "lanekeeper check-pool https://10.1.0.1:8501 --ok-to-stop --wait 5m",
     "lanekeeper check-pool 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
     "lanekeeper check-pool 10.1.0.4:7946 10.1.7.2:7946 --cidr 10.1.0.0/16 --format json",
   ],

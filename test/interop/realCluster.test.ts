@@ -1,6 +1,6 @@
 /** A user practices a lost quorum on a test cluster of real Consul, in a shell that points at another cluster. */
 import type { ChildProcess } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -46,15 +46,25 @@ describe.skipIf(skip("interop", consul !== undefined, "consul is not installed")
       expect((await inTestShell("consul kv put color green")).out).toContain("Success");
     });
 
-    itInFullRun("keeps its data while each server leaves and returns", async () => {
-      for (const server of ["dc1-server-1", "dc1-server-2", "dc1-server-3"]) {
-        const { out } = await inTestShell(`lanekeeper cluster fault leave ${server}
-        lanekeeper cluster restart ${server}
-        until lanekeeper check-pool --fail-on warning; do sleep 2; done
-        consul kv get color`);
-        expect(out).toMatch(/green\n$/);
-      }
-    });
+    itInFullRun(
+      "keeps its data through the manual's restarts, also if each server leaves first",
+      async () => {
+        const [, loop = ""] =
+          /### Restart the servers.*?```sh\n(.*?)```/s.exec(
+            readFileSync("extension/docs/test-clusters.md", "utf8"),
+          ) ?? [];
+        const withLeaves = loop.replace(
+          "lanekeeper cluster restart",
+          "lanekeeper cluster fault leave $server && $&",
+        );
+
+        for (const script of [loop, withLeaves]) {
+          const { out } = await inTestShell(`${script}consul kv get color`);
+          expect(out.match(/^Yes: /gm)).toHaveLength(6);
+          expect(out).toMatch(/green\n$/);
+        }
+      },
+    );
 
     it("recovers from a lost quorum by the printed commands, in any shell", async () => {
       await inOwnShell("lanekeeper cluster fault loseQuorum dc1");

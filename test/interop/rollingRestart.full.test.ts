@@ -1,11 +1,10 @@
-/** The manual's loop, as it is printed, restarts three secured servers ten times while a client writes. */
+/** `--ok-to-stop` and the manual's loop, as it is printed, on secured servers while a client writes. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import {
   eventually,
   findAgent,
@@ -21,11 +20,12 @@ import { serveApi } from "../support/standInApi.ts";
 type Product = Security["product"];
 
 const ROLLS = 10;
-const IPS = [1, 2, 3].map((at) => `${LOOPBACK}.1.${at}`);
+const KILLS = 20;
 /** Longer than an election on a busy machine. */
 const ELECTION_MS_MAX = 30_000;
+const LONG = { timeout: 2_400_000 };
 
-/** The rolls take turns. A server that `staysAway` is started only once the other two have stored a write. */
+/** The rolls take turns. A server that `staysAway` is started only once the others have stored a write. */
 const STOPS = [
   { signal: "SIGTERM", staysAway: true },
   { signal: "SIGKILL", staysAway: true },
@@ -33,48 +33,123 @@ const STOPS = [
   { signal: "SIGKILL", staysAway: false },
 ] as const;
 
+/** The check of the manual of 0.3.0, which users have copied. */
+const RELEASED_CHECK = `report=$(lanekeeper check-pool --fail-on warning) &&
+  echo "$report" | grep -Eq 'OK.*Servers.* (one|[2-9]) may fail'`;
+
+/** The servers of fra. Nomad also has the region ams, with two servers. */
 class Cluster {
   readonly folder = mkdtempSync(path.join(tmpdir(), "lk-rolling-"));
   readonly security: Security;
+  readonly ips: readonly string[];
+  readonly ipsOfAms: readonly string[];
   readonly writes = { stored: 0, failed: 0, longestGapMs: 0 };
-  restarts = 0;
+  /** The addresses that `ssh` was called with. */
+  readonly restarted: string[] = [];
+  /** A server that `ssh` stops, and doesn't start. */
+  neverReturns = "";
   private readonly agents = new Map<string, RunningAgent>();
   private isEnded = false;
 
-  constructor(readonly product: Product) {
-    this.security = new Security({ product, folder: this.folder });
+  static async start(product: Product, size = 3): Promise<Cluster> {
+    const cluster = new Cluster(product, size);
+    onTestFinished(() => cluster.end());
+
+    const { security, ips, ipsOfAms } = cluster;
+    const api = { ip: ips[0] ?? "" };
+    await startSecured(security, { servers: [...ips, ...ipsOfAms], start: (ip) => cluster.start(ip), api });
+    await cluster.addCommands();
+    void cluster.keepWriting();
+    return cluster;
   }
 
-  async start(ip: string): Promise<void> {
-    const name = `srv-${IPS.indexOf(ip) + 1}`;
+  private constructor(
+    readonly product: Product,
+    size: number,
+  ) {
+    this.ips = Array.from({ length: size }, (_, at) => `${LOOPBACK}.1.${at + 1}`);
+    this.ipsOfAms = product === "nomad" ? [`${LOOPBACK}.2.1`, `${LOOPBACK}.2.2`] : [];
+    this.security = new Security({ product, folder: this.folder, datacenters: ["fra", "ams"] });
+  }
+
+  async start(ip: string, name = `srv-${ip.split(".").slice(2).join("-")}`): Promise<void> {
+    const isOfFra = this.ips.includes(ip);
     const extra = { data_dir: path.join(this.folder, name), leave_on_terminate: true };
-    const join = IPS.find((other) => other !== ip) ?? "";
-    const options = { name, ip, join, extra, bootstrapExpect: 3, security: this.security };
+    const join = [...this.agents.keys()][0] ?? this.ips[1] ?? "";
+    const bootstrapExpect = (isOfFra ? this.ips : this.ipsOfAms).length;
+    const options = { name, ip, join, extra, bootstrapExpect, security: this.security };
     const agent =
       this.product === "consul"
-        ? await startConsul({ ...options, datacenter: "dc1", server: true })
-        : await startNomad({ ...options, region: "global" });
+        ? await startConsul({ ...options, datacenter: "fra", server: true })
+        : await startNomad({ ...options, region: isOfFra ? "fra" : "ams", authoritativeRegion: "fra" });
     this.agents.set(ip, agent);
   }
 
-  async restart(ip: string): Promise<void> {
-    const { signal, staysAway } = STOPS[Math.floor(this.restarts / IPS.length) % STOPS.length] ?? STOPS[0];
-    const { body } = await this.security.ask({ ip }, "/v1/operator/raft/configuration");
-    expect(body.match(/"Voter":\s*true/g), body).toHaveLength(3);
-
+  async stop(ip: string, signal: NodeJS.Signals): Promise<void> {
     const agent = this.agents.get(ip);
     if (agent === undefined) throw new Error(`no server runs at ${ip}`);
     this.agents.delete(ip);
     agent.signal(signal);
     await agent.exited;
     await agent.stop();
-
-    if (staysAway) await eventually(`a write without ${ip}`, () => this.write(), ELECTION_MS_MAX);
-    await this.start(ip);
-    this.restarts += 1;
   }
 
-  async keepWriting(): Promise<void> {
+  /** Runs a script in a shell that has the reading token, and the address of this server. */
+  run(script: string, ip = this.ips[0] ?? ""): Promise<{ code: number | null; out: string }> {
+    const PATH = `${path.join(this.folder, "bin")}:${process.env["PATH"]}`;
+    const env = { PATH, LANEKEEPER_NO_LOCAL_AGENT: "1", ...this.security.variables(ip) };
+    return new Promise((resolve) => {
+      const shell = execFile("sh", ["-c", `exec 2>&1\n${script}`], { env }, (_, out) =>
+        resolve({ code: shell.exitCode, out }),
+      );
+    });
+  }
+
+  async untilWhole(): Promise<void> {
+    for (const ip of this.ips)
+      expect(await this.run("lanekeeper check-pool --ok-to-stop --wait 5m", ip)).toMatchObject({ code: 0 });
+  }
+
+  loopOfManual(): string {
+    const [, loop = ""] =
+      /```sh\n(.*?)```/s.exec(readFileSync("extension/docs/rolling-restart.md", "utf8")) ?? [];
+    return loop
+      .replace(/10\.1\.0\.1.*3/, this.ips.join(" "))
+      .replaceAll("8501", String(this.security.apiPort));
+  }
+
+  private async restart(ip: string): Promise<void> {
+    const roll = Math.floor(this.restarted.length / this.ips.length);
+    const { signal, staysAway } = STOPS[roll % STOPS.length] ?? STOPS[0];
+    const { body } = await this.security.ask({ ip }, "/v1/operator/raft/configuration");
+    expect(body.match(/"Voter":\s*true/g), body).toHaveLength(this.ips.length);
+
+    await this.stop(ip, signal);
+    this.restarted.push(ip);
+    if (staysAway) await eventually(`a write without ${ip}`, () => this.write(), ELECTION_MS_MAX);
+    if (ip !== this.neverReturns) await this.start(ip);
+  }
+
+  /** `lanekeeper`, the product's command line, and an `ssh` that has this test restart the server. */
+  private async addCommands(): Promise<void> {
+    const url = await serveApi(({ url: route = "" }, response) => {
+      this.restart(route.slice(1)).then(
+        () => response.end(),
+        (error: unknown) => response.writeHead(500).end(String(error)),
+      );
+    });
+    const commands = {
+      ssh: `curl --silent --fail-with-body "${url}/$1" >&2`,
+      lanekeeper: `"${process.execPath}" "${path.resolve("dist/lanekeeper.cjs")}" "$@"`,
+      [this.product]: `"${findAgent(this.product)}" "$@"`,
+    };
+
+    mkdirSync(path.join(this.folder, "bin"));
+    for (const [name, line] of Object.entries(commands))
+      writeFileSync(path.join(this.folder, "bin", name), `#!/bin/sh\nexec ${line}\n`, { mode: 0o755 });
+  }
+
+  private async keepWriting(): Promise<void> {
     for (let storedAtMs = Date.now(); !this.isEnded; await sleep(500)) {
       const isStored = await this.write();
       this.writes[isStored ? "stored" : "failed"] += 1;
@@ -83,70 +158,124 @@ class Cluster {
     }
   }
 
-  async end(): Promise<void> {
-    this.isEnded = true;
-    await Promise.all([...this.agents.values()].map((agent) => agent.stop()));
-    rmSync(this.folder, { recursive: true, force: true });
-  }
-
   /** Writes through the server that has run the longest. */
   private async write(): Promise<boolean> {
-    const [ip = ""] = this.agents.keys();
+    const ip = [...this.agents.keys()].find((each) => this.ips.includes(each)) ?? "";
     const route = this.product === "consul" ? "/v1/kv/probe" : "/v1/var/probe";
     const body = { Items: { at: String(Date.now()) } };
     return (await this.security.ask({ ip }, route, { body })).status === 200;
   }
-}
 
-function loopOfManual({ apiPort }: Security): string {
-  const [, loop = ""] =
-    /```sh\n(.*?)```/s.exec(readFileSync("extension/docs/rolling-restart.md", "utf8")) ?? [];
-  return loop.replaceAll("10.1.0.", `${LOOPBACK}.1.`).replace("8501", String(apiPort));
-}
-
-/** A folder with `lanekeeper`, and with an `ssh` that has this test restart the server. */
-async function commandsFor(cluster: Cluster): Promise<string> {
-  const url = await serveApi(({ url: route = "" }, response) => {
-    cluster.restart(route.slice(1)).then(
-      () => response.end(),
-      (error: unknown) => response.writeHead(500).end(String(error)),
-    );
-  });
-  const commands = {
-    ssh: `curl --silent --fail-with-body "${url}/$1" >&2`,
-    lanekeeper: `"${process.execPath}" "${path.resolve("dist/lanekeeper.cjs")}" "$@"`,
-  };
-
-  const folder = path.join(cluster.folder, "bin");
-  mkdirSync(folder);
-  for (const [name, line] of Object.entries(commands))
-    writeFileSync(path.join(folder, name), `#!/bin/sh\nexec ${line}\n`, { mode: 0o755 });
-  return folder;
+  private async end(): Promise<void> {
+    this.isEnded = true;
+    await Promise.all([...this.agents.values()].map((agent) => agent.stop()));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
 }
 
 for (const product of ["consul", "nomad"] as const)
-  it.skipIf(skip("interop", findAgent(product) !== undefined, `${product} is not here`))(
-    `ten rolling restarts of ${product} never lose the quorum`,
-    { timeout: 2_400_000 },
-    async () => {
-      const cluster = new Cluster(product);
-      onTestFinished(() => cluster.end());
-      const { security, writes } = cluster;
-      const [first = ""] = IPS;
-      await startSecured(security, { servers: IPS, start: (ip) => cluster.start(ip), api: { ip: first } });
-      void cluster.keepWriting();
+  describe.skipIf(skip("interop", findAgent(product) !== undefined, `${product} is not here`))(
+    product,
+    () => {
+      it("never loses the quorum in ten rolling restarts", LONG, async () => {
+        const cluster = await Cluster.start(product);
 
-      const PATH = `${await commandsFor(cluster)}:${process.env["PATH"]}`;
-      const env = { PATH, LANEKEEPER_NO_LOCAL_AGENT: "1", ...security.variables(first) };
-      let printed = "";
-      for (let roll = 1; roll <= ROLLS; roll += 1) {
-        const { stdout } = await promisify(execFile)("sh", ["-c", loopOfManual(security)], { env });
-        console.log(`${product}, roll ${roll}: ${JSON.stringify(writes)}\n${stdout}`);
-        printed += stdout;
-      }
+        let printed = "";
+        for (let roll = 1; roll <= ROLLS; roll += 1) {
+          const { code, out } = await cluster.run(cluster.loopOfManual());
+          console.log(`${product}, roll ${roll}: ${JSON.stringify(cluster.writes)}\n${out}`);
+          expect(code, out).toBe(0);
+          printed += out;
+        }
 
-      expect(cluster.restarts).toBe(ROLLS * IPS.length);
-      expect(writes.longestGapMs).toBeLessThan(ELECTION_MS_MAX);
-      expect(printed).toMatch(/srv-\d.* has no vote yet/);
+        expect(cluster.restarted).toHaveLength(ROLLS * cluster.ips.length);
+        expect(cluster.writes.longestGapMs).toBeLessThan(ELECTION_MS_MAX);
+        expect(printed).toMatch(/waiting: srv-.* has no vote/);
+        await eventually(
+          "the released check to pass",
+          async () => (await cluster.run(RELEASED_CHECK)).code === 0,
+        );
+      });
+
+      it("may not stop a server just after another was killed", LONG, async () => {
+        const cluster = await Cluster.start(product);
+        const { ips } = cluster;
+        await cluster.untilWhole();
+
+        for (let kill = 0; kill < KILLS; kill += 1) {
+          const [victim = "", asked] = [ips[kill % 3], ips[(kill + 1 + (kill % 2)) % 3]];
+          const killed = cluster.stop(victim, "SIGKILL");
+          await sleep((kill * 2_000) / (KILLS - 1));
+          const { code, out } = await cluster.run("lanekeeper check-pool --ok-to-stop", asked);
+          console.log(`${product}, kill ${kill + 1}: ${out}`);
+          expect([1, 2], out).toContain(code);
+
+          await killed;
+          await cluster.start(victim);
+          expect(await cluster.run("lanekeeper check-pool --ok-to-stop --wait 5m", victim)).toMatchObject({
+            code: 0,
+          });
+        }
+      });
+
+      it("stops the loop where the first of five servers doesn't return", LONG, async () => {
+        const cluster = await Cluster.start(product, 5);
+        cluster.neverReturns = cluster.ips[0] ?? "";
+        await cluster.untilWhole();
+
+        const { code, out } = await cluster.run(cluster.loopOfManual().replaceAll("5m", "1m"));
+        expect([code, cluster.restarted], out).toEqual([2, [cluster.neverReturns]]);
+      });
+
+      it("retires a rebuilt server, and is whole after the printed removal", LONG, async () => {
+        const cluster = await Cluster.start(product);
+        const [, , ip = ""] = cluster.ips;
+        await cluster.untilWhole();
+        await cluster.stop(ip, "SIGKILL");
+        await cluster.start(ip, "rebuilt");
+
+        const removal = await eventually(
+          "the old name to be retired",
+          async () => {
+            const { code, out } = await cluster.run("lanekeeper check-pool --fail-on warning");
+            return code === 0 && /Retired: srv-1-3\S* was rebuilt as rebuilt.* run `(.*)`/.exec(out)?.[1];
+          },
+          300_000,
+        );
+        const variable = product === "consul" ? "CONSUL_HTTP_TOKEN" : "NOMAD_TOKEN";
+        expect(await cluster.run(`${variable}=${cluster.security.managementToken} ${removal}`)).toMatchObject(
+          { code: 0 },
+        );
+        if (product === "consul") {
+          await cluster.stop(ip, "SIGTERM");
+          await cluster.start(ip, "rebuilt");
+        }
+
+        await cluster.untilWhole();
+        await eventually("the old name to go", async () => {
+          const { code, out } = await cluster.run("lanekeeper check-pool --fail-on warning");
+          return code === 0 && !out.includes("srv-1-3");
+        });
+      });
+
+      if (product === "nomad")
+        it(
+          "may not stop one of a region's two servers, whatever the other region can spare",
+          LONG,
+          async () => {
+            const cluster = await Cluster.start(product);
+            await cluster.untilWhole();
+
+            const check = "NOMAD_REGION=fra lanekeeper check-pool --ok-to-stop";
+            const [ip] = cluster.ipsOfAms;
+            await eventually("an answer of ams", async () =>
+              (await cluster.run(check, ip)).out.includes("No: ams has only 2 voters"),
+            );
+            expect(await cluster.run(`${check} --wait 20s`, ip)).toMatchObject({ code: 1 });
+            expect(
+              await cluster.run("NOMAD_REGION=ams lanekeeper check-pool --ok-to-stop --wait 1m"),
+            ).toMatchObject({ code: 0 });
+          },
+        );
     },
   );

@@ -86,13 +86,12 @@ async function prepare(terminals: Terminals): Promise<void> {
     terminals.startCluster("a1", "dc1=0+3,dc2=0+2 --product serf"),
     terminals.startCluster("a2", "dc1=3+1"),
     terminals.startCluster("a5", "dc1=3+2"),
-    terminals.startCluster("a6", "dc1=3+1"),
+    terminals.startConsul("a6"),
   ]);
   await Promise.all([
     terminals.type("a1", "lanekeeper cluster join dc1-client-1 dc2-client-1"),
     terminals.type("a2", "lanekeeper cluster fault blockUdp dc1-client-1"),
     killAndWait(terminals, "a5", "dc1-client-2"),
-    killAndWait(terminals, "a6", "dc1-server-3"),
   ]);
 }
 

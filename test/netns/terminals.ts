@@ -1,13 +1,13 @@
 /** Terminals of 110 columns on the hosts of a lab, with what the examples of the README and the manual need. */
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { eventually } from "../support/agents/agents.ts";
+import { eventually, findAgent } from "../support/agents/agents.ts";
 import { memberlistPage, pod, podList, ringPage } from "../support/pods.ts";
 import { Bastion, bastionObstacle } from "./bastion.ts";
 import { Lab, labObstacle } from "./lab.ts";
 
 export function terminalsObstacle(): string | undefined {
-  return bastionObstacle() ?? labObstacle([], ["jq"]);
+  return bastionObstacle() ?? labObstacle(["consul"], ["jq"]);
 }
 
 export class Terminals {
@@ -45,6 +45,15 @@ export class Terminals {
     await this.type(host, `nice -n -15 lanekeeper cluster start --dc ${shape}`, "Ctrl-C");
     // With this file, reports would know it as a test cluster, and advise undoing its faults.
     await this.type(host, "rm lanekeeper-*/test.json");
+  }
+
+  /** Three real servers, from `srv-1` at 127.77.1.1 on. */
+  async startConsul(host: string): Promise<void> {
+    for (const at of [1, 2, 3]) {
+      const place = `-node srv-${at} -data-dir srv-${at} -bind 127.77.1.${at} -client 127.77.1.${at}`;
+      const cluster = "-bootstrap-expect 3 -retry-join 127.77.1.1 -hcl disable_update_check=true";
+      await this.type(host, `"${findAgent("consul")}" agent -server ${place} ${cluster}`, "agent running");
+    }
   }
 
   copy(host: string, fixture: string, name: string): void {

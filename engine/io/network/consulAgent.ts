@@ -139,6 +139,10 @@ export class ConsulAgent implements ApiAgent {
     return answer.ok ? answer.value : undefined;
   }
 
+  isServer(): Promise<Result<boolean, PoolProblem>> {
+    return this.http.isServer();
+  }
+
   end(): void {
     this.http.end();
     this.raft.end();

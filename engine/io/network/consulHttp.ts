@@ -15,6 +15,7 @@ import {
   readClusterNames,
   readCoordinates,
   readHasRaftData,
+  readIsServer,
   readLeader,
   readNomadMembers,
   readNomadStats,
@@ -225,6 +226,11 @@ export class ConsulHttp {
     const answer = await this.ask("/v1/agent/self", ASIDE_TIMEOUT_MS);
     // Kept under a name of its own, because `self` reads the same body into another value.
     return answer.ok ? this.parse("hasRaftData", answer.value, readHasRaftData) : answer;
+  }
+
+  async isServer(): Promise<Result<boolean, PoolProblem>> {
+    const answer = await this.ask("/v1/agent/self");
+    return answer.ok ? this.parse("isServer", answer.value, readIsServer) : answer;
   }
 
   /** Leader and peers, which need no token. A client that reaches no server takes 7 s to say so. */

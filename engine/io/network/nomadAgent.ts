@@ -76,6 +76,10 @@ export class NomadAgent implements ApiAgent {
     return answer.ok ? answer.value : undefined;
   }
 
+  isServer(): Promise<Result<boolean, PoolProblem>> {
+    return this.http.isServer();
+  }
+
   end(): void {
     this.http.end();
     this.raft.end();

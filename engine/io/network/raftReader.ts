@@ -264,8 +264,8 @@ export class RaftReader {
 
   private factsOf({ servers, mayFail, term }: ClusterHealth, status: RaftStatus | undefined) {
     const isSameLeader = servers.some(({ peer }) => peer.leader && peer.address === status?.leader);
-    const { health } = this.followers;
-    return { health, autopilot: { mayFail }, term: isSameLeader ? term : undefined };
+    const { health, confirmed } = this.followers;
+    return { health, autopilot: { mayFail, confirmed }, term: isSameLeader ? term : undefined };
   }
 
   /** The agent forwards each question to a server of that datacenter or region, through one of its own. */

@@ -145,6 +145,15 @@ export function readHasRaftData(text: string): Result<boolean | undefined, strin
   return ok(counts.includes(undefined) ? undefined : counts.some((count) => count !== "0"));
 }
 
+/** Whether `/v1/agent/self` of Consul or Nomad describes a server. Of Nomad's agents, only servers gossip. */
+export function readIsServer(text: string): Result<boolean, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  return ok(
+    field(asRecord(field(asRecord(json.value), "Config")), "Server") === true || readNomadStats(text).ok,
+  );
+}
+
 /** `/v1/operator/raft/configuration`. */
 export function readRaft(text: string): Result<readonly ConsulRaftPeer[], string> {
   const json = parseJson(text);

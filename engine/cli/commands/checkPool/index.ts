@@ -2,8 +2,8 @@
  * `lanekeeper check-pool`: pings the members of a pool, asks them to ping each other, and names what is
  * wrong. Exit codes: 0 healthy, 1 a problem, 2 can't tell or wrong use.
  */
-import { Option, type Command } from "commander";
-import type { CheckPoolOptions } from "../../input/checkCluster.ts";
+import { InvalidArgumentError, Option, type Command } from "commander";
+import { parseGoDurationMs } from "../../../base/time.ts";
 import {
   acceptOption,
   apiOptions,
@@ -19,7 +19,8 @@ import {
   ringOption,
   viaOption,
 } from "../../options.ts";
-import { untilStopped } from "../../terminal.ts";
+import { exitWith, untilStopped } from "../../terminal.ts";
+import type { StopOptions } from "./okToStop.ts";
 
 export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("check-pool")))
@@ -44,12 +45,39 @@ export function addCommand(program: Command): void {
         "exit with 1 if a row is at this level or worse, else with 2 if the members or the leader couldn't be read",
       ).choices(["error", "warning"]),
     )
+    .addOption(
+      new Option(
+        "--ok-to-stop",
+        "ask whether the server at this URL can be stopped without costing the quorum; exit with 0 for yes, 1 for no, and 2 if that couldn't be read",
+      ).conflicts(["failOn", "verbose"]),
+    )
+    .option(
+      "--wait <duration>",
+      "with --ok-to-stop: repeat it until it passes, at most this long, such as 5m",
+      parseWait,
+    )
     .option("--verbose", "also print all findings with their evidence, all pings, and the traffic")
     .addOption(formatOption())
-    .action(async (addresses: string[], options: CheckPoolOptions) => {
-      const { runCheckPool } = await import("./checkPool.ts");
-      process.exitCode = await untilStopped((stopped) => runCheckPool(addresses, options, stopped), {
+    .action(async (addresses: string[], options: StopOptions & { readonly okToStop?: boolean }) => {
+      if (options.wait !== undefined && options.okToStop !== true) {
+        process.exitCode = exitWith(2, "--wait needs --ok-to-stop");
+        return;
+      }
+
+      const run =
+        options.okToStop === true
+          ? (await import("./okToStop.ts")).runOkToStop
+          : (await import("./checkPool.ts")).runCheckPool;
+      process.exitCode = await untilStopped((stopped) => run(addresses, options, stopped), {
         ignoresClosedOutput: true,
       });
     });
+}
+
+/** In ms. A bare number is seconds, as with `unmix next --wait`. */
+function parseWait(text: string): number {
+  const waitMs = parseGoDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
+  if (waitMs === undefined || waitMs < 0)
+    throw new InvalidArgumentError("Give a duration such as 90s or 5m.");
+  return waitMs;
 }

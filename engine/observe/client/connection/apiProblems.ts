@@ -375,17 +375,19 @@ export function refusedWithoutLeader(
   refusal: PoolProblem,
   peers: readonly string[],
 ): PoolProblem {
-  return peers.length === 0
-    ? problem(
-        "forbidden",
-        msg`The servers behind ${url} have never had a leader, so they know no token yet.`,
-        msg`Start the missing servers, or open the RPC port between them. Don't use peers.json.`,
-      )
-    : problem(
-        "forbidden",
-        msg`There is no leader among ${listed(peers)}, so even a good token may fail: ${refusal.message}`,
-        msg`For the members, add the gossip address of one, which needs no token.`,
-      );
+  const refused =
+    peers.length === 0
+      ? problem(
+          "forbidden",
+          msg`The servers behind ${url} have never had a leader, so they know no token yet.`,
+          msg`Start the missing servers, or open the RPC port between them. Don't use peers.json.`,
+        )
+      : problem(
+          "forbidden",
+          msg`There is no leader among ${listed(peers)}, so even a good token may fail: ${refusal.message}`,
+          msg`For the members, add the gossip address of one, which needs no token.`,
+        );
+  return { ...refused, cause: "noLeader" };
 }
 
 /** A Serf agent's RPC refused a command. Source: serf ipc.go. */

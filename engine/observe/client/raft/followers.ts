@@ -11,11 +11,17 @@
  */
 import type { Instant } from "../../../base/time.ts";
 import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
-import type { PeerHealth } from "../../../view/servers.ts";
+import type { PeerHealth, RaftPeer } from "../../../view/servers.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
 
 /** Autopilot renews its figures every two seconds. */
 export const SECOND_READING_MS = 3_000;
+
+/**
+ * Autopilot's figures have no date. Those of its first renewal after our first reading may have been fetched before that
+ * reading, since it waits for the slowest server. Those of its second were not.
+ */
+const RENEWALS_MIN = 2;
 
 interface Trailing {
   readonly index: number;
@@ -33,6 +39,8 @@ export class Followers {
   private unhealthySince = new Map<string, Instant>();
   /** When Autopilot last had new figures of a server, by its ID. */
   private readonly heardAt = new Map<string, Instant>();
+  /** In how many of Autopilot's renewals in a row a follower was healthy and had new figures, by its ID. */
+  private renewals = new Map<string, number>();
   private last: { readonly at: Instant; readonly servers: readonly ServerHealth[] } = { at: 0, servers: [] };
   private readings = 0;
 
@@ -56,6 +64,14 @@ export class Followers {
     return this.last.servers.flatMap((server) => this.healthOf(server) ?? []);
   }
 
+  /** The leader, and the servers that have followed it since our first reading, and still do. */
+  get confirmed(): RaftPeer[] {
+    const isConfirmed = (server: ServerHealth): boolean =>
+      this.healthOf(server)?.isHealthy === true &&
+      (server.peer.leader || (this.renewals.get(server.peer.id) ?? 0) >= RENEWALS_MIN);
+    return this.last.servers.filter(isConfirmed).map(({ peer }) => peer);
+  }
+
   /** The addresses of the peers that the leader's gossip has lost. */
   get gone(): string[] {
     return this.last.servers.flatMap(({ peer, isGone }) => (isGone ? peer.address : [])).sort();
@@ -69,6 +85,7 @@ export class Followers {
   update(now: Instant, servers: readonly ServerHealth[]): void {
     this.updateTrailing(now, servers);
     this.updateHeard(now, servers);
+    this.updateRenewals(servers);
 
     const unhealthy = servers.filter(({ isHealthy }) => !isHealthy).map(({ peer }) => peer.address);
     this.unhealthySince = new Map(
@@ -80,10 +97,24 @@ export class Followers {
   private updateHeard(now: Instant, servers: readonly ServerHealth[]): void {
     for (const id of this.heardAt.keys()) if (!this.wasJustHeard(now, id)) this.heardAt.delete(id);
 
-    for (const { peer, lastContact, isHealthy } of servers) {
-      const before = this.last.servers.find((each) => each.peer.id === peer.id)?.lastContact ?? lastContact;
-      if (peer.leader || (isHealthy && lastContact !== before)) this.heardAt.set(peer.id, now);
-    }
+    for (const server of servers)
+      if (server.peer.leader || (server.isHealthy && this.hasNewFigures(server)))
+        this.heardAt.set(server.peer.id, now);
+  }
+
+  private updateRenewals(servers: readonly ServerHealth[]): void {
+    // Another leader has other figures, which need not be newer.
+    if (leaderIn(servers)?.peer.id !== leaderIn(this.last.servers)?.peer.id) return this.renewals.clear();
+
+    const renewed = servers.filter((server) => this.hasNewFigures(server));
+    if (renewed.length === 0) return;
+    const ids = renewed.filter(({ isHealthy }) => isHealthy).map(({ peer }) => peer.id);
+    this.renewals = new Map(ids.map((id) => [id, (this.renewals.get(id) ?? 0) + 1]));
+  }
+
+  private hasNewFigures({ peer, lastContact }: ServerHealth): boolean {
+    const before = this.last.servers.find((each) => each.peer.id === peer.id);
+    return before !== undefined && before.lastContact !== lastContact;
   }
 
   private updateTrailing(now: Instant, servers: readonly ServerHealth[]): void {
@@ -98,7 +129,7 @@ export class Followers {
     this.trailing = new Map();
     for (const { peer, index } of servers) {
       // At index 0, Autopilot has no figures yet, and calls the server unhealthy by itself.
-      if (!peer.voter || index === 0 || index >= leaderIndex(servers)) continue;
+      if (!peer.voter || index === 0 || index >= (leaderIn(servers)?.index ?? 0)) continue;
       const known = before.get(peer.address);
       const trailing = known?.index === index ? known : { index, dueAt, isStuck: false, isMoving: false };
       trailing.isMoving = this.readings > 1 && trailing !== known;
@@ -117,6 +148,6 @@ export class Followers {
   }
 }
 
-function leaderIndex(servers: readonly ServerHealth[]): number {
-  return servers.find(({ peer }) => peer.leader)?.index ?? 0;
+function leaderIn(servers: readonly ServerHealth[]): ServerHealth | undefined {
+  return servers.find(({ peer }) => peer.leader);
 }

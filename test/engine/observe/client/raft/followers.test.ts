@@ -65,3 +65,33 @@ it("hasn't heard a server whose figures Autopilot only repeats", () => {
     false,
   ]);
 });
+
+/** Each reading has the last contact of each server, in ms. The one with 0 leads. */
+function confirmedAfter(...readings: readonly number[][]): string[] {
+  const followers = new Followers();
+  for (const [second, contacts] of readings.entries()) {
+    const servers: ServerHealth[] = contacts.map((contactMs, at) => ({
+      peer: { id: `srv-${at + 1}`, node: "", address: `srv-${at + 1}`, voter: true, leader: contactMs === 0 },
+      index: 50,
+      lastContact: `${contactMs}ms`,
+      isHealthy: contactMs < 200,
+      isGone: false,
+    }));
+    followers.update(second * 1_000, servers);
+  }
+  return followers.confirmed.map(({ id }) => id);
+}
+
+it("confirms a follower after two renewals, however many readings repeat them", () => {
+  expect(confirmedAfter([0, 5, 6], [0, 7, 8], [0, 7, 8])).toEqual(["srv-1"]);
+  expect(confirmedAfter([0, 5, 6], [0, 7, 8], [0, 7, 8], [0, 3, 4])).toEqual(["srv-1", "srv-2", "srv-3"]);
+});
+
+it("doesn't confirm a follower whose figures the latest renewal only repeats, or finds unhealthy", () => {
+  expect(confirmedAfter([0, 5, 6], [0, 7, 8], [0, 3, 4], [0, 9, 4])).toEqual(["srv-1", "srv-2"]);
+  expect(confirmedAfter([0, 5, 6], [0, 7, 800], [0, 3, 4])).toEqual(["srv-1", "srv-2"]);
+});
+
+it("doesn't take the figures of another leader for a renewal", () => {
+  expect(confirmedAfter([0, 5, 6], [7, 0, 8], [3, 0, 4])).toEqual(["srv-2"]);
+});

@@ -1,0 +1,133 @@
+/** `check-pool URL --ok-to-stop`. Exit codes: 0 the server may be stopped, 1 it may not, 2 can't tell or wrong use. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { escapeControlChars } from "../../../base/controlChars.ts";
+import { hideSecrets } from "../../../base/hideSecrets.ts";
+import { joinMessages, msg, t, textOf } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { now } from "../../../io/clock.ts";
+import { ApiPool } from "../../../io/network/apiPool.ts";
+import { attachPool } from "../../../io/network/attach.ts";
+import { parseClusterAccess, type ClusterAccess } from "../../../io/network/clusterAccess.ts";
+import { makeReport } from "../../../judge/makeReport.ts";
+import { okToStop, withoutAnswer, type StopAnswer } from "../../../observe/check/okToStop.ts";
+import type { CheckPoolOptions } from "../../input/checkCluster.ts";
+import type { LocalSession } from "../../input/localSession.ts";
+import { withDefaultPool } from "../../input/poolArguments.ts";
+import { WatchedCluster } from "../../input/watchedCluster.ts";
+import { exitWith, problemText, streams, warn } from "../../terminal.ts";
+
+export interface StopOptions extends CheckPoolOptions {
+  /** How long to keep trying, ms. */
+  readonly wait?: number;
+}
+
+const EXIT_CODES = { yes: 0, no: 1, unread: 2 } as const;
+const OPENINGS = { yes: msg`Yes:`, no: msg`No:`, unread: msg`Can't tell:` };
+
+/** Autopilot renews its figures every two seconds, and two renewals are needed. */
+const READ_EVERY_MS = 1_000;
+const CHECK_MS_MAX = 10_000;
+const BETWEEN_CHECKS_MS = 2_000;
+
+const GIVE_SERVER = msg`--ok-to-stop needs the URL of one Consul or Nomad server: the one that you want to stop`;
+
+export async function runOkToStop(
+  addresses: readonly string[],
+  given: StopOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  if (given.output === "json")
+    return exitWith(2, t`--ok-to-stop answers with its exit code and one sentence; leave out --format`);
+  if (given.accept !== undefined) warn(t`note: --accept doesn't apply to --ok-to-stop`);
+
+  const options = await withDefaultPool(addresses, given);
+  const { NOMAD_REGION: _region, ...variables } = process.env;
+  const access = await parseClusterAccess(addresses, { ...options, poolType: "lan" }, variables);
+  if (!access.ok) return exitWith(2, access.error);
+  const [way, another] = access.value.ways;
+  if (way?.api?.kind !== "consulHttp" || another !== undefined) return exitWith(2, GIVE_SERVER);
+
+  const ending = new AbortController();
+  void stopped.then(() => ending.abort());
+  const answer = await checkUntilYes(access.value, options, ending.signal);
+  if (!answer.ok) return exitWith(2, answer.error);
+
+  const { verdict } = answer.value;
+  streams().stdout.write(
+    `${escapeControlChars(hideSecrets(t`${OPENINGS[verdict]} ${reasonOf(answer.value)}`))}\n`,
+  );
+  return EXIT_CODES[verdict];
+}
+
+/** Each check connects anew, so that nothing that the server said before its restart counts. */
+async function checkUntilYes(
+  access: ClusterAccess,
+  options: StopOptions,
+  signal: AbortSignal,
+): Promise<Result<StopAnswer, string>> {
+  const deadline = now() + (options.wait ?? 0);
+  let shown = "";
+
+  for (;;) {
+    const answer = await checkOnce(access, options, signal);
+    if (!answer.ok || answer.value.verdict === "yes" || now() >= deadline || signal.aborted) return answer;
+
+    const reason = reasonOf(answer.value);
+    if (reason !== shown) warn(t`waiting: ${reason}`);
+    shown = reason;
+
+    await sleep(Math.min(BETWEEN_CHECKS_MS, deadline - now()), undefined, { signal }).catch(() => undefined);
+    if (signal.aborted) return answer;
+  }
+}
+
+/** Fails if the URL isn't a server's, since waiting can't change that. */
+async function checkOnce(
+  access: ClusterAccess,
+  { onePool = false }: StopOptions,
+  signal: AbortSignal,
+): Promise<Result<StopAnswer, string>> {
+  // Only its own Raft is read, and the WAN list for merges. No request goes to another datacenter or region.
+  const cluster = await WatchedCluster.open(access, {
+    isOnePool: onePool,
+    wantsFederation: () => true,
+    attach: (request) =>
+      attachPool(
+        request.watch === "listOnly" ? request : { ...request, watch: undefined, intervalMs: READ_EVERY_MS },
+      ),
+  });
+
+  try {
+    const [session] = cluster.named;
+    const url = session?.pool.name ?? "";
+    if (!(session?.reader instanceof ApiPool)) return ok(withoutAnswer(url, session?.problem));
+    const isServer = await session.reader.isServer();
+    if (!isServer.ok) return ok(withoutAnswer(url, isServer.error));
+    if (!isServer.value) return fail(t`${url} isn't a server. ${GIVE_SERVER}`);
+
+    return ok(await settledAnswer(cluster, session, signal));
+  } finally {
+    await cluster.end();
+  }
+}
+
+async function settledAnswer(
+  cluster: WatchedCluster,
+  session: LocalSession,
+  signal: AbortSignal,
+): Promise<StopAnswer> {
+  const deadline = now() + CHECK_MS_MAX;
+  for (;;) {
+    const { readings } = cluster.watch.read({ main: session, parts: cluster.partsOf(session) });
+    const answer =
+      session.view === undefined
+        ? withoutAnswer(session.pool.name, session.problem)
+        : okToStop(session.view, makeReport(readings));
+    if (answer.isOpen !== true || now() >= deadline || signal.aborted) return answer;
+    await sleep(READ_EVERY_MS / 4);
+  }
+}
+
+function reasonOf({ reason, problem }: StopAnswer): string {
+  return textOf(joinMessages([reason, problem === undefined ? "" : problemText(problem)]));
+}

@@ -1,0 +1,181 @@
+/**
+ * Whether the asked server can be stopped now, without costing its own Raft the quorum. Only proof passes: a fact that
+ * wasn't read never does.
+ */
+import { listed, msg, type Message } from "../../base/message.ts";
+import { raftProductOf } from "../../base/products.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import {
+  clusterName,
+  expectedServers,
+  isPresent,
+  isServer,
+  type Member,
+} from "../../diagnose/evidence/member.ts";
+import { isSameServer, peerName } from "../../diagnose/evidence/raft.ts";
+import { isFullSet } from "../../diagnose/health/clusterSize.ts";
+import { successorOf } from "../../diagnose/health/retired.ts";
+import { spareVotes } from "../../diagnose/health/servers.ts";
+import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
+import { suspectedMerge, type Report } from "../../view/report/report.ts";
+import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/servers.ts";
+import type { PoolProblem, PoolView } from "../../view/view.ts";
+
+export interface StopAnswer {
+  readonly verdict: "yes" | "no" | "unread";
+  /** A whole sentence. */
+  readonly reason: Message;
+  /** What failed, if that is why. */
+  readonly problem?: PoolProblem | undefined;
+  /** Further readings within the next seconds may make it a yes. */
+  readonly isOpen?: true;
+}
+
+/** The asked server, and its own Raft. */
+interface Asked {
+  readonly self: Member;
+  readonly cluster: string;
+  /** All that its list has of that cluster. */
+  readonly servers: readonly Member[];
+  readonly raft: RaftAnswer;
+}
+
+const GIVE_OPERATOR = msg`Give a token that may read operator.`;
+
+/** `view` is read through a server's API, and `report` is that of its cluster. */
+export function okToStop(view: PoolView, report: Report): StopAnswer {
+  const merge = suspectedMerge(report);
+  if (merge !== undefined) return no(msg`Pools may have merged. ${merge.sentence}`);
+
+  const { problem, member } = view.reporters[0] ?? {};
+  const whyUnread = view.problems.find(({ kind }) => kind === "votersRefused" || kind === "partial");
+  if (!isAnswering(view)) return withoutAnswer(view.info.name, problem);
+  if (mayLackMembers(view))
+    return unread(msg`Not all members were read, so a merge could go unseen.`, whyUnread);
+  if (member === undefined) return unread(msg`The server doesn't find itself among the members.`);
+
+  const reader = new ViewReader();
+  const self = reader.member(view, member);
+  const cluster = clusterName(self);
+  const servers = reader.list(view).members.filter((each) => isServer(each) && clusterName(each) === cluster);
+  const [raft] = view.raftAnswers ?? [];
+
+  if (raft?.leader === "") return no(msg`${self.name} knows no leader of ${cluster}.`);
+  if (raft?.proof?.outcome === "failed" || raft?.proof?.outcome === "broken")
+    return no(msg`A read through ${self.name} didn't reach the leader of ${cluster}.`);
+
+  const { confirmed, failure } = raft?.autopilot ?? {};
+  if (failure !== undefined)
+    return { ...unread(msg`Autopilot of ${cluster} wasn't read: ${failure}`), isOpen: true };
+  if (raft?.leader === undefined || confirmed === undefined)
+    return unread(whyUnread ? "" : msg`Autopilot of ${cluster} wasn't read. ${GIVE_OPERATOR}`, whyUnread);
+
+  // Nomad shows a reading token the votes only through Autopilot, which counts once it has this server's peers.
+  if (raft.hasOnlyAddresses === true)
+    return {
+      ...no(msg`${self.name} and the leader of ${cluster} don't list the same servers yet.`),
+      isOpen: true,
+    };
+
+  return byVotes({ self, cluster, servers, raft });
+}
+
+/** For a server that gives no member list. One that knows no leader may refuse any token, but that is an answer too. */
+export function withoutAnswer(url: string, problem: PoolProblem | undefined): StopAnswer {
+  return problem?.cause === "noLeader" ? no(msg`${url} knows no leader.`) : unread("", problem);
+}
+
+function byVotes(asked: Asked): StopAnswer {
+  const { self, cluster, servers, raft } = asked;
+  const own = raft.peers.find((peer) => isSameServer(peer, self));
+  const voters = raft.peers.filter(({ voter }) => voter);
+  const count = voters.length;
+  if (self.state !== "alive") return no(msg`${self.name} is leaving ${cluster}.`);
+  if (own === undefined) return no(msg`${self.name} isn't in the Raft of ${cluster} yet.`);
+
+  // A server that has just restarted has no vote either, but then the voters are one short.
+  const expected = Math.max(0, ...servers.filter(isPresent).map(expectedServers));
+  const isExtra = self.agent.isNonVoter === true || isFullSet(count, expected);
+  if (!own.voter && !isExtra) return no(msg`${self.name} has no vote in ${cluster} yet.`);
+
+  const gone = voters.filter((peer) => serverAt(peer, servers)?.state !== "alive");
+  if (gone.length > 0)
+    return no(
+      msg`${namesOf(gone, servers)} ${gone.length}{votes in|vote in} ${cluster}, but ${gone.length}{is|are} down or leaving.`,
+    );
+  const doomed = aboutToLoseVote(asked);
+  if (doomed !== undefined) return doomed;
+  if (own.voter && spareVotes(count, 0) < 1)
+    return no(
+      msg`${cluster} has only ${count}{one voter|# voters}, so it needs ${self.name} for its quorum.`,
+    );
+
+  return (
+    whyUnconfirmed([...new Set([...voters, own])], own, asked) ?? {
+      verdict: "yes",
+      reason: own.voter
+        ? msg`${cluster} can spare ${self.name}, because all of its ${count} voters are in step with the leader.`
+        : msg`${cluster} can spare ${self.name}, because it doesn't vote, and every voter is in step with the leader.`,
+    }
+  );
+}
+
+/** Nomad's leader drops a voter again and again while the old name at its address is listed as left. */
+function aboutToLoseVote({ self, cluster, servers }: Asked): StopAnswer | undefined {
+  const kind = self.agent.product;
+  const left = raftProductOf(kind).raft.removesByAddress
+    ? servers.filter(({ state }) => state === "left")
+    : [];
+  const [rebuilt] = left.flatMap((old) => {
+    const successor = successorOf(old, servers);
+    return successor === undefined ? [] : { name: old.name, successor: successor.name };
+  });
+
+  return (
+    rebuilt &&
+    no(
+      msg`${cluster} can drop ${rebuilt.successor} from Raft at any time, until you remove its old name: \`${removalOf(rebuilt, kind)}\``,
+    )
+  );
+}
+
+/** Only the leader answers for Autopilot, so its answer is also the read that has reached the leader. */
+function whyUnconfirmed(
+  peers: readonly RaftPeer[],
+  own: RaftPeer,
+  { cluster, servers, raft }: Asked,
+): StopAnswer | undefined {
+  const { confirmed = [], mayFail = 0 } = raft.autopilot ?? {};
+  const missing = peers.filter(
+    ({ id, voter }) => !confirmed.some((each) => each.id === id && each.voter === voter),
+  );
+  if (missing.length > 0)
+    return {
+      ...no(
+        msg`Nothing shows that ${namesOf(missing, servers)} ${missing.length}{follows|follow} the leader of ${cluster} now.`,
+      ),
+      isOpen: true,
+    };
+
+  // The leader may know of a voter that the asked server hasn't heard of.
+  return own.voter && mayFail < 1
+    ? { ...no(msg`Autopilot says that ${cluster} has no server to spare.`), isOpen: true }
+    : undefined;
+}
+
+function serverAt(peer: RaftPeer, servers: readonly Member[]): Member | undefined {
+  const fitting = servers.filter((server) => isSameServer(peer, server));
+  return fitting.find(isPresent) ?? fitting[0];
+}
+
+function namesOf(peers: readonly RaftPeer[], servers: readonly Member[]): Message {
+  return listed(peers.map((peer) => serverAt(peer, servers)?.name ?? peerName(peer)));
+}
+
+function no(reason: Message): StopAnswer {
+  return { verdict: "no", reason };
+}
+
+function unread(reason: Message, problem?: PoolProblem): StopAnswer {
+  return { verdict: "unread", reason, problem };
+}
