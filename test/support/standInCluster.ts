@@ -9,6 +9,8 @@ export interface StandInAgent {
   ip: string;
   datacenter: string;
   status: "alive" | "leaving" | "left" | "failed";
+  /** If it differs in the WAN pool. */
+  wanStatus?: StandInAgent["status"];
   /** Absent for a client. */
   raft?: "leader" | "voter" | "nonvoter" | "removed";
   /** Autopilot repeats its last figures, as it does for a server that it can't reach. */
@@ -24,6 +26,8 @@ export class StandInCluster {
   readonly paths: string[] = [];
   /** The paths that it refuses even with its token. */
   refused: RegExp | undefined;
+  /** Its Raft has the servers of other datacenters too, as after a merge. */
+  hasForeignPeers = false;
   readonly agents: StandInAgent[];
   private renewals = 0;
 
@@ -77,7 +81,9 @@ export class StandInCluster {
 
   private pageAt(path: string, self: StandInAgent, isWan: boolean): unknown {
     const own = this.agents.filter(({ datacenter }) => datacenter === this.datacenter);
-    const peers = own.filter(({ raft }) => raft !== undefined && raft !== "removed");
+    const peers = (this.hasForeignPeers ? this.agents : own).filter(
+      ({ raft }) => raft !== undefined && raft !== "removed",
+    );
     const wan = this.agents.filter(({ raft }) => raft !== undefined);
     const leader = peers.find(({ raft }) => raft === "leader");
 
@@ -124,7 +130,7 @@ export class StandInCluster {
       Name: isWan ? `${name}.${datacenter}` : name,
       Addr: ip,
       Port: isWan ? 8302 : 8301,
-      Status: STATUS_CODES[status],
+      Status: STATUS_CODES[isWan ? (agent.wanStatus ?? status) : status],
       Tags: {
         role: raft ? "consul" : "node",
         dc: datacenter,

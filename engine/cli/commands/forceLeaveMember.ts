@@ -1,8 +1,8 @@
 /** `lanekeeper force-leave NAME`: prints the one command that removes a failed member. */
 import { t } from "../../base/message.ts";
-import { hasRaft, hasWanPool } from "../../base/products.ts";
+import { hasRaft, hasWanPool, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
@@ -37,7 +37,8 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   // ACLs may hide the member that is meant.
   const isOnlyOne = alike.length === 1 && all.every((each) => each.source.roster.isPartial !== true);
   const found = all.find(hasName) ?? (isOnlyOne ? alike[0] : undefined);
-  if (found?.member.state === "failed") return printLeave(found);
+  if (found !== undefined && (found.member.state === "failed" || isStillInTheWay(found)))
+    return printLeave(found);
 
   const failed = failedText(roster, all);
   const commands = alike.filter(({ member }) => member.state === "failed").map(commandText);
@@ -51,6 +52,14 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
       t`If it is a server of another datacenter, run \`lanekeeper force-leave ${quoteIfNeeded(name)} URL\` with a server's URL.`,
     );
   return exitWith(1, [t`${roster.name} lists no member named ${name}. ${hint}`, ...commands].join(" "));
+}
+
+/** The old name of a rebuilt server does harm even after it has left, where Raft drops its successor for it. */
+function isStillInTheWay({ member, source: { roster } }: Listed): boolean {
+  return (
+    raftProductOf(roster.kind).raft.removesByAddress === true &&
+    successorOf(member, roster.members) !== undefined
+  );
 }
 
 function listedIn(source: RosterSource, options: RosterOptions): Listed[] {

@@ -112,6 +112,23 @@ export function isClient({ agent }: Pick<Member, "agent">): boolean {
   return agent.role === "client";
 }
 
+/** The server that runs at the gossip address of one that is gone. */
+export function successorOf<Server extends Member>(
+  gone: Member,
+  members: readonly Server[],
+): Server | undefined {
+  if (!isServer(gone) || isPresent(gone) || gone.ip === "") return undefined;
+  return members.find(
+    (each) =>
+      isServer(each) &&
+      isPresent(each) &&
+      each.ip === gone.ip &&
+      each.port === gone.port &&
+      each.name !== gone.name &&
+      clusterName(each) === clusterName(gone),
+  );
+}
+
 /** Whether this is a server under its WAN name, `node.dc`. Only its LAN entry has a tag with the WAN port. */
 export function isWanSelf({ name, agent }: Pick<Member, "name" | "agent">): boolean {
   const isConsulServer = agent.product === "consul" && agent.role === "server";

@@ -3,7 +3,7 @@
  * with its data. "Left" alone proves nothing: Autopilot marks a crashed server so too.
  */
 import type { RebuiltServer } from "../../view/servers.ts";
-import { clusterName, expectedServers, isPresent, isServer, type Member } from "../evidence/member.ts";
+import { expectedServers, isPresent, successorOf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { isFullSet } from "./clusterSize.ts";
@@ -37,23 +37,6 @@ export function rebuiltServers(
       successor !== undefined && isPeer(successor, voters) && isRetired(server, servers, raft);
     return isReplaced ? { name: server.name, successor: successor.name } : [];
   });
-}
-
-/** The server that runs at the gossip address of one that is gone. */
-export function successorOf<Server extends Member>(
-  gone: Member,
-  members: readonly Server[],
-): Server | undefined {
-  if (!isServer(gone) || isPresent(gone) || gone.ip === "") return undefined;
-  return members.find(
-    (each) =>
-      isServer(each) &&
-      isPresent(each) &&
-      each.ip === gone.ip &&
-      each.port === gone.port &&
-      each.name !== gone.name &&
-      clusterName(each) === clusterName(gone),
-  );
 }
 
 function isOutOfRaft(server: HealthMember, { answers, peers, leader, unlisted }: RaftCluster): boolean {

@@ -2,6 +2,8 @@
  * Whether the asked server can be stopped now, without costing its own Raft the quorum. Only proof passes: a fact that
  * wasn't read never does.
  */
+import { formatAddress } from "../../base/address.ts";
+import { groupBy } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
@@ -10,16 +12,17 @@ import {
   expectedServers,
   isPresent,
   isServer,
+  successorOf,
   type Member,
 } from "../../diagnose/evidence/member.ts";
 import { isSameServer, peerName } from "../../diagnose/evidence/raft.ts";
 import { isFullSet } from "../../diagnose/health/clusterSize.ts";
-import { successorOf } from "../../diagnose/health/retired.ts";
 import { spareVotes } from "../../diagnose/health/servers.ts";
 import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../view/report/report.ts";
 import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/servers.ts";
-import type { PoolProblem, PoolView } from "../../view/view.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
 
 export interface StopAnswer {
   readonly verdict: "yes" | "no" | "unread";
@@ -38,12 +41,14 @@ interface Asked {
   /** All that its list has of that cluster. */
   readonly servers: readonly Member[];
   readonly raft: RaftAnswer;
+  /** The node IDs of the servers that have begun to leave Consul's WAN pool. They leave the LAN pool seconds later. */
+  readonly leavingWan: readonly string[];
 }
 
 const GIVE_OPERATOR = msg`Give a token that may read operator.`;
 
-/** `view` is read through a server's API, and `report` is that of its cluster. */
-export function okToStop(view: PoolView, report: Report): StopAnswer {
+/** The cluster is read through a server's API. */
+export function okToStop({ own: view, pools }: WholeCluster, report: Report): StopAnswer {
   const merge = suspectedMerge(report);
   if (merge !== undefined) return no(msg`Pools may have merged. ${merge.sentence}`);
 
@@ -77,16 +82,22 @@ export function okToStop(view: PoolView, report: Report): StopAnswer {
       isOpen: true,
     };
 
-  return byVotes({ self, cluster, servers, raft });
+  const wanLists = pools.slice(1).map((pool) => new ViewReader().members(pool.view));
+  const leavingWan = wanLists.flatMap((members) =>
+    members.filter((server) => isLeaving(server, members)).map(({ agent }) => agent.nodeId),
+  );
+  return byVotes({ self, cluster, servers, raft, leavingWan });
 }
 
 /** For a server that gives no member list. One that knows no leader may refuse any token, but that is an answer too. */
 export function withoutAnswer(url: string, problem: PoolProblem | undefined): StopAnswer {
-  return problem?.cause === "noLeader" ? no(msg`${url} knows no leader.`) : unread("", problem);
+  if (problem?.cause === "noLeader") return no(msg`${url} knows no leader.`);
+  // The usual advice is to ask another agent.
+  return problem?.kind === "timeout" ? unread(problem.message) : unread("", problem);
 }
 
 function byVotes(asked: Asked): StopAnswer {
-  const { self, cluster, servers, raft } = asked;
+  const { self, cluster, servers, raft, leavingWan } = asked;
   const own = raft.peers.find((peer) => isSameServer(peer, self));
   const voters = raft.peers.filter(({ voter }) => voter);
   const count = voters.length;
@@ -98,11 +109,14 @@ function byVotes(asked: Asked): StopAnswer {
   const isExtra = self.agent.isNonVoter === true || isFullSet(count, expected);
   if (!own.voter && !isExtra) return no(msg`${self.name} has no vote in ${cluster} yet.`);
 
-  const gone = voters.filter((peer) => serverAt(peer, servers)?.state !== "alive");
+  const gone = voters.filter(
+    (peer) => serverAt(peer, servers)?.state !== "alive" || leavingWan.includes(peer.id),
+  );
   if (gone.length > 0)
     return no(
       msg`${namesOf(gone, servers)} ${gone.length}{votes in|vote in} ${cluster}, but ${gone.length}{is|are} down or leaving.`,
     );
+
   const doomed = aboutToLoseVote(asked);
   if (doomed !== undefined) return doomed;
   if (own.voter && spareVotes(count, 0) < 1)
@@ -120,8 +134,19 @@ function byVotes(asked: Asked): StopAnswer {
   );
 }
 
-/** Nomad's leader drops a voter again and again while the old name at its address is listed as left. */
+/**
+ * After a rebuild, the leader can take the new server for the old name, and drop it from Raft: while that name is listed
+ * as alive, and in Nomad also as left.
+ */
 function aboutToLoseVote({ self, cluster, servers }: Asked): StopAnswer | undefined {
+  const atOneAddress = [...groupBy(servers.filter(isPresent), formatAddress).values()].find(
+    ({ length }) => length > 1,
+  );
+  if (atOneAddress !== undefined)
+    return no(
+      msg`${listed(atOneAddress.map(({ name }) => name))} are listed as alive at one address, so Raft can drop either.`,
+    );
+
   const kind = self.agent.product;
   const left = raftProductOf(kind).raft.removesByAddress
     ? servers.filter(({ state }) => state === "left")
@@ -161,6 +186,14 @@ function whyUnconfirmed(
   return own.voter && mayFail < 1
     ? { ...no(msg`Autopilot says that ${cluster} has no server to spare.`), isOpen: true }
     : undefined;
+}
+
+/** A renamed server keeps its ID, so its old name says nothing. */
+function isLeaving({ state, agent }: Member, members: readonly Member[]): boolean {
+  const runsUnderOtherName = members.some(
+    (each) => each.agent.nodeId === agent.nodeId && each.state === "alive",
+  );
+  return (state === "leaving" || state === "left") && !runsUnderOtherName;
 }
 
 function serverAt(peer: RaftPeer, servers: readonly Member[]): Member | undefined {

@@ -4,9 +4,8 @@ import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersAgainstRest } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
-import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
-import { successorOf } from "../../diagnose/health/retired.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
 import { afterRemoval, removalOf } from "../../view/servers.ts";
@@ -86,7 +85,7 @@ function leaveMember(
     isWan || roster.testCluster !== undefined ? undefined : successorOf(member, roster.members);
   if (successor !== undefined) {
     const rebuilt = { name: member.name, successor: lineText(successor.name, 128) };
-    const advice = t`${rebuilt.successor} runs at the address of ${name}. Wait until it votes, and remove the old name. ${afterRemoval(rebuilt, roster.kind)} Run this on ${where}:`;
+    const advice = t`${rebuilt.successor} runs at the address of ${name}. Once it votes, remove the old name. ${afterRemoval(rebuilt, roster.kind)} Run this on ${where}:`;
     return ok({ line: removalOf(rebuilt, roster.kind), advice });
   }
 

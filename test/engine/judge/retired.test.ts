@@ -2,6 +2,7 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { LOOPBACK } from "../../support/agents/loopback.ts";
 import { runInProcess } from "../../support/inProcess.ts";
+import { ShellFolder } from "../../support/shell.ts";
 import { StandInCluster } from "../../support/standInCluster.ts";
 
 const REMOVAL = "consul force-leave -prune fra-0";
@@ -55,5 +56,19 @@ it("force-leave prints the same command, with what must follow", async () => {
     status: 0,
     stdout: `${REMOVAL}\n`,
     stderr: expect.stringContaining("Then restart fra-3"),
+  });
+});
+
+it("force-leave has it for a name that has left too, if Nomad would keep dropping its successor", async () => {
+  const row = (name: string, host: number, status: string): string =>
+    `${name}.fra  10.1.0.${host}  4648  ${status}  ${host === 1}  3  1.11.3  dc1  fra\n`;
+  const header = "Name  Address  Port  Status  Leader  Raft Version  Build  Datacenter  Region\n";
+  const rows = [row("s1", 1, "alive"), row("s2", 2, "alive"), row("new", 3, "alive"), row("old", 3, "left")];
+  const folder = new ShellFolder({ "members.txt": header + rows.join("") });
+
+  expect(await runInProcess("force-leave", "old.fra", `${folder.path}/members.txt`)).toEqual({
+    status: 0,
+    stdout: "nomad server force-leave -prune old.fra\n",
+    stderr: expect.stringContaining("costs new.fra its vote"),
   });
 });

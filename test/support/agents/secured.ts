@@ -262,6 +262,7 @@ async function bootstrapNomad(security: Security, api: Place): Promise<void> {
   const token = await untilAnswer(security, api, "/v1/acl/token", /"SecretID"/, {
     Type: "client",
     Policies: ["reading"],
+    Global: true,
   });
   security.readingToken = (JSON.parse(token) as { SecretID: string }).SecretID;
 }

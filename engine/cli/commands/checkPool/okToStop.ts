@@ -29,7 +29,7 @@ const READ_EVERY_MS = 1_000;
 const CHECK_MS_MAX = 10_000;
 const BETWEEN_CHECKS_MS = 2_000;
 
-const GIVE_SERVER = msg`--ok-to-stop needs the URL of one Consul or Nomad server: the one that you want to stop`;
+const GIVE_SERVER = msg`--ok-to-stop needs the URL of one Consul or Nomad server, such as https://HOST:8501. Give the one that you want to stop`;
 
 export async function runOkToStop(
   addresses: readonly string[],
@@ -39,6 +39,10 @@ export async function runOkToStop(
   if (given.output === "json")
     return exitWith(2, t`--ok-to-stop answers with its exit code and one sentence; leave out --format`);
   if (given.accept !== undefined) warn(t`note: --accept doesn't apply to --ok-to-stop`);
+
+  // Other commands take `http://:8500` for this machine. Here, it is a loop's variable that is empty.
+  if ([...addresses, given.http].some((url) => /(?:^|\/\/):\d/.test(String(url))))
+    return exitWith(2, t`the URL has no host. ${GIVE_SERVER}`);
 
   const options = await withDefaultPool(addresses, given);
   const { NOMAD_REGION: _region, ...variables } = process.env;
@@ -92,9 +96,11 @@ async function checkOnce(
     isOnePool: onePool,
     wantsFederation: () => true,
     attach: (request) =>
-      attachPool(
-        request.watch === "listOnly" ? request : { ...request, watch: undefined, intervalMs: READ_EVERY_MS },
-      ),
+      attachPool({
+        ...request,
+        watch: request.watch === "listOnly" ? "listOnly" : undefined,
+        intervalMs: READ_EVERY_MS,
+      }),
   });
 
   try {
@@ -118,11 +124,11 @@ async function settledAnswer(
 ): Promise<StopAnswer> {
   const deadline = now() + CHECK_MS_MAX;
   for (;;) {
-    const { readings } = cluster.watch.read({ main: session, parts: cluster.partsOf(session) });
+    const { whole, readings } = cluster.watch.read({ main: session, parts: cluster.partsOf(session) });
     const answer =
-      session.view === undefined
+      whole === undefined
         ? withoutAnswer(session.pool.name, session.problem)
-        : okToStop(session.view, makeReport(readings));
+        : okToStop(whole, makeReport(readings));
     if (answer.isOpen !== true || now() >= deadline || signal.aborted) return answer;
     await sleep(READ_EVERY_MS / 4);
   }

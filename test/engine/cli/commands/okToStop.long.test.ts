@@ -89,6 +89,16 @@ const SCENES: Readonly<Record<string, Scene>> = {
     code: 0,
     says: "Yes:",
   },
+  "beside a rebuilt server whose old name is still listed as alive": {
+    change: ({ agents }) => agents.push(agent("fra-0", 3, { raft: "removed" })),
+    code: 1,
+    says: "are listed as alive at one address",
+  },
+  "beside a voter that has begun to leave, which only the WAN pool shows": {
+    change: (fra) => (fra.agent("fra-3").wanStatus = "left"),
+    code: 1,
+    says: "No: fra-3 votes in fra, but is down or leaving.",
+  },
   "in a pool with members of another datacenter": {
     change: ({ agents }) =>
       agents.push(...[11, 12].map((host) => agent(`web-${host}`, host, { tags: { dc: "ams" } }))),
@@ -137,6 +147,7 @@ it("refuses a client's URL at once, and anything but one URL", async () => {
   const refusals = [
     await ask(fra, "web-1", "--wait", "1h"),
     await ask(fra, "fra-2", url),
+    await runBuilt(["check-pool", "http://:1", "--ok-to-stop"]),
     await runBuilt(["check-pool", `${NETWORK}.1:8301`, "--ok-to-stop"]),
   ];
   for (const refusal of refusals)
