@@ -30,7 +30,7 @@ export const NAME_A_POOL =
   "give the gossip address of one member (HOST:8301), the URL of an API (http://127.0.0.1:8500), or rpc://HOST:PORT; or set CONSUL_HTTP_ADDR or NOMAD_ADDR";
 
 /** For an API that isn't shown to be of the pool. */
-export const NAME_THE_API = msg`To use it for this cluster, give its URL beside the gossip address.`;
+export const NAME_THE_API = msg`If you are sure that it is of this cluster, give its URL beside the gossip address.`;
 
 export interface PoolAccess extends ApiFlags {
   readonly via?: string | undefined;

@@ -32,6 +32,8 @@ interface Row {
   readonly fra?: string;
   readonly ams?: string;
   readonly says?: string | RegExp;
+  /** Each cluster has the server of the other among its Raft peers. */
+  readonly isOneRaft?: boolean;
   /** It runs until it has printed this. */
   readonly until?: RegExp;
 }
@@ -108,17 +110,40 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   "a tunnel to ams on a host of fra": {
     line: `${PASTED} ${NEXT} --http $AMS_ON_FRA ${BOTH}`,
-    says: "addresses or Raft peers of both fra and ams",
+    says: "it may belong to fra or ams",
   },
   "a side that the user has mixed up": {
     line: `${PASTED} ${NEXT} --http $AMS_NAME --assign $AMS_NAME=a ${BOTH}`,
-    says: "Check which agent answers there.",
+    says: "You have assigned it to fra, but its address or its Raft peers say otherwise.",
+  },
+  "sides of one Raft, which the user has mixed up": {
+    isOneRaft: true,
+    line: `${PASTED} ${NEXT} --http $FRA --http $AMS --assign $FRA=b $AMS=a ${BOTH}`,
+    says: "You have assigned it to ams",
+  },
+  "a tunnel into one Raft, before and after the user says whose it is": {
+    isOneRaft: true,
+    line: `${PASTED} ${NEXT} --http $FRA --http $AMS_NAME ${BOTH} && ${NEXT} --assign $AMS_NAME/=b`,
+    fra: OF_FRA,
+    ams: OF_AMS,
+    says: /every step\n.*may belong to fra or ams\. Add `--assign.*\n$/,
+  },
+  "a side for an address that the runbook doesn't have": {
+    line: `${PASTED} ${NEXT} --http $FRA --token-file fra.token && ${NEXT} --assign $FRA_TUNNEL=b`,
+    fra: OF_FRA,
+    says: "isn't an API of this runbook",
+  },
+  "the plan's option, repeated for a runbook that was planned from side B": {
+    line: `${PLAN} $AMS --plane wan --token-file ams.token && ${NEXT} --http $FRA --token-file ams.token`,
+    ams: OF_AMS,
+    says: "that file is remembered for ams",
   },
   "a third cluster, and another program": {
     line: `${PASTED} ${NEXT} --http $THIRD --http $WEB_SITE --http $NOT_FOUND ${BOTH}`,
     says: /nothing shows whose it is\. Add `--assign http:\S+=a` if it belongs to fra/,
   },
   "a plan with the URLs of both sides": {
+    isOneRaft: true,
     line: `${PLAN} $FRA $AMS --plane wan --token-file fra.token`,
     fra: OF_FRA,
     says: "The plan is made without it.",
@@ -150,6 +175,7 @@ it("has a row for every command that takes a secret", async () => {
 it.for(Object.entries(ROWS))("a token goes only to its owner: %s", async ([, row]) => {
   const user = newUser();
   const { fra, ams, others, variables } = await twoClusters(user);
+  if (row.isOneRaft === true) for (const cluster of [fra, ams]) cluster.hasForeignPeers = true;
 
   const said =
     row.until === undefined

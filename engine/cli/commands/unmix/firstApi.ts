@@ -15,14 +15,14 @@ import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { memberRow, type PoolProblem, type PoolView } from "../../../view/view.ts";
 import { askOnce } from "../../input/rosterSource.ts";
 import { problemText, warn } from "../../terminal.ts";
-import { commonSide, SECRET_FILES, sideAtHost } from "./sideSecrets.ts";
+import { commonSide, SECRET_FILES } from "./sideSecrets.ts";
 
 const LEFT_OUT = msg`The plan is made without it. \`lanekeeper unmix next\` takes a secret for each side.`;
 
 export class FirstApi {
   private first: { readonly request: AttachRequest; readonly view: PoolView } | undefined;
 
-  /** A further API gets the secret only if it is in the first one's Raft. If it refuses us without, it is left out. */
+  /** A further API gets no secret: merged clusters list each other's servers as peers. If it refuses us, it is left out. */
   readonly readViews = async (access: ClusterAccess): Promise<Result<PoolView[], string>> => {
     const requests = requestsOf(access);
     const request = requests.find(({ api }) => api?.kind === "consulHttp" || api?.kind === "serfRpc");
@@ -46,7 +46,7 @@ export class FirstApi {
     const { members, names } = runbookCase;
     const { tokenFile, authFile, ...rest } = typed;
 
-    const atHost = sideAtHost(runbookCase, seed.host);
+    const atHost = commonSide(members.filter(({ ip }) => ip === seed.host));
     const side = commonSide(answeringIn(this.first.view, members)) ?? atHost;
     if (side === undefined) return rest;
 
@@ -73,8 +73,7 @@ export class FirstApi {
     const { view } = this.first;
     if (request === this.first.request) return ok(view);
 
-    const servers = (view.raftAnswers ?? []).flatMap(({ peers }) => peers.map(({ address }) => address));
-    const cluster = { name: view.info.name, kind: view.info.kind, ips: [], servers };
+    const cluster = { name: view.info.name, kind: view.info.kind, ips: [], servers: [] };
     return askOnce({ ...request, api: onlyFor(request.api, cluster, LEFT_OUT) });
   }
 }

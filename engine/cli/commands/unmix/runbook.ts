@@ -86,7 +86,7 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
     if (outcome !== "waiting") {
       const isBrief = why !== true && outcome === "ready";
       warnOfProblems(
-        known,
+        screen.journal,
         isBrief ? withoutKnownProblems(answers, stored.value, sources.value) : answers,
         notes,
       );
@@ -125,7 +125,7 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
       : await updateRunbook(folder, (journal) => ok(read(journal)));
   if (saved?.ok === false) warn(t`note: this reading was not saved: ${saved.error}`);
   const screen = saved?.ok === true ? saved.value : read(stored.value);
-  warnOfProblems(stored.value, answers, screen.notes);
+  warnOfProblems(screen.journal, answers, screen.notes);
   printScreen(folder, screen, { why: options.why, live: liveObservation(sources.value, answers) });
   return exitCodeOf(screen);
 }

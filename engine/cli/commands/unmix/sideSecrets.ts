@@ -6,6 +6,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { ownSide } from "../../../io/files/confirmedAccess.ts";
+import { resolveHost } from "../../../io/network/addresses.ts";
 import { apiOf, loginInFile, resolveApiTarget } from "../../../io/network/apiAccess.ts";
 import { NO_VIA } from "../../../io/network/clusterAccess.ts";
 import { hasSecret } from "../../../observe/client/connection/secretOwners.ts";
@@ -121,10 +122,13 @@ async function fromVariables(
   // Behind a tunnel, 127.0.0.1 is another machine.
   const { host } = target.seed;
   if ((options.via ?? NO_VIA) !== NO_VIA && isLoopback(host)) return ok({ login: {} });
+
+  const ips = await resolveHost(host);
+  const atHost = runbookCase.members.filter(({ ip }) => ips.ok && ips.value.includes(ip));
   return ok({
     login,
     address: target.address,
-    side: assignedSide(target.address, options) ?? sideAtHost(runbookCase, host),
+    side: commonSide(atHost) ?? assignedSide(target.address, options),
   });
 }
 
@@ -145,13 +149,32 @@ function assignedSide(address: string, { assign = [] }: SecretOptions): SideKey 
   return SIDES.find((side) => assign.includes(`${address}=${side}`));
 }
 
-export function sideAtHost({ members }: RunbookCase, host: string): SideKey | undefined {
-  return commonSide(members.filter(({ ip }) => ip === host));
-}
-
 /** Undefined if there are no members, or they aren't all on one side. */
 export function commonSide(members: readonly CaseMember[]): SideKey | undefined {
   return members.length === 0 ? undefined : SIDES.find((key) => members.every(({ side }) => side === key));
+}
+
+/** Finds the slips that would send a secret to the wrong side. `typed` has only this command's options. */
+export function slipIn(
+  { names }: RunbookCase,
+  typed: Access,
+  remembered: Access,
+  requests: readonly AttachRequest[],
+): string | undefined {
+  const addresses = requests.flatMap(({ api, poolId }) => (api === undefined ? [] : poolId));
+  const unused = typed.assign
+    ?.map((word) => word.slice(0, -2))
+    .find((address) => !addresses.includes(address));
+  if (unused !== undefined)
+    return t`--assign names ${unused}, which isn't an API of this runbook. It has: ${addresses.join(" ") || "none"}`;
+
+  // `unmix plan` takes side B's file under the name that is side A's here.
+  for (const { a, b } of Object.values(SECRET_FILES)) {
+    const file = typed[a];
+    if (file !== undefined && file === remembered[b] && file !== remembered[a] && typed[b] === undefined)
+      return t`${ACCESS_OPTIONS[a]} is for ${names.a}, but that file is remembered for ${names.b}. Leave the option out. If both sides have the same secret, give the file with ${ACCESS_OPTIONS[b]} too`;
+  }
+  return undefined;
 }
 
 function howToAssign({ names }: RunbookCase, address: string): Message {

@@ -12,9 +12,9 @@ import { combineObservations, type Observation } from "../../../remediate/runboo
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../../view/view.ts";
 import { describeProblem, warn } from "../../terminal.ts";
-import { poolRequests, typedAccess, withKubeContext, type AccessOptions } from "./access.ts";
+import { confirmedAccess, poolRequests, typedAccess, withKubeContext, type AccessOptions } from "./access.ts";
 import { isPasted, readPastedOutput, type PastedOutput } from "./pastedOutput.ts";
-import { parseAssigned, sideSecretsHint } from "./sideSecrets.ts";
+import { parseAssigned, sideSecretsHint, slipIn } from "./sideSecrets.ts";
 import { withApiFlags } from "../../input/poolArguments.ts";
 
 export interface SourceOptions extends AccessOptions {
@@ -48,6 +48,10 @@ export async function openSources(journal: Journal, given: SourceOptions): Promi
   const requests = await poolRequests(journal, gossip, options);
   if (!requests.ok) return requests;
 
+  const typed = await typedAccess(gossip, options);
+  const slip = slipIn(journal.case, typed, confirmedAccess(journal), requests.value);
+  if (slip !== undefined) return fail(slip);
+
   if (given.kube !== undefined)
     warn(
       isLabelRunbook(journal.case)
@@ -59,7 +63,7 @@ export async function openSources(journal: Journal, given: SourceOptions): Promi
     pasted: pasted.value,
     // The short cure needs no access: its servers report through a script.
     requests: isShortCure(journal.case) ? [] : requests.value,
-    typed: await typedAccess(gossip, options),
+    typed,
     readForMs: Number(options.readFor) * 1_000,
   });
 }
@@ -144,14 +148,18 @@ export function withoutKnownProblems(
 
 /** One note for each kind of problem and its advice, since all servers often have the same one. */
 export function warnOfProblems(
-  { case: runbookCase }: Journal,
+  { case: runbookCase, access }: Journal,
   { problems }: AgentReadings,
   notes: readonly string[] = [],
 ): void {
   for (const note of notes) warn(`note: ${note}`);
 
   const way = hasRaft(runbookCase.poolKind) ? "http" : "rpc";
-  const hints = { forbidden: msg`To give one, ${sideSecretsHint(runbookCase, way)}.` };
+  const assigned =
+    access?.assign && msg`Check also the sides that are remembered: --assign ${access.assign.join(" ")}`;
+  const hints = {
+    forbidden: joinMessages([msg`To give one, ${sideSecretsHint(runbookCase, way)}.`, assigned ?? ""]),
+  };
   const groups = groupBy(problems, ({ problem: { kind, cause, advice } }) =>
     cause === "withheld" ? textOf(advice) : kind,
   );

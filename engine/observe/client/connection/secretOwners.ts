@@ -1,5 +1,5 @@
 /** Tells whose an address is, from where it is and from the Raft peers that it names without a secret. */
-import { listed, msg, type Message } from "../../../base/message.ts";
+import { msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { rpcAddressOf } from "../../../diagnose/evidence/raft.ts";
 import { isClient, type Member } from "../../../diagnose/evidence/member.ts";
@@ -73,10 +73,14 @@ export function loginOfOwner(
   if (owner === undefined || byIp.some(({ length }) => length === 0))
     return withheld(msg`nothing shows whose it is`, ifUnknown);
 
-  if (others.some(({ login }) => !isSameToken(login, owner.login)))
+  const assigned = all.find(({ isAssigned }) => isAssigned);
+  const other = others.find(({ login }) => !isSameToken(login, owner.login));
+  if (other !== undefined)
     return withheld(
-      msg`it has addresses or Raft peers of both ${listed(owners.map(({ name }) => name))}`,
-      all.some(({ isAssigned }) => isAssigned) ? msg`Check which agent answers there.` : ifUnknown,
+      msg`it may belong to ${owner.name} or ${other.name}`,
+      assigned === undefined
+        ? ifUnknown
+        : msg`You have assigned it to ${assigned.name}, but its address or its Raft peers say otherwise.`,
     );
 
   return hasSecret(owner.login)
@@ -90,7 +94,10 @@ export function hasSecret({ token, basicAuth }: HttpLogin): boolean {
 
 function possibleOwners(all: readonly SecretOwner[], ip: string, peers: readonly string[]): SecretOwner[] {
   const assigned = all.filter(({ isAssigned }) => isAssigned);
-  const byPlace = assigned.length > 0 ? assigned : all.filter(({ ips }) => ips.includes(ip));
+  const atIp = all.filter(({ ips }) => ips.includes(ip));
+  // The user's word chooses among the owners at that IP address, but doesn't overrule it.
+  const isAgreed = assigned.some((owner) => atIp.includes(owner));
+  const byPlace = isAgreed ? assigned : [...assigned, ...atIp];
   if (peers.length === 0) return byPlace;
 
   // It has only strangers as peers. A member's host may also run a tunnel, or an agent of another cluster.
