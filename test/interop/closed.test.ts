@@ -106,7 +106,12 @@ describe.skipIf(skip("interop", consul !== undefined, "consul is not here"))("a 
     const { out, err } = await run(plan);
     const printed = /^ +(lanekeeper unmix next .+)/m.exec(out)?.[1] ?? "";
     expect(printed, err).toContain("--done 1");
-    const next = await run(printed, { CONSUL_HTTP_TOKEN: security.managementToken });
+
+    // Both sides have the same ACLs, which only the user can know.
+    writeFileSync(file("token.txt"), security.managementToken);
+    const next = await run(`${printed} --token-file-b token.txt`, {
+      CONSUL_HTTP_TOKEN: security.managementToken,
+    });
     expect(next).toMatchObject({ code: 0, err: expect.not.stringContaining("encrypted") });
     expect(next.out).toContain("member lists, ");
   });
