@@ -1,4 +1,4 @@
-/** Workspaces that `evaluateAnsible.test.ts` lints, and that `ansibleCore.full.test.ts` also gives to Ansible. */
+/** Workspaces that `evaluateAnsible.long.test.ts` lints, and that `ansibleCore.full.test.ts` also gives to Ansible. */
 export type Files = Readonly<Record<string, string>>;
 
 export const TEMPLATE = "roles/consul/templates/agent.hcl.j2";

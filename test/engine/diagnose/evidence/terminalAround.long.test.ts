@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { inOneWord } from "../answer/answer.ts";
-import { runsOf } from "../../../support/longRun.ts";
 
 const LISTS = {
   "consul members": `Node       Address          Status  Type    Build   Protocol  DC       Partition  Segment
@@ -124,7 +123,7 @@ describe.each(
         const text = [...a, `${above} ${command}`, list, ...b, `${below}${typed}`, ""].join("\n");
         expect(answer(text), text).toEqual(plain);
       }),
-      { numRuns: runsOf(400), seed: 116 },
+      { numRuns: 400, seed: 116 },
     );
   });
 

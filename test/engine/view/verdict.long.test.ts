@@ -26,7 +26,6 @@ import { kindOf } from "../../../webview/overview/checkMarks.ts";
 import { pageHints } from "../../../webview/overview/hints.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
-import { runsOf } from "../../support/longRun.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
 import { reportOn, statusAt, wholeOf } from "./judged.ts";
 import { answersTo } from "./sources.ts";
@@ -211,7 +210,7 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
       const summary = toTerminal(new HealthSummary(view).document(view, reportOn(view), ""));
       expect(summary.includes("No unhealthy member")).toBe(truth === "well");
     }),
-    { numRuns: runsOf(300), seed: 56 },
+    { numRuns: 300, seed: 56 },
   );
   expect(met.size).toBe(4);
 });

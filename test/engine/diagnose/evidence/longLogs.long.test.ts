@@ -4,7 +4,6 @@ import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { itInFullRun } from "../../../support/fullRun.ts";
 import { inOneWord } from "../answer/answer.ts";
-import { itInLongRun } from "../../../support/longRun.ts";
 
 function joined(second: number, name: string, ip: string): string {
   const time = new Date(Date.UTC(2026, 0, 1) + 1_000 * second).toISOString();
@@ -32,7 +31,7 @@ it.each([
   expect(gaps[0]?.ask.command).toContain("--since");
 });
 
-itInLongRun("keeps a bounded number of facts of all hosts together", () => {
+it("keeps a bounded number of facts of all hosts together", () => {
   const line = (index: number): string =>
     `host-${index % 50} | ${joined(index, `worker-${index}`, "10.1.0.1")}`;
   const { logs } = readPaste(repeated(101_000, line), "log").evidence;

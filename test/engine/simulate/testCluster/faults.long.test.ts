@@ -9,7 +9,6 @@ import {
 import type { Fault } from "../../../../engine/view/cluster.ts";
 import { specOf } from "./clusters.ts";
 import { worded } from "../../../support/worded.ts";
-import { sampleOf } from "../../../support/longRun.ts";
 
 function played(overrides = {}): SimulatedCluster {
   const simulated = simulateCluster(specOf(overrides), 0);
@@ -45,7 +44,7 @@ const FAULTS: readonly Fault[] = [
   { kind: "separate", targets: ["dc1-client-1", "dc1-server-2"] },
 ];
 
-it.each(sampleOf(FAULTS))("$kind ends by itself, and the cluster is whole again", (fault) => {
+it.each(FAULTS)("$kind ends by itself, and the cluster is whole again", (fault) => {
   const { cluster, runtime } = played({ isEncrypted: true });
   const injected = cluster.inject({ fault, forMs: 20_000 });
   expect(injected).toMatchObject({ ok: true, value: { untilMs: runtime.wallMs + 20_000 } });
