@@ -6,8 +6,10 @@ import { defineConfig } from "vitest/config";
 const isFull = process.env["LK_FULL"] === "1";
 const PACKAGE_TEST = "test/packaging/vsix.full.test.ts";
 
-/** One short scene of each real thing, for `npm test`. */
-const SMOKE = ["test/interop/consul.test.ts", "test/netns/serfIptables.test.ts", "test/e2e/demo.test.ts"];
+/** One short scene of each real thing, for `npm test`. In the full run, they stay in their own projects. */
+const SMOKE = isFull
+  ? []
+  : ["test/interop/consul.test.ts", "test/netns/serfIptables.test.ts", "test/e2e/demo.test.ts"];
 
 /** What a test file mentions if it needs more than this system has: all of 127.0.0.0/8, or a Unix shell. */
 const MISSING: Partial<Record<NodeJS.Platform, RegExp>> = {
@@ -36,7 +38,7 @@ const EDITOR_SETUP = ["test/support/vscode/explainFailures.ts"];
 
 const projects = [
   { name: "unit", include: ["test/**/*.test.ts"], exclude: [...NOT_UNIT, LONG] },
-  { name: "smoke", include: SMOKE, maxWorkers: SMOKE.length, setupFiles: EDITOR_SETUP },
+  { name: "smoke", include: SMOKE, maxWorkers: 3, setupFiles: EDITOR_SETUP },
   {
     name: "long",
     include: [LONG, ...SHORTENED],

@@ -1,36 +1,50 @@
 /**
- * Installs what is missing, builds, and runs a suite, or only the parts that are named. Needs nothing but Node.
- * Each part's output is in out/results. REQUIRE=interop,netns,vscode turns a skip of those tests into a failure.
+ * Installs what is missing, builds, and runs a suite, one of its shards, or only the parts that are named. Needs nothing but
+ * Node. Each part's output is in out/results. REQUIRE=interop,netns,vscode turns a skip of those tests into a failure.
  *
  *   node test/run.mjs [--real | --full] [PART …]
+ *   node test/run.mjs --full --shard NAME
+ *   node test/run.mjs --list-shards
  */
 import { parseArgs } from "node:util";
 import { arePackagesInstalled } from "./buildScripts/packages.mjs";
 import { forgetParts, runPart, vitestCommand } from "./runner/parts.mjs";
+import { SHARDS } from "./runner/shards.mjs";
 import { printSummary } from "./runner/summary.mjs";
 
 const { values: flags, positionals: named } = parseArgs({
-  options: { real: { type: "boolean" }, full: { type: "boolean" } },
+  options: {
+    real: { type: "boolean" },
+    full: { type: "boolean" },
+    shard: { type: "string" },
+    "list-shards": { type: "boolean" },
+  },
   allowPositionals: true,
 });
-process.env.LK_FULL = flags.full ? "1" : "0";
+const isFull = flags.full === true || flags.shard !== undefined;
+process.env.LK_FULL = isFull ? "1" : "0";
+
+const shards = Object.keys(SHARDS);
+if (flags["list-shards"]) {
+  console.log(JSON.stringify(shards));
+  process.exit(0);
+}
 
 const PROJECTS = ["unit", "smoke", "long", "netns", "interop", "e2e", "package"];
 const COMMANDS = {
   install: "npm ci --ignore-scripts --no-audit --no-fund",
-  agents: `node test/support/agents/install.mjs${flags.full ? " --full" : ""}`,
+  agents: `node test/support/agents/install.mjs${isFull ? " --full" : ""}`,
   vscode: "node test/support/vscode/install.mjs",
   build: "node esbuild.mjs --notices",
   check: "node test/buildScripts/check.mjs code",
   components: "node test/buildScripts/check.mjs components",
   ...Object.fromEntries(PROJECTS.map((name) => [name, vitestCommand(name)])),
+  ...(isFull && Object.fromEntries(shards.map((name) => [name, vitestCommand(name, SHARDS[name])]))),
 };
 
-const unknown = named.find((name) => !(name in COMMANDS));
-if (unknown !== undefined) {
-  console.error(`There is no part "${unknown}". The parts are ${Object.keys(COMMANDS).join(", ")}.`);
-  process.exit(2);
-}
+for (const name of named) refuseUnknown("part", name, Object.keys(COMMANDS));
+if (flags.shard !== undefined) refuseUnknown("shard", flags.shard, shards);
+
 const chosen = new Set(named.length > 0 ? named : ["install", "agents", "vscode", "build", ...suite()]);
 if (arePackagesInstalled()) chosen.delete("install");
 if (process.platform !== "linux") chosen.delete("vscode");
@@ -41,26 +55,29 @@ const [isBuilt] = await Promise.all([
   run("agents"),
   run("vscode"),
 ]);
-if (isBuilt) {
-  // What computes runs beside what waits for agents. Only the scenes of a full run need both cores.
-  const scenes = ["netns", "interop"];
+if (isBuilt && isFull) await runInTurn("check", "components", ...PROJECTS, ...shards);
+else if (isBuilt) {
+  // What computes runs beside what waits for agents.
   await Promise.all([
     runInTurn("check", "components"),
-    runInTurn("unit", ...(flags.full ? [] : ["long"])),
-    runInTurn("smoke", ...(flags.full ? [] : scenes)),
+    runInTurn("unit", "long"),
+    runInTurn("smoke", "netns", "interop"),
   ]);
-  if (flags.full) await runInTurn(...scenes);
   // The editor and the browser need both cores.
-  await run("e2e");
-  // These are seeded and rarely fail, so a full run shows the results of the real agents first.
-  if (flags.full) await run("long");
-  await run("package");
+  await runInTurn("e2e", "package");
 }
 process.exitCode = printSummary([...chosen]);
 
 function suite() {
-  if (flags.full) return ["check", "components", ...PROJECTS];
+  if (flags.shard !== undefined) return [flags.shard];
+  if (isFull) return ["check", "components", ...shards];
   return flags.real ? ["components", "long", "netns", "interop", "e2e"] : ["check", "unit", "smoke"];
+}
+
+function refuseUnknown(kind, name, known) {
+  if (known.includes(name)) return;
+  console.error(`There is no ${kind} "${name}". The ${kind}s are ${known.join(", ")}.`);
+  process.exit(2);
 }
 
 async function run(name) {

@@ -107,13 +107,16 @@ it.skipIf(isMissing("promtool"))(
   },
 );
 
-it.skipIf(isMissing("actionlint"))("actionlint finds nothing in our own workflow", () => {
-  expect(ask("actionlint", ["-"], readFileSync(".github/workflows/ci.yml", "utf8"))).toEqual({
-    code: 0,
-    stdout: "",
-    stderr: "",
-  });
-});
+it.skipIf(isMissing("actionlint")).each(["ci.yml", "nightly.yml"])(
+  "actionlint finds nothing in our own %s",
+  (file) => {
+    expect(ask("actionlint", ["-"], readFileSync(`.github/workflows/${file}`, "utf8"))).toEqual({
+      code: 0,
+      stdout: "",
+      stderr: "",
+    });
+  },
+);
 
 it.skipIf(isMissing("promtool"))("Prometheus reads every query of the dashboard", () => {
   const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json", "utf8")) as {

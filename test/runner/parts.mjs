@@ -14,9 +14,10 @@ const LOW_PRIORITY = ["check", "components"];
 const running = new Set();
 setInterval(() => say(`running ${[...running].map(progressOf).join(", ")}`), PROGRESS_EVERY_MS).unref();
 
-export function vitestCommand(project) {
+export function vitestCommand(name, { project = name, share } = {}) {
   const reporters = "--reporter=default --reporter=json --reporter=./test/runner/progressReporter.mjs";
-  return `node node_modules/vitest/vitest.mjs run --project=${project} ${reporters} --outputFile=${RESULTS}/${project}.json`;
+  const shard = share === undefined ? "" : ` --shard=${share}`;
+  return `node node_modules/vitest/vitest.mjs run --project=${project}${shard} ${reporters} --outputFile=${RESULTS}/${name}.json`;
 }
 
 /** Removes the results of an earlier run, so that a part that doesn't start can't count as passed. */

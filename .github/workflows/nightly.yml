@@ -1,0 +1,47 @@
+name: Nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      shards: ${{ steps.list.outputs.shards }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "shards=$(node test/run.mjs --list-shards)" >>"$GITHUB_OUTPUT"
+  shard:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.list.outputs.shards) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 70
+    # The tests install agents from Debian as root, and create network namespaces.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    env:
+      REQUIRE: interop,netns,vscode,platforms
+    steps:
+      - uses: actions/checkout@v4
+      # Nomad and the programs of other platforms come from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: node test/run.mjs --full install agents vscode
+      - run: npm run test:full -- --shard ${{ matrix.shard }}
+        timeout-minutes: 45
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: results-${{ matrix.shard }}
+          path: out/results

@@ -1,0 +1,15 @@
+/**
+ * The shards of `npm run test:full`. Each must take less than 45 minutes on two cores: raise a project's count before one
+ * of its shards gets there.
+ */
+const COUNTS = { netns: 4, interop: 1, e2e: 2, unit: 1, long: 1, package: 1 };
+
+/** By name: `netns-2` is `{ project: "netns", share: "2/4" }`. Vitest deals out the files. */
+export const SHARDS = Object.fromEntries(
+  Object.entries(COUNTS).flatMap(([project, count]) =>
+    Array.from({ length: count }, (_, index) => [
+      `${project}-${index + 1}`,
+      { project, share: `${index + 1}/${count}` },
+    ]),
+  ),
+);
