@@ -5,8 +5,9 @@
 import { execFile, spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { findAgent, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { report } from "./rows.ts";
 
 const PAIRS = 15;
@@ -60,7 +61,13 @@ try {
   for (const at of [1, 2, 3, 4, 5]) {
     const role = at <= 3 && { server: true, bootstrapExpect: 3 };
     agents.push(
-      await startConsul({ name: `agent-${at}`, ip: ipOf(at), datacenter: "dc1", join: ipOf(1), ...role }),
+      await startAgent("consul", {
+        name: `agent-${at}`,
+        ip: ipOf(at),
+        datacenter: "dc1",
+        join: ipOf(1),
+        ...role,
+      }),
     );
   }
   await sleep(30_000);

@@ -9,8 +9,9 @@ import { getHeapSpaceStatistics } from "node:v8";
 import { startLocalCluster, type LocalCluster } from "../../engine/simulate/testCluster/localCluster.ts";
 import { simulateCluster } from "../../engine/simulate/testCluster/simulatedCluster.ts";
 import type { ClusterSpec } from "../../engine/view/cluster.ts";
-import { findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
@@ -61,7 +62,7 @@ async function serfAgents(): Promise<RunningAgent[]> {
   const agents: RunningAgent[] = [];
   for (let index = 1; index <= SERF_AGENTS; index += 1) {
     const join = index === 1 ? {} : { join: `${LOOPBACK}.200.1` };
-    agents.push(await startSerf({ name: `a${index}`, ip: `${LOOPBACK}.200.${index}`, ...join }));
+    agents.push(await startAgent("serf", { name: `a${index}`, ip: `${LOOPBACK}.200.${index}`, ...join }));
   }
   return agents;
 }

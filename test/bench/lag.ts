@@ -8,8 +8,9 @@ import { performance } from "node:perf_hooks";
 import { setTimeout as pause } from "node:timers/promises";
 import { textOf } from "../../engine/base/message.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
-import { eventually, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { report } from "./rows.ts";
 import { median, quantile } from "./statistics.ts";
 
@@ -108,5 +109,7 @@ async function watched(name: string, ip: string, join: { join?: string }): Promi
     const [, failed] = /EventMemberFailed: (\S+)/.exec(line) ?? [];
     if (failed !== undefined && !failedAt.has(failed)) failedAt.set(failed, performance.now());
   };
-  return { ...(await startSerf({ name, ip, ...join, onLine: hear })), failedAt };
+  const agent = await startAgent("serf", { name, ip, ...join });
+  agent.onLine(hear);
+  return { ...agent, failedAt };
 }

@@ -7,8 +7,9 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { chromium, type Frame, type Page } from "playwright-core";
-import { eventually, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { CHROMIUM, CHROMIUM_FLAGS, Workbench } from "../support/vscode/workbench.ts";
 import { report } from "./rows.ts";
@@ -58,7 +59,9 @@ async function startAgents(): Promise<void> {
   };
   for (let host = 1; host <= SERVERS + RUNS; host += 1) {
     const place = { name: `node-${host}`, ip: `${NET}.${host}`, datacenter: "dc1", join: `${NET}.1` };
-    agents.push(await startConsul({ ...place, server: host <= SERVERS, bootstrapExpect: SERVERS, onLine }));
+    const agent = await startAgent("consul", { ...place, server: host <= SERVERS, bootstrapExpect: SERVERS });
+    agent.onLine(onLine);
+    agents.push(agent);
   }
   await eventually("all to join", async () => (await agents[0]?.members())?.length === agents.length);
 }

@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent, skip } from "../support/agents/agents.ts";
+import { serversAt, startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
+import { makeConsulToken, Security } from "../support/agents/secured.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -27,12 +29,7 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
   const headline = (text: RegExp) => page.locator(".headline h2", { hasText: text }).waitFor();
 
   beforeAll(async () => {
-    const shared = { datacenter: "dc1", server: true, bootstrapExpect: 3, join: ipOf(1), security };
-    await startSecured(security, {
-      servers: [1, 2, 3],
-      start: async (at) => servers.push(await startConsul({ ...shared, name: `srv-${at}`, ip: ipOf(at) })),
-      api: { ip: ipOf(1) },
-    });
+    servers.push(...(await startCluster(security, serversAt(`${LOOPBACK}.1`, 3))));
     folder = mkdtempSync(path.join(tmpdir(), "lk-api-outage-"));
     workbench = await Workbench.open({ folder, extension: path.resolve(".") });
   });

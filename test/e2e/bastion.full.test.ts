@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { Bastion, bastionObstacle, PASSPHRASE } from "../netns/bastion.ts";
-import { SerfLab } from "../netns/lab.ts";
+import { SerfLab } from "../netns/serfLab.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { confirmSerf, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";

@@ -4,8 +4,9 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -25,7 +26,9 @@ beforeAll(async () => {
   const tags = { dc: "dc1", role: "node" };
   for (const index of [1, 2, 3]) {
     const join = index === 1 ? {} : { join: `${LOOPBACK}.1.1` };
-    agents.push(await startSerf({ name: `web-${index}`, ip: `${LOOPBACK}.1.${index}`, tags, ...join }));
+    agents.push(
+      await startAgent("serf", { name: `web-${index}`, ip: `${LOOPBACK}.1.${index}`, tags, ...join }),
+    );
   }
   await eventually("three members", async () => (await agents[0]?.members())?.length === 3);
   command = spawn("node", ["dist/lanekeeper.mjs", "dashboard", `${LOOPBACK}.1.1:7946`], {

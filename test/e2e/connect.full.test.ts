@@ -4,16 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  type ConsulOptions,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { serversAt, startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { Security } from "../support/agents/secured.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -30,15 +25,7 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  const server = { datacenter: "dc1", server: true, bootstrapExpect: 2 };
-  await startSecured<ConsulOptions>(security, {
-    servers: [
-      { ...server, name: "srv-1", ip: NAMED },
-      { ...server, name: "srv-2", ip: TYPED, join: NAMED },
-    ],
-    start: async (agent) => agents.push(await startConsul({ ...agent, security })),
-    api: { ip: NAMED },
-  });
+  agents.push(...(await startCluster(security, serversAt(`${LOOPBACK}.61`, 2))));
   await eventually("two members", async () => (await agents[0]?.members())?.length === 2);
   workbench = await Workbench.open({ folder, extension: path.resolve("."), env: security.variables(NAMED) });
   await workbench.showViews();

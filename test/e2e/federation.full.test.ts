@@ -8,8 +8,9 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { chromium, type Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { axeFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
@@ -36,7 +37,7 @@ async function start(datacenter: string, subnet: string, servers: number, client
     const name = server ? `${datacenter}-s${at}` : `${datacenter}-c${at - servers}`;
     const joins = at > 1 ? { join: `${subnet}.1` } : subnet === EAST ? {} : { joinWan: `${EAST}.1` };
     const options = { name, datacenter, server, key, extra, bootstrapExpect: servers, ...joins };
-    agents.set(name, await startConsul({ ...options, ip: `${subnet}.${at}` }));
+    agents.set(name, await startAgent("consul", { ...options, ip: `${subnet}.${at}` }));
   }
 }
 
@@ -294,7 +295,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   });
 
   it("is joined from its menu, and then still shows the leader and a suspicion", async () => {
-    const client = await startConsul({
+    const client = await startAgent("consul", {
       name: "east-c9",
       ip: `${EAST}.99`,
       datacenter: "east",

@@ -19,10 +19,10 @@ it.skipIf(isSkipped)("finds the pools with kubectl, warns, and then shows the me
   await kube.start(["a1", "a2", "a3", "b1"]);
   for (const [n, host] of ["a1", "a2", "a3"].entries()) {
     kube.addPod("alertmanager", `prod/alertmanager-${n}`, host);
-    kube.startAlertmanager(host, ["a1", "a2"]);
+    await kube.startAlertmanager(host, ["a1", "a2"]);
   }
   kube.addPod("alertmanager", "dev/alertmanager-0", "b1");
-  kube.startAlertmanager("b1", []);
+  await kube.startAlertmanager("b1", []);
   const folder = path.join(kube.lab.folder, "rt", "work");
   mkdirSync(folder);
   const runs = kube.lab.write("rt", "runs", "");
@@ -62,7 +62,7 @@ it.skipIf(isSkipped)("finds the pools with kubectl, warns, and then shows the me
     .waitFor();
   await workbench.screenshot("kubernetes-warning");
 
-  kube.startAlertmanager("a3", ["b1"]);
+  await kube.startAlertmanager("a3", ["b1"]);
   await notice("Two installations are in one pool").waitFor();
   await workbench.screenshot("kubernetes-merged");
   expect(readFileSync(runs, "utf8")).toBe("run\n");

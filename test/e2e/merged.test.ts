@@ -4,15 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Locator } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startSerf,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE, observeSerf } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
@@ -30,7 +24,7 @@ let consul: Promise<RunningAgent> | undefined;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  consul = startConsul({
+  consul = startAgent("consul", {
     name: "consul-1",
     ip: `${LOOPBACK}.21.9`,
     datacenter: "dc9",
@@ -42,7 +36,7 @@ beforeAll(async () => {
       const ip = `${LOOPBACK}.2${dc}.${index}`;
       const tags = { dc: `dc${dc}`, role: "web" };
       const join = index === 1 ? {} : { join: `${LOOPBACK}.2${dc}.1` };
-      agents.push(await startSerf({ name: `dc${dc}-web-${index}`, ip, tags, ...join }));
+      agents.push(await startAgent("serf", { name: `dc${dc}-web-${index}`, ip, tags, ...join }));
     }
   }
   await consul;

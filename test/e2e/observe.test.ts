@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -22,7 +23,7 @@ beforeAll(async () => {
   if (isSkipped) return;
   for (const index of [1, 2, 3]) {
     agents.push(
-      await startSerf({
+      await startAgent("serf", {
         name: `web-${index}`,
         ip: `${LOOPBACK}.1.${index}`,
         tags: { dc: "dc1" },
@@ -30,7 +31,9 @@ beforeAll(async () => {
       }),
     );
   }
-  agents.push(await startSerf({ name: "safe-1", ip: `${LOOPBACK}.9.1`, tags: { dc: "safe" }, key: KEY }));
+  agents.push(
+    await startAgent("serf", { name: "safe-1", ip: `${LOOPBACK}.9.1`, tags: { dc: "safe" }, key: KEY }),
+  );
   await eventually("three members", async () => (await agents[0]?.members())?.length === 3);
   const declared = { kind: "serf", seed: `${LOOPBACK}.1.1:7946`, cidrs: [`${LOOPBACK}.1.0/24`] };
   workbench = await Workbench.open({

@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { commit } from "../support/vscode/git.ts";
 import { observeSerf } from "../support/vscode/observing.ts";
@@ -24,7 +25,9 @@ beforeAll(async () => {
   if (isSkipped) return;
   const start = async (name: string, dc: string, ip: string, join?: string): Promise<void> => {
     const member = { name, ip: `${LOOPBACK}.${ip}`, tags: { dc, role: "web" } };
-    agents.push(await startSerf(join === undefined ? member : { ...member, join: `${LOOPBACK}.${join}` }));
+    agents.push(
+      await startAgent("serf", join === undefined ? member : { ...member, join: `${LOOPBACK}.${join}` }),
+    );
   };
   await start("prod-1", "prod", "41.1");
   await start("prod-2", "prod", "41.2", "41.1");

@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
@@ -40,7 +41,10 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
         const server = host === 0;
         const place = { ip: `${LOOPBACK}.${subnet + 1}.${host + 1}`, join: `${LOOPBACK}.${subnet + 1}.1` };
         const role = { server, bootstrapExpect: 1, ...(server && { joinWan: `${LOOPBACK}.1.1` }) };
-        agents.set(name, await startConsul({ name, datacenter: name.slice(0, 3), ...place, ...role }));
+        agents.set(
+          name,
+          await startAgent("consul", { name, datacenter: name.slice(0, 3), ...place, ...role }),
+        );
       }
 
     const count = async (state: string): Promise<number> => {

@@ -5,9 +5,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { Security } from "../support/agents/secured.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
@@ -29,12 +32,11 @@ const agents = new Map<string, RunningAgent>();
 let workbench: Workbench;
 let page: Frame;
 
-/** With the data that it had before. */
-async function start(name: string): Promise<void> {
+function optionsOf(name: string): AgentOptions {
   const names = NAMES.find((each) => each.includes(name)) ?? [];
   const subnet = `${LOOPBACK}.${NAMES.indexOf(names) + 1}`;
   const server = name.includes("server");
-  const agent = await startConsul({
+  return {
     name,
     server,
     security,
@@ -43,9 +45,14 @@ async function start(name: string): Promise<void> {
     bootstrapExpect: names.filter((each) => each.includes("server")).length,
     join: name.startsWith("fra") ? SURVIVOR.ip : `${subnet}.1`,
     ...(server && { joinWan: SURVIVOR.ip }),
-    extra: { data_dir: path.join(data, name), performance: {} },
-  });
-  agents.set(name, agent);
+    folder: path.join(data, name),
+    extra: { performance: { raft_multiplier: 5 } },
+  };
+}
+
+/** With the data that it had before. */
+async function start(name: string): Promise<void> {
+  agents.set(name, await startAgent("consul", optionsOf(name)));
 }
 
 const headline = (text: string | RegExp) => page.locator(".headline h2", { hasText: text }).waitFor();
@@ -109,7 +116,8 @@ beforeAll(async () => {
   if (isSkipped) return;
   const servers = NAMES.flat().filter((name) => name.includes("server"));
   const clients = NAMES.flat().filter((name) => !servers.includes(name));
-  await startSecured(security, { servers, clients, start, api: SURVIVOR });
+  for (const agent of await startCluster(security, servers.map(optionsOf), clients.map(optionsOf)))
+    agents.set(agent.name, agent);
   await eventually(
     "the federation",
     async () => (await agents.get("fra-server-1")?.members(true))?.length === 4,

@@ -8,9 +8,11 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Frame } from "playwright-core";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { labObstacle, SerfLab } from "../netns/lab.ts";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { labObstacle } from "../netns/lab.ts";
+import { SerfLab } from "../netns/serfLab.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { axeFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
@@ -53,7 +55,10 @@ async function startCluster(
     const server = at <= servers;
     const options = { datacenter, server, bootstrapExpect: servers, ...(at === 1 ? {} : { join: first }) };
     const member = server ? `${name}-s${at}` : `${name}-c${at - servers}`;
-    agents.set(member, await startConsul({ ...options, name: member, ip: `${LOOPBACK}.${subnet}.${at}` }));
+    agents.set(
+      member,
+      await startAgent("consul", { ...options, name: member, ip: `${LOOPBACK}.${subnet}.${at}` }),
+    );
   }
   await eventually(
     name,
@@ -165,7 +170,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
       const hosts = ["a1", "a2", "a3", "b1", "b2"];
       const serf = new SerfLab("lkf-picture");
       try {
-        await serf.startPools(hosts, ["-tag", "dc=east"]);
+        await serf.startPools(hosts, { args: ["-tag", "dc=east"] });
         await serf.mix(hosts);
         await serf.lab.exec("rt", "ip", ["link", "set", "lo", "up"]);
         // VS Code runs on the router, which still reaches both subnets.

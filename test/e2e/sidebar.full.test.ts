@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, observeSerf } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -20,8 +21,8 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  agents.push(await startSerf({ name: "web-1", ip: `${LOOPBACK}.51.1` }));
-  agents.push(await startSerf({ name: "web-2", ip: `${LOOPBACK}.51.2`, join: ADDRESS }));
+  agents.push(await startAgent("serf", { name: "web-1", ip: `${LOOPBACK}.51.1` }));
+  agents.push(await startAgent("serf", { name: "web-2", ip: `${LOOPBACK}.51.2`, join: ADDRESS }));
   workbench = await Workbench.open({ folder, extension: path.resolve(".") });
   await workbench.showViews();
 });
@@ -46,7 +47,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
       while (Date.now() < endMs);
       label.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 1 }));
     });
-    agents.push(await startSerf({ name: "web-3", ip: `${LOOPBACK}.51.3`, join: ADDRESS }));
+    agents.push(await startAgent("serf", { name: "web-3", ip: `${LOOPBACK}.51.3`, join: ADDRESS }));
     await clicked;
     await page.locator(".details", { hasText: "web-2" }).waitFor();
   });
@@ -59,7 +60,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await page.getByText("Lanekeeper keeps trying.").waitFor();
     await page.getByRole("button", { name: "Observe Again" }).click();
     expect(await workbench.quickInput.locator("input.input").first().inputValue()).toBe(ADDRESS);
-    agents.push(await startSerf({ name: "web-4", ip: `${LOOPBACK}.51.4` }));
+    agents.push(await startAgent("serf", { name: "web-4", ip: `${LOOPBACK}.51.4` }));
     await enterAddress(workbench, `${LOOPBACK}.51.4:7946`);
     await workbench.row(`${ADDRESS}not observed`).waitFor();
     await workbench.row(/^web-4/).waitFor();

@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { confirmSerf } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -21,8 +22,10 @@ beforeAll(async () => {
   if (isSkipped) return;
   // These agents claim to be Consul clients.
   const tags = { dc: "dc1", role: "node", build: "1.99.0:abc" };
-  agents.push(await startSerf({ name: "web-1", ip: `${LOOPBACK}.2.1`, tags }));
-  agents.push(await startSerf({ name: "web-2", ip: `${LOOPBACK}.2.2`, tags, join: `${LOOPBACK}.2.1` }));
+  agents.push(await startAgent("serf", { name: "web-1", ip: `${LOOPBACK}.2.1`, tags }));
+  agents.push(
+    await startAgent("serf", { name: "web-2", ip: `${LOOPBACK}.2.2`, tags, join: `${LOOPBACK}.2.1` }),
+  );
   await eventually("two members", async () => (await agents[0]?.members())?.length === 2);
   const seed = `datacenter = "dc1"\nretry_join = ["${LOOPBACK}.2.1:7946"]\n`;
   writeFileSync(path.join(folder, "agent.hcl"), seed);

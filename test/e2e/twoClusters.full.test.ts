@@ -5,9 +5,11 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { serversAt, startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { Security } from "../support/agents/secured.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -29,13 +31,7 @@ const clusterRows = () =>
 beforeAll(async () => {
   if (isSkipped) return;
   for (const [side, subnet] of Object.entries(SUBNETS)) {
-    const server = { datacenter: "dc1", server: true, bootstrapExpect: 2, join: `${subnet}.1`, security };
-    await startSecured(security, {
-      servers: [1, 2],
-      start: async (at) =>
-        agents.push(await startConsul({ ...server, name: `${side}-${at}`, ip: `${subnet}.${at}` })),
-      api: { ip: `${subnet}.1` },
-    });
+    agents.push(...(await startCluster(security, serversAt(subnet, 2, side))));
   }
 
   const env = security.variables(`${SUBNETS.prod}.1`);

@@ -6,8 +6,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, observeSerf } from "../support/vscode/observing.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
@@ -24,7 +25,7 @@ let workbench: Workbench;
 function start(dc: number, index: number, join: string | undefined): Promise<RunningAgent> {
   const member = { name: `dc${dc}-web-${index}`, ip: `${LOOPBACK}.3${dc}.${index}` };
   const tags = { dc: `dc${dc}`, role: "web" };
-  return startSerf({ ...member, tags, ...(join === undefined ? {} : { join }) });
+  return startAgent("serf", { ...member, tags, ...(join === undefined ? {} : { join }) });
 }
 
 beforeAll(async () => {

@@ -2,8 +2,9 @@
  * Two real Serf pools without tags, merged before anybody looked, are separated with a real VS Code alone.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { labObstacle, SerfLab } from "../netns/lab.ts";
-import { findAgent, skip } from "../support/agents/agents.ts";
+import { labObstacle } from "../netns/lab.ts";
+import { SerfLab } from "../netns/serfLab.ts";
+import { skip } from "../support/agents/agents.ts";
 import { Operator } from "../support/vscode/operator.ts";
 import { canBoot } from "../support/vscode/workbench.ts";
 
@@ -14,20 +15,13 @@ const isSkipped =
 
 const HOSTS = ["a1", "a2", "a3", "a4", "b1", "b2", "b3", "b4"];
 
-class UntaggedLab extends SerfLab {
-  override startAgent(host: string): void {
-    const words = ["agent", `-node=${host}`, `-bind=${this.address(host)}`, "-snapshot=serf.snapshot"];
-    this.lab.start(host, host, findAgent("serf") ?? "serf", words);
-  }
-}
-
 describe.skipIf(isSkipped)("two Serf pools without tags", () => {
   let serf: SerfLab;
   let operator: Operator | undefined;
 
   beforeAll(async () => {
-    serf = new UntaggedLab("lkf-editor");
-    await serf.startPools(HOSTS);
+    serf = new SerfLab("lkf-editor");
+    await serf.startPools(HOSTS, { tags: {}, args: ["-snapshot=serf.snapshot"] });
     await serf.mix(HOSTS);
   });
 

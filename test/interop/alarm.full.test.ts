@@ -1,8 +1,9 @@
 /** Two Serf pools of one subnet meet under the eyes of a user: terminal, JSON and metrics say the same, and the printed command works. */
 import { afterAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { User } from "../promises/user.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { everySees } from "./watching.ts";
 import { MeetingLab } from "./meetings.ts";
 

@@ -2,9 +2,11 @@
 import type { ChildProcess } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, describe, expect, it } from "vitest";
-import { canRunAlertmanager, eventually, skip, startAlertmanager } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { printed, User } from "../promises/user.ts";
+import { canRunAlertmanager } from "../support/agents/products/alertmanager.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const [HERE, THERE, BRIDGE] = [`${LOOPBACK}.1.1`, `${LOOPBACK}.2.1`, `${LOOPBACK}.1.3`];
 const [A, B] = [
@@ -17,15 +19,16 @@ describe.skipIf(skip("netns", canRunAlertmanager(), "no Alertmanager, or no name
   "two Alertmanager clusters",
   () => {
     const user = new User();
-    const running = new Map<string, Awaited<ReturnType<typeof startAlertmanager>>>();
+    const running = new Map<string, RunningAgent>();
     let observer: ChildProcess;
 
     async function start(ip: string, peers: readonly string[], ...flags: readonly string[]): Promise<void> {
       await running.get(ip)?.stop();
-      running.set(
-        ip,
-        await startAlertmanager(ip, [...peers.map((peer) => `--cluster.peer=${peer}:9094`), ...flags]),
-      );
+      running.set(ip, await startAgent("alertmanager", { name: ip, ip, join: peers, args: flags }));
+    }
+
+    async function peersOf(ip: string): Promise<string[] | undefined> {
+      return (await running.get(ip)?.members())?.map(({ address }) => address).sort();
     }
 
     afterAll(() => Promise.all([user.leave(), ...[...running.values()].map((peer) => peer.stop())]));
@@ -55,8 +58,8 @@ describe.skipIf(skip("netns", canRunAlertmanager(), "no Alertmanager, or no name
       for (const ip of [...A, BRIDGE]) await start(ip, A, ofA);
       for (const ip of B) await start(ip, B, ofB);
       await eventually("the second step", async () => (await user.run(NEXT)).out.includes("Step 2 of 2"));
-      expect(await running.get(HERE)?.peers()).toEqual([...A, BRIDGE].map((ip) => `${ip}:9094`));
-      expect(await running.get(THERE)?.peers()).toEqual(B.map((ip) => `${ip}:9094`));
+      expect(await peersOf(HERE)).toEqual([...A, BRIDGE].map((ip) => `${ip}:9094`));
+      expect(await peersOf(THERE)).toEqual(B.map((ip) => `${ip}:9094`));
       expect((await user.run("lanekeeper unmix say apart done")).out).toMatch(/^Done/);
       await noticed;
     });

@@ -2,8 +2,10 @@
 import { afterAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../engine/view/report/released.ts";
 import { User } from "../promises/user.ts";
-import { canRunAlertmanager, eventually, skip, startAlertmanager } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { canRunAlertmanager } from "../support/agents/products/alertmanager.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const FIRST = `${LOOPBACK}.3.1`;
 const WRONG = `${LOOPBACK}.3.2`;
@@ -13,7 +15,7 @@ describe.skipIf(skip("netns", canRunAlertmanager(), "no Alertmanager, or no name
   "an Alertmanager gets no all-clear",
   () => {
     const user = new User();
-    const running: Awaited<ReturnType<typeof startAlertmanager>>[] = [];
+    const running: RunningAgent[] = [];
     afterAll(() => Promise.all([user.leave(), ...running.map((peer) => peer.stop())]));
 
     async function reasonsAt(pool: string): Promise<readonly string[]> {
@@ -22,14 +24,18 @@ describe.skipIf(skip("netns", canRunAlertmanager(), "no Alertmanager, or no name
     }
 
     it("while it is alone", async () => {
-      running.push(await startAlertmanager(FIRST, PEERS));
+      running.push(await startAgent("alertmanager", { name: "first", ip: FIRST, args: PEERS }));
       expect(await reasonsAt(`${FIRST}:9094`)).toEqual(["alone"]);
       expect(await reasonsAt(`http://${FIRST}:9093`)).toEqual(["alone"]);
     });
 
     it("if it advertises a wrong address, although it lists all peers as alive", async () => {
       running.push(
-        await startAlertmanager(WRONG, [...PEERS, `--cluster.advertise-address=${LOOPBACK}.3.99:9094`]),
+        await startAgent("alertmanager", {
+          name: "wrong",
+          ip: WRONG,
+          args: [...PEERS, `--cluster.advertise-address=${LOOPBACK}.3.99:9094`],
+        }),
       );
       await eventually("five reconnections", async () => {
         const metrics = await (await fetch(`http://${WRONG}:9093/metrics`)).text();

@@ -9,18 +9,11 @@ import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import { memberRow, type MemberRow, type PoolType, type PoolProblem } from "../../engine/view/view.ts";
 import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/poolProtocol.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startSerf,
-  untilLeader,
-  type ConsulOptions,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
+import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
+import { makeConsulToken, Security } from "../support/agents/secured.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { worded } from "../support/worded.ts";
 import { everySees } from "./watching.ts";
 
@@ -39,9 +32,14 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
   let client: RunningAgent;
 
   beforeAll(async () => {
-    server = await startConsul({ name: "srv", ip: `${LOOPBACK}.2.1`, datacenter: "dc1", server: true });
+    server = await startAgent("consul", {
+      name: "srv",
+      ip: `${LOOPBACK}.2.1`,
+      datacenter: "dc1",
+      server: true,
+    });
     agents.push(server);
-    client = await startConsul({
+    client = await startAgent("consul", {
       name: "cli",
       ip: `${LOOPBACK}.2.2`,
       datacenter: "dc1",
@@ -116,12 +114,8 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
   let server: RunningAgent;
 
   beforeAll(async () => {
-    await startSecured<ConsulOptions>(security, {
-      servers: [{ name: "srv", ip, datacenter: "dc1", server: true }],
-      clients: [{ name: "cli", ip: `${LOOPBACK}.3.2`, datacenter: "dc1", join: ip }],
-      start: async (agent) => agents.push(await startConsul({ ...agent, security })),
-      api: { ip },
-    });
+    const client = { name: "cli", ip: `${LOOPBACK}.3.2`, join: ip };
+    agents.push(...(await startCluster(security, [{ name: "srv", ip }], [client])));
     server = agents.at(-2) as RunningAgent;
     await everySees(agents.slice(-2), 2);
   });
@@ -228,7 +222,7 @@ describe.skipIf(noConsul)("a Consul server that has no leader", () => {
       server: true,
       bootstrapExpect: 3,
     };
-    agents.push(await startConsul(options));
+    agents.push(await startAgent("consul", options));
     const pool = await attached(`http://${LOOPBACK}.7.1:8500`);
     expect(shown(pool).map(({ name, state }) => [name, state])).toEqual([["srv", "alive"]]);
     expect(pool.snapshot().raft).toBeUndefined();
@@ -246,12 +240,7 @@ describe.skipIf(noConsul)("a Consul agent behind TLS that wants a certificate", 
   beforeAll(async () => {
     const security = new Security({ product: "consul", folder, without: ["acls"] });
     const ip = `${LOOPBACK}.4.1`;
-    await startSecured(security, {
-      servers: ["srv"],
-      start: async (name) =>
-        agents.push(await startConsul({ name, ip, datacenter: "dc1", server: true, security })),
-      api: { ip },
-    });
+    agents.push(...(await startCluster(security, [{ name: "srv", ip }])));
     const pem = (name: string): string => readFileSync(path.join(folder, name), "utf8");
     ours = { ca: pem("ca.pem"), clientCertificate: pem("client.pem"), clientKey: pem("client.key") };
   });
@@ -291,31 +280,21 @@ describe.skipIf(noSerf).each(["serf", "serf-0.10"] as const)("%s by RPC, with an
   const isMissing = skip("interop", findAgent(program) !== undefined, `${program} is not installed`);
   const key = new TextEncoder().encode("hush-hush");
   const members: RunningAgent[] = [];
-  const folder = mkdtempSync(path.join(tmpdir(), "lk-rpc-"));
 
   beforeAll(async () => {
     if (isMissing) return;
-    const config = path.join(folder, "serf.json");
-    writeFileSync(config, JSON.stringify({ rpc_auth: "hush-hush" }));
-    // The `serf` commands that this test runs take the key from here.
-    process.env["SERF_RPC_AUTH"] = "hush-hush";
     for (const index of [1, 2, 3]) {
-      const agent = await startSerf({
-        program,
+      const agent = await startAgent(program, {
         name: `m${index}`,
         ip: `${net}.${index}`,
         tags: { dc: index === 3 ? "dc2" : "dc1", note: "größer" },
-        args: [`-config-file=${config}`],
+        authKey: "hush-hush",
         ...(index === 1 ? {} : { join: `${net}.1` }),
       });
       members.push(agent);
       agents.push(agent);
     }
     await everySees(members, 3);
-  });
-  afterAll(() => {
-    delete process.env["SERF_RPC_AUTH"];
-    rmSync(folder, { recursive: true });
   });
 
   it.skipIf(isMissing)("shows the members as the agent lists them, and where they are", async () => {

@@ -5,10 +5,12 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
+import { makeConsulToken, Security } from "../support/agents/secured.ts";
 import { User } from "../promises/user.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 
 const consul = findAgent("consul");
 const [HERE, THERE] = [`${LOOPBACK}.1.1`, `${LOOPBACK}.2.1`];
@@ -25,17 +27,12 @@ describe.skipIf(skip("interop", consul !== undefined, "consul is not here"))("a 
 
   beforeAll(async () => {
     writeFileSync(file("key.txt"), security.gossipKey);
-    await startSecured(security, {
-      servers: [
-        { name: "a-1", ip: HERE },
-        { name: "x-1", ip: THERE },
-      ],
-      start: async (server) => {
-        const extra = { encrypt_verify_incoming: false, encrypt_verify_outgoing: server.ip === HERE };
-        agents.push(await startConsul({ ...server, datacenter: "dc1", server: true, security, extra }));
-      },
-      api: { ip: HERE },
-    });
+    const extra = { encrypt_verify_incoming: false };
+    const servers = [
+      { name: "a-1", ip: HERE, extra },
+      { name: "x-1", ip: THERE, extra: { ...extra, encrypt_verify_outgoing: false } },
+    ];
+    agents.push(...(await startCluster(security, servers)));
     await eventually(
       "x-1 to lead",
       async () => (await security.ask({ ip: THERE }, "/v1/acl/tokens")).status === 200,

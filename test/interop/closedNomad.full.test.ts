@@ -2,17 +2,12 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startNomad,
-  type NomadOptions,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { Security } from "../support/agents/secured.ts";
 import { User, type Ended } from "../promises/user.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 
 const nomad = findAgent("nomad");
 const POLICIES = {
@@ -35,14 +30,11 @@ describe.skipIf(skip("interop", nomad !== undefined, "nomad is not here"))("regi
   const secretIn = (json: string): string => (JSON.parse(json) as { SecretID: string }).SecretID;
 
   beforeAll(async () => {
-    await startSecured(security, {
-      servers: [
-        { name: "n-1", ip, region: "here" },
-        { name: "n-2", ip: `${LOOPBACK}.2.1`, region: "there", join: ip },
-      ],
-      start: async (server: NomadOptions) => agents.push(await startNomad({ ...server, security })),
-      api: { ip },
-    });
+    const servers = [
+      { name: "n-1", ip, datacenter: "here" },
+      { name: "n-2", ip: `${LOOPBACK}.2.1`, datacenter: "there", join: ip },
+    ];
+    agents.push(...(await startCluster(security, servers)));
     for (const [name, rules] of Object.entries(POLICIES)) {
       writeFileSync(path.join(user.folder, `${name}.hcl`), rules);
       await run(`nomad acl policy apply ${name} ${name}.hcl`, "management");

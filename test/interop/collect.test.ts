@@ -7,17 +7,9 @@ import { afterAll, expect, it } from "vitest";
 import { hideSecrets } from "../../engine/base/hideSecrets.ts";
 import { COLLECT_SCRIPT } from "../../engine/cli/commands/collect.ts";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startNomad,
-  startSerf,
-  untilLeader,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { everySees } from "./watching.ts";
 
 const KEY = "nT2mB8Qe0yHq5o1rKX3uJA==";
@@ -41,13 +33,17 @@ it.skipIf(skip("interop", hasAll, "consul, nomad or serf is not installed"))(
   async () => {
     const ip = (last: number): string => `${LOOPBACK}.7.${last}`;
     const server = { server: true, key: KEY };
-    const consul = await started(startConsul({ ...server, name: "oak-1", ip: ip(1), datacenter: "oak" }));
+    const consul = await started(
+      startAgent("consul", { ...server, name: "oak-1", ip: ip(1), datacenter: "oak" }),
+    );
     const joinWan = `${ip(1)}:8302`;
     const elm = await started(
-      startConsul({ ...server, name: "elm-1", ip: ip(2), datacenter: "elm", joinWan }),
+      startAgent("consul", { ...server, name: "elm-1", ip: ip(2), datacenter: "elm", joinWan }),
     );
-    const nomad = await started(startNomad({ name: "ash-1", ip: ip(3), region: "ash", key: KEY }));
-    await started(startSerf({ name: "fir-1", ip: ip(4), key: KEY }));
+    const nomad = await started(
+      startAgent("nomad", { name: "ash-1", ip: ip(3), datacenter: "ash", key: KEY }),
+    );
+    await started(startAgent("serf", { name: "fir-1", ip: ip(4), key: KEY }));
 
     await everySees([consul, elm], 2, true);
     for (const { http } of [consul, elm, nomad]) await untilLeader(http);

@@ -2,8 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import {
   attach,
   byName,
@@ -33,10 +34,10 @@ describe.each([
   beforeAll(async () => {
     if (isSkipped) return;
     const shared = { datacenter: "dc1", ...(key === undefined ? {} : { key: key.toString("base64") }) };
-    agents.push(await startConsul({ ...shared, name: "srv", ip: `${net}.1`, server: true }));
+    agents.push(await startAgent("consul", { ...shared, name: "srv", ip: `${net}.1`, server: true }));
     for (let index = 2; index <= KILLS + 3; index += 1) {
       const client = { name: `cli-${index}`, ip: `${net}.${index}`, join: `${net}.1` };
-      agents.push(await startConsul({ ...shared, ...client }));
+      agents.push(await startAgent("consul", { ...shared, ...client }));
     }
     await everySees(agents, KILLS + 3);
   });
@@ -83,7 +84,9 @@ describe("a WAN pool with one server per datacenter", () => {
     for (let index = 1; index <= kills + 2; index += 1) {
       const join = index === 1 ? {} : { joinWan: `${net}.1` };
       const identity = { name: `srv${index}`, ip: `${net}.${index}`, datacenter: `dc${index}` };
-      servers.push(await startConsul({ ...identity, ...join, server: true, key: key.toString("base64") }));
+      servers.push(
+        await startAgent("consul", { ...identity, ...join, server: true, key: key.toString("base64") }),
+      );
     }
     await everySees(servers, kills + 2, true);
   });

@@ -6,8 +6,9 @@ import { LiveMember } from "../../engine/io/network/liveMember.ts";
 import { consulLan } from "../../engine/protocol/serf/config.ts";
 import type { MergeGuard } from "../../engine/protocol/serf/mergeGuard.ts";
 import { allOf } from "../engine/protocol/serf/allOf.ts";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { ourList } from "./memberPools.ts";
 
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
@@ -20,9 +21,9 @@ let namesake: RunningAgent;
 beforeAll(async () => {
   if (isSkipped) return;
   [east, west, namesake] = await Promise.all([
-    startConsul({ name: "east", ip: `${LOOPBACK}.51.1`, datacenter: "dc1", server: true }),
-    startConsul({ name: "west", ip: `${LOOPBACK}.52.1`, datacenter: "dc2", server: true }),
-    startConsul({ name: "namesake", ip: `${LOOPBACK}.53.1`, datacenter: "dc1", server: true }),
+    startAgent("consul", { name: "east", ip: `${LOOPBACK}.51.1`, datacenter: "dc1", server: true }),
+    startAgent("consul", { name: "west", ip: `${LOOPBACK}.52.1`, datacenter: "dc2", server: true }),
+    startAgent("consul", { name: "namesake", ip: `${LOOPBACK}.53.1`, datacenter: "dc1", server: true }),
   ]);
 });
 afterAll(async () => {

@@ -4,8 +4,9 @@
  */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { attach, everySees } from "./watching.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
@@ -21,7 +22,7 @@ beforeAll(async () => {
     const members: RunningAgent[] = [];
     for (const index of [1, 2, 3]) {
       const join = index === 1 ? {} : { join: `${net}.1` };
-      members.push(await startSerf({ name: `${net}-m${index}`, ip: `${net}.${index}`, ...join }));
+      members.push(await startAgent("serf", { name: `${net}-m${index}`, ip: `${net}.${index}`, ...join }));
     }
     await everySees(members, 3);
     pools.push(members);

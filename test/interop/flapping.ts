@@ -1,6 +1,7 @@
 /** A pool of ten real agents and forty members of ours, in which one agent is paused again and again. */
 import { setTimeout as pause } from "node:timers/promises";
-import { eventually, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { ourList, type Listing, type MergedPool } from "./memberPools.ts";
 
 const AGENTS = 10;

@@ -7,15 +7,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
 import type { LeavePlan, LeaveSet } from "../../engine/remediate/runbook/forceLeave.ts";
 import type { LeaveStyle } from "../../engine/remediate/runbook/leaveStyles.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startSerf,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const run = promisify(execFile);
 const consulPath = findAgent("consul");
@@ -32,10 +26,15 @@ describe.skipIf(isSkipped)("a member that failed in a Consul LAN pool", () => {
   const names = ["plain-1", "it's-$(id)/ü"];
 
   beforeAll(async () => {
-    const consul = await startConsul({ name: "srv", ip: `${LOOPBACK}.5.1`, datacenter: "dc1", server: true });
+    const consul = await startAgent("consul", {
+      name: "srv",
+      ip: `${LOOPBACK}.5.1`,
+      datacenter: "dc1",
+      server: true,
+    });
     agents.push(consul);
     for (const [index, name] of names.entries()) {
-      const serf = await startSerf({ name, ip: `${LOOPBACK}.5.${index + 2}` });
+      const serf = await startAgent("serf", { name, ip: `${LOOPBACK}.5.${index + 2}` });
       agents.push(serf);
       await serf.command("join", `${LOOPBACK}.5.1:8301`);
     }

@@ -5,8 +5,9 @@ import path from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runLint } from "../../engine/cli/commands/lint/lint.ts";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-against-"));
@@ -14,9 +15,14 @@ const agents: RunningAgent[] = [];
 
 beforeAll(async () => {
   if (isSkipped) return;
-  agents.push(await startSerf({ name: "s1", ip: `${LOOPBACK}.0.1`, tags: { dc: "dc1" } }));
+  agents.push(await startAgent("serf", { name: "s1", ip: `${LOOPBACK}.0.1`, tags: { dc: "dc1" } }));
   agents.push(
-    await startSerf({ name: "s2", ip: `${LOOPBACK}.0.2`, tags: { dc: "dc2" }, join: `${LOOPBACK}.0.1` }),
+    await startAgent("serf", {
+      name: "s2",
+      ip: `${LOOPBACK}.0.2`,
+      tags: { dc: "dc2" },
+      join: `${LOOPBACK}.0.1`,
+    }),
   );
   await eventually(
     () => "two members",

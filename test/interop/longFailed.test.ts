@@ -3,8 +3,9 @@ import { afterAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
 import { memberRow } from "../../engine/view/view.ts";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const agents: RunningAgent[] = [];
@@ -36,7 +37,7 @@ describe.skipIf(isSkipped)("a member that failed a while ago", () => {
   it("is failed in the first answer, even if the agent no longer knows its address", async () => {
     for (const n of [1, 2, 3])
       agents.push(
-        await startSerf({
+        await startAgent("serf", {
           name: `web-${n}`,
           ip: `${LOOPBACK}.51.${n}`,
           ...(n === 1 ? {} : { join: `${LOOPBACK}.51.1` }),

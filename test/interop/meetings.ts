@@ -1,14 +1,9 @@
 /** Pools of real agents in one subnet, so that neither addresses nor tags tell whether two of them were joined. */
 import { expect } from "vitest";
 import { namedFinding } from "../../engine/cli/poolOutput.ts";
-import {
-  eventually,
-  startConsul,
-  startNomad,
-  startSerf,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { Lab, type Watch } from "./mergeLab.ts";
 
 /** As `lanekeeper observe` asks. */
@@ -23,7 +18,9 @@ export class MeetingLab extends Lab {
     args: readonly string[] = [],
   ): Promise<RunningAgent> {
     const ip = addressOf(place);
-    return this.agent(startSerf({ name, ip, args, ...(join === undefined ? {} : { join: join.ip }) }));
+    return this.agent(
+      startAgent("serf", { name, ip, args, ...(join === undefined ? {} : { join: join.ip }) }),
+    );
   }
 
   /**
@@ -45,7 +42,7 @@ export class MeetingLab extends Lab {
   /** A server that waits for `expect` of its kind, or with 0 a client. */
   consul(name: string, place: string, expect: number, join?: RunningAgent): Promise<RunningAgent> {
     return this.agent(
-      startConsul({
+      startAgent("consul", {
         name,
         ip: addressOf(place),
         datacenter: "dc1",
@@ -73,7 +70,11 @@ export class MeetingLab extends Lab {
     for (const [i, name] of names.entries()) {
       const join = all[0] === undefined ? {} : { join: all[0].ip };
       const ip = addressOf(`${place}${i + 1}`);
-      all.push(await this.agent(startNomad({ name, ip, region, bootstrapExpect: names.length, ...join })));
+      all.push(
+        await this.agent(
+          startAgent("nomad", { name, ip, datacenter: region, bootstrapExpect: names.length, ...join }),
+        ),
+      );
     }
     return all;
   }

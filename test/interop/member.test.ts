@@ -6,8 +6,9 @@ import { base64FromBytes, textFromBytes } from "../../engine/base/bytes.ts";
 import type { LiveMember } from "../../engine/io/network/liveMember.ts";
 import type { SerfEvent } from "../../engine/protocol/serf/events.ts";
 import { estimatedRttSeconds } from "../../engine/protocol/serf/coordinate.ts";
-import { eventually, findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { MergedPool } from "./memberPools.ts";
 
 /** These pools run side by side, and each test runs in all of them. */

@@ -6,15 +6,9 @@ import { attachMember, planMember, type MemberPlan } from "../../engine/io/netwo
 import type { MemberPool } from "../../engine/io/network/memberPool.ts";
 import { memberRow } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startSerf,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { worded } from "../support/worded.ts";
 import { runAheadOfOtherWork } from "./watching.ts";
 
@@ -34,9 +28,14 @@ describe("in a Consul datacenter", () => {
 
   beforeAll(async () => {
     if (isSkipped) return;
-    server = await startConsul({ name: "srv", ip: `${LOOPBACK}.20.1`, datacenter: "dc1", server: true });
+    server = await startAgent("consul", {
+      name: "srv",
+      ip: `${LOOPBACK}.20.1`,
+      datacenter: "dc1",
+      server: true,
+    });
     agents.push(server);
-    client = await startConsul({
+    client = await startAgent("consul", {
       name: "cli",
       ip: `${LOOPBACK}.20.2`,
       datacenter: "dc1",
@@ -109,8 +108,8 @@ describe("when another pool comes in", () => {
   const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 
   it.skipIf(isSkipped)("it passes nothing on, leaves, and says why", async () => {
-    const here = await startSerf({ name: "here", ip: `${LOOPBACK}.21.1` });
-    const there = await startSerf({ name: "there", ip: `${LOOPBACK}.22.1` });
+    const here = await startAgent("serf", { name: "here", ip: `${LOOPBACK}.21.1` });
+    const there = await startAgent("serf", { name: "there", ip: `${LOOPBACK}.22.1` });
     agents.push(here, there);
     const pool = await joined(`${LOOPBACK}.21.1`, 7946, "obs", [`${LOOPBACK}.21.0/24`]);
     await eventually("the agent to list us", async () => (await here.members()).length === 2);
@@ -141,7 +140,7 @@ describe("from the command line", () => {
   it.skipIf(isSkipped)(
     "nobody joins without a word of consent; with it the pool is shown, and left",
     async () => {
-      const agent = await startSerf({ name: "only", ip: `${LOOPBACK}.23.1` });
+      const agent = await startAgent("serf", { name: "only", ip: `${LOOPBACK}.23.1` });
       agents.push(agent);
       const place = `${LOOPBACK}.23.1:7946`;
       const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);

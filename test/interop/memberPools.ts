@@ -7,7 +7,8 @@ import { serfAgent } from "../../engine/protocol/serf/config.ts";
 import type { SerfOptions } from "../../engine/protocol/serf/node.ts";
 import { lan, wan } from "../../engine/protocol/swim/config.ts";
 import { Keyring } from "../../engine/protocol/wire/encryption.ts";
-import { eventually, findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent } from "../support/agents/agents.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 export interface PoolKind {
   readonly program: "serf" | "serf-0.10";
@@ -59,8 +60,7 @@ export class MergedPool {
   ): Promise<RunningAgent> {
     const { program, net, protocol, profile = "lan" } = this.kind;
     const { key } = this;
-    const agent = await startSerf({
-      program,
+    const agent = await startAgent(program, {
       name: `a${index}`,
       ip: `${net}.${index}`,
       tags: { dc: "dc1" },

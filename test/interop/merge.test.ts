@@ -3,16 +3,9 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import { isMerge } from "../../engine/view/findingKinds.ts";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startSerf,
-  untilLeader,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
 import { lanesOf } from "../engine/diagnose/answer/lists.ts";
@@ -36,7 +29,7 @@ async function observeBoth(...agents: RunningAgent[]): Promise<[code: number, pr
 describe("two plain Serf pools that one join made one", () => {
   const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
   const start = (name: string, ip: string, dc: string, join?: string): Promise<RunningAgent> =>
-    lab.agent(startSerf({ name, ip, tags: { dc }, ...(join === undefined ? {} : { join }) }));
+    lab.agent(startAgent("serf", { name, ip, tags: { dc }, ...(join === undefined ? {} : { join }) }));
 
   it.skipIf(isSkipped)("are kind P, named at the first foreign member", async () => {
     const a1 = await start("a1", `${LOOPBACK}.1.1`, "dc1");
@@ -91,11 +84,20 @@ describe("Consul datacenters", () => {
   beforeAll(async () => {
     if (isSkipped) return;
     [s1, s21] = await Promise.all([
-      lab.agent(startConsul({ name: "s1", ip: `${LOOPBACK}.11.1`, datacenter: "dc1", server: true })),
-      lab.agent(startConsul({ name: "s21", ip: `${LOOPBACK}.12.1`, datacenter: "dc2", server: true })),
+      lab.agent(
+        startAgent("consul", { name: "s1", ip: `${LOOPBACK}.11.1`, datacenter: "dc1", server: true }),
+      ),
+      lab.agent(
+        startAgent("consul", { name: "s21", ip: `${LOOPBACK}.12.1`, datacenter: "dc2", server: true }),
+      ),
     ]);
     c1 = await lab.agent(
-      startConsul({ name: "c1", ip: `${LOOPBACK}.11.2`, datacenter: "dc1", join: `${LOOPBACK}.11.1` }),
+      startAgent("consul", {
+        name: "c1",
+        ip: `${LOOPBACK}.11.2`,
+        datacenter: "dc1",
+        join: `${LOOPBACK}.11.1`,
+      }),
     );
     await lists(s1, "c1");
     for (const { ip } of [s1, s21]) await untilLeader(`http://${ip}:8500`);
@@ -143,7 +145,7 @@ describe("Consul datacenters", () => {
 
   it.skipIf(isSkipped)("hold a plain Serf agent as kind B", async () => {
     const watch = await lab.watch(`${LOOPBACK}.11.1`, 8301, "lan");
-    const plain = await lab.agent(startSerf({ name: "plain", ip: `${LOOPBACK}.13.1` }));
+    const plain = await lab.agent(startAgent("serf", { name: "plain", ip: `${LOOPBACK}.13.1` }));
     await plain.command("join", `${LOOPBACK}.11.1:8301`);
     const finding = await watch.finding("bridge");
     noteTime("B: from first sight to finding", watch.delayMs(finding));
@@ -166,10 +168,15 @@ describe("Consul datacenters", () => {
     async () => {
       const watch = await lab.watch(`${LOOPBACK}.11.1`, 8301, "lan");
       const t1 = await lab.agent(
-        startConsul({ name: "t1", ip: `${LOOPBACK}.14.1`, datacenter: "dc1", server: true }),
+        startAgent("consul", { name: "t1", ip: `${LOOPBACK}.14.1`, datacenter: "dc1", server: true }),
       );
       await lab.agent(
-        startConsul({ name: "c2", ip: `${LOOPBACK}.14.2`, datacenter: "dc1", join: `${LOOPBACK}.14.1` }),
+        startAgent("consul", {
+          name: "c2",
+          ip: `${LOOPBACK}.14.2`,
+          datacenter: "dc1",
+          join: `${LOOPBACK}.14.1`,
+        }),
       );
       await lists(t1, "c2");
       await untilLeader(t1.http);

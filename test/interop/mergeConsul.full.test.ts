@@ -1,8 +1,10 @@
 /** The mixes that need many agents or minutes: LAN names in the WAN, merged Raft, views that settle. */
 import { afterAll, describe, expect, it } from "vitest";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
-import { eventually, findAgent, skip, startConsul, type ConsulOptions } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
 import { lanesOf } from "../engine/diagnose/answer/lists.ts";
@@ -12,7 +14,7 @@ const NAMED_MS_MAX = 2_000;
 const lab = new Lab();
 afterAll(() => lab.stop());
 
-const start = (options: ConsulOptions): ReturnType<typeof startConsul> => lab.agent(startConsul(options));
+const start = (options: AgentOptions): Promise<RunningAgent> => lab.agent(startAgent("consul", options));
 
 describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacenter", () => {
   it("brings LAN names into the WAN pool too, and every log shows kind M", async () => {

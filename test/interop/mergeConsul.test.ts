@@ -2,16 +2,10 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, describe, expect, it } from "vitest";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startSerf,
-  untilLeader,
-  type ConsulOptions,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
 import { everySees } from "./watching.ts";
@@ -21,7 +15,7 @@ const NAMED_MS_MAX = 2_000;
 const lab = new Lab();
 afterAll(() => lab.stop());
 
-const start = (options: ConsulOptions): ReturnType<typeof startConsul> => lab.agent(startConsul(options));
+const start = (options: AgentOptions): Promise<RunningAgent> => lab.agent(startAgent("consul", options));
 
 describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacenter", () => {
   it("mingles LAN and WAN: kind M, and nothing that cuts is offered", async () => {
@@ -118,8 +112,8 @@ describe.skipIf(isSkipped || findAgent("serf") === undefined)(
         start({ datacenter: "dc2", server: true, name: "b2", ip: `${LOOPBACK}.29.2` }),
       ]);
       const [p1, p2] = await Promise.all([
-        lab.agent(startSerf({ name: "p1", ip: `${LOOPBACK}.29.11` })),
-        lab.agent(startSerf({ name: "p2", ip: `${LOOPBACK}.29.12` })),
+        lab.agent(startAgent("serf", { name: "p1", ip: `${LOOPBACK}.29.11` })),
+        lab.agent(startAgent("serf", { name: "p2", ip: `${LOOPBACK}.29.12` })),
       ]);
       const watch = await lab.watch(`${LOOPBACK}.29.1`, 8301, "lan");
       await p1.command("join", `${LOOPBACK}.29.1:8301`);

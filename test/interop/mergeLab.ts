@@ -11,7 +11,8 @@ import {
   type PoolKind,
   type PoolView,
 } from "../../engine/view/view.ts";
-import { eventually, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 
 /** Everything that one test file started; `stop` ends it. */
 export class Lab {

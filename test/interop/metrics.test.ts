@@ -1,9 +1,10 @@
 /** Two real pools, one command, one page of metrics. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { readOpenMetrics } from "../engine/observe/metrics/readOpenMetrics.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { runAheadOfOtherWork } from "./watching.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
@@ -21,7 +22,9 @@ describe.skipIf(isSkipped)("metrics of two pools of serf agents", () => {
       for (const index of [1, 2, 3]) {
         const join = index === 1 ? {} : { join: `${net}.1` };
         const tags = { dc: net === POOLS[0] ? "dc1" : "dc2" };
-        agents.push(await startSerf({ name: `${net}-m${index}`, ip: `${net}.${index}`, tags, ...join }));
+        agents.push(
+          await startAgent("serf", { name: `${net}-m${index}`, ip: `${net}.${index}`, tags, ...join }),
+        );
       }
       const first = agents.find(({ ip }) => ip === `${net}.1`);
       await eventually("all members", async () => (await first?.members())?.length === 3);

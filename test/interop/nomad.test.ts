@@ -5,15 +5,9 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startNomad,
-  untilLeader,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { attach, attachRequest, byName, complaints, everySees, listen, shownAsListed } from "./watching.ts";
 import { worded } from "../support/worded.ts";
 
@@ -30,9 +24,9 @@ describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
 
   beforeAll(async () => {
     const shared = { key: key.toString("base64") };
-    const eu = await startNomad({ ...shared, name: "n1", ip: `${LOOPBACK}.1.1`, region: "eu" });
-    const us = { ...shared, name: "n1", ip: `${LOOPBACK}.1.2`, region: "us", join: eu.ip };
-    agents.push(eu, await startNomad({ ...us, extra: { leave_on_interrupt: true } }));
+    const eu = await startAgent("nomad", { ...shared, name: "n1", ip: `${LOOPBACK}.1.1`, datacenter: "eu" });
+    const us = { ...shared, name: "n1", ip: `${LOOPBACK}.1.2`, datacenter: "us", join: eu.ip };
+    agents.push(eu, await startAgent("nomad", { ...us, extra: { leave_on_interrupt: true } }));
     await everySees(agents, 2);
     for (const { ip } of agents) await untilLeader(`http://${ip}:4646`);
     pool = await attach({ host: eu.ip, port: 4648, poolType: "lan", key, cidrs: [`${LOOPBACK}.1.0/24`] });
@@ -87,9 +81,12 @@ describe.skipIf(isSkipped)("two Nomad clusters that both kept the region `global
 
   beforeAll(async () => {
     for (const net of [`${LOOPBACK}.2`, `${LOOPBACK}.3`]) {
-      const shared = { region: "global", bootstrapExpect: 2 };
-      const first = await startNomad({ ...shared, name: `${net}-1`, ip: `${net}.1` });
-      agents.push(first, await startNomad({ ...shared, name: `${net}-2`, ip: `${net}.2`, join: first.ip }));
+      const shared = { datacenter: "global", bootstrapExpect: 2 };
+      const first = await startAgent("nomad", { ...shared, name: `${net}-1`, ip: `${net}.1` });
+      agents.push(
+        first,
+        await startAgent("nomad", { ...shared, name: `${net}-2`, ip: `${net}.2`, join: first.ip }),
+      );
       await eventually(`a leader of ${net}`, async () =>
         (await first.command("operator", "raft", "list-peers").catch(() => "")).includes("leader"),
       );

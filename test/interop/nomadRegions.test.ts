@@ -1,15 +1,9 @@
 /** `NOMAD_REGION` has a server of one region answer for another. */
 import { afterAll, expect, it } from "vitest";
 import { User } from "../promises/user.ts";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startNomad,
-  untilLeader,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const lacksNomad = skip("interop", findAgent("nomad") !== undefined, "nomad is not here");
 const user = new User();
@@ -21,13 +15,13 @@ afterAll(async () => {
 });
 
 it.skipIf(lacksNomad)("finds a region that never elected a leader, whichever region is named", async () => {
-  const east = await startNomad({ name: "e-1", ip: `${LOOPBACK}.1.1`, region: "east" });
+  const east = await startAgent("nomad", { name: "e-1", ip: `${LOOPBACK}.1.1`, datacenter: "east" });
   agents.push(east);
   agents.push(
-    await startNomad({
+    await startAgent("nomad", {
       name: "w-1",
       ip: `${LOOPBACK}.2.1`,
-      region: "west",
+      datacenter: "west",
       bootstrapExpect: 0,
       join: `${east.ip}:${east.port}`,
     }),

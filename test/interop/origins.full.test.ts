@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { BEGINNING_MS } from "../../engine/diagnose/evidence/arrivals.ts";
-import { findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 import { expectMerge, expectQuiet, MeetingLab } from "./meetings.ts";
 import { lists } from "./mergeLab.ts";
 

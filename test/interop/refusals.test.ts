@@ -4,8 +4,9 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { keyFingerprint } from "../../engine/base/secret.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { attachRequest } from "./watching.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
@@ -15,8 +16,10 @@ const agents: RunningAgent[] = [];
 
 beforeAll(async () => {
   if (isSkipped) return;
-  agents.push(await startSerf({ name: "plain", ip: `${LOOPBACK}.20.1` }));
-  agents.push(await startSerf({ name: "locked", ip: `${LOOPBACK}.20.2`, key: key.toString("base64") }));
+  agents.push(await startAgent("serf", { name: "plain", ip: `${LOOPBACK}.20.1` }));
+  agents.push(
+    await startAgent("serf", { name: "locked", ip: `${LOOPBACK}.20.2`, key: key.toString("base64") }),
+  );
 });
 
 afterAll(() => Promise.all(agents.map((agent) => agent.stop())));

@@ -6,8 +6,9 @@ import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../engine/remediate/runbook/journal.ts";
-import { findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const NET = `${LOOPBACK}.7`;
@@ -18,7 +19,7 @@ describe.skipIf(isSkipped)("two sides that no longer know each other", () => {
   beforeAll(async () => {
     for (const [index, name] of ["a1", "a2", "b1", "b2"].entries())
       agents.push(
-        await startSerf({
+        await startAgent("serf", {
           name,
           ip: `${NET}.${index + 1}`,
           tags: { dc: name.startsWith("a") ? "dc1" : "dc2" },

@@ -8,20 +8,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { User } from "../promises/user.ts";
-import {
-  eventually,
-  findAgent,
-  isConsulFrom,
-  skip,
-  startConsul,
-  startNomad,
-  type ConsulOptions,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, isConsulFrom, skip } from "../support/agents/agents.ts";
 import type { CapturedApi } from "../support/agents/captured.ts";
+import { startCluster } from "../support/agents/cluster.ts";
 import { curl, type HttpAnswer } from "../support/agents/curl.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
+import { makeConsulToken, Security } from "../support/agents/secured.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 
 const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 const lacksNomad = skip("interop", findAgent("nomad") !== undefined, "nomad is not here");
@@ -55,15 +48,11 @@ describe.skipIf(lacksConsul)("two secured datacenters of Consul", () => {
   const client = { name: "cli", ip: `${LOOPBACK}.1.2`, datacenter: "dc1", join: api.ip };
 
   beforeAll(async () => {
-    await startSecured<ConsulOptions>(security, {
-      servers: [
-        { name: "srv", ip: api.ip, datacenter: "dc1", server: true },
-        { name: "far", ip: `${LOOPBACK}.2.1`, datacenter: "dc2", server: true, joinWan: api.ip },
-      ],
-      clients: [client],
-      start: async (agent) => agents.set(agent.name, await startConsul({ ...agent, security })),
-      api,
-    });
+    const servers = [
+      { name: "srv", ip: api.ip },
+      { name: "far", ip: `${LOOPBACK}.2.1`, datacenter: "dc2", joinWan: api.ip },
+    ];
+    for (const agent of await startCluster(security, servers, [client])) agents.set(agent.name, agent);
     for (const isWan of [false, true])
       await eventually("two members", async () => (await agents.get("srv")?.members(isWan))?.length === 2);
     await eventually("a leader of dc2", async () =>
@@ -127,11 +116,7 @@ describe.skipIf(lacksNomad)("secured servers of Nomad", () => {
   const ip = `${LOOPBACK}.3.1`;
 
   beforeAll(async () => {
-    await startSecured(security, {
-      servers: ["n-1"],
-      start: async (name) => agents.set(name, await startNomad({ name, ip, region: "global", security })),
-      api: { ip },
-    });
+    for (const agent of await startCluster(security, [{ name: "n-1", ip }])) agents.set(agent.name, agent);
   });
 
   itIsClosed(security, ip, 4648);

@@ -4,9 +4,11 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { interrupted, printed, User, type Ended } from "../promises/user.ts";
-import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { serversAt, startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { Security } from "../support/agents/secured.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 
 const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 
@@ -23,12 +25,7 @@ describe.skipIf(lacksConsul)("a secured cluster", () => {
 
   beforeAll(async () => {
     writeFileSync(path.join(user.folder, "key.txt"), security.gossipKey);
-    const shared = { datacenter: "dc1", server: true, bootstrapExpect: 3, join: ipOf(1), security };
-    await startSecured(security, {
-      servers: [1, 2, 3],
-      start: async (at) => servers.push(await startConsul({ ...shared, name: `srv-${at}`, ip: ipOf(at) })),
-      api: { ip: ipOf(1) },
-    });
+    servers.push(...(await startCluster(security, serversAt(`${LOOPBACK}.1`, 3))));
     await eventually("Autopilot to know all servers", async () => {
       const { body } = await security.ask({ ip: ipOf(3) }, "/v1/operator/autopilot/health");
       return body.includes('"FailureTolerance":1');

@@ -2,7 +2,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
-import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import {
   attach,
   byName,
@@ -29,8 +30,7 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
     beforeAll(async () => {
       if (isSkipped) return;
       for (let index = 1; index <= POOL_SIZE; index += 1) {
-        const agent = await startSerf({
-          program,
+        const agent = await startAgent(program, {
           name: `${net}-m${index}`,
           ip: `${net}.${index}`,
           tags: { dc: "dc1", note: "größer" },

@@ -3,15 +3,16 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { STORED } from "../promises/user.ts";
-import { eventually, findAgent, skip, startSerf } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { Editor } from "../support/vscode/editor.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 
 async function start(name: string, host: string, join?: string) {
   const tags = { dc: name.replace(/-\d$/, "") };
-  const agent = await startSerf({ name, ip: `${LOOPBACK}.${host}`, tags, ...(join && { join }) });
+  const agent = await startAgent("serf", { name, ip: `${LOOPBACK}.${host}`, tags, ...(join && { join }) });
   onTestFinished(() => agent.stop());
   return agent;
 }

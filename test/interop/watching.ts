@@ -7,7 +7,9 @@ import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import { memberRow, type MemberRow, type PoolType } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";
-import { eventually, type ListedMember, type RunningAgent } from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
+import type { ListedMember } from "../support/agents/products/product.ts";
+import type { RunningAgent } from "../support/agents/start.ts";
 
 /**
  * For tests that count on every probe being answered within half a second: this process and the agents that it

@@ -3,8 +3,11 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ALLOW_FORMATS } from "../../engine/view/commandSheet.ts";
-import { eventually, findAgent, skip, withTemplates } from "../support/agents/agents.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { startCluster } from "../support/agents/cluster.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { Security } from "../support/agents/secured.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { closeHost, connects, lanekeeper, LIST_RULES, printedFor, shell } from "./closedHosts.ts";
 import { firewalldObstacle } from "./firewalld.ts";
 import { Lab, labObstacle } from "./lab.ts";
@@ -27,6 +30,11 @@ function configOf(lab: Lab, host: string, file: string): string {
   const folder = path.join(lab.folder, "rt/configs/hosts", host);
   mkdirSync(folder, { recursive: true });
   return path.join(folder, file);
+}
+
+/** An agent that has only the config from which the rules were made. */
+function asConfigured(lab: Lab, host: string, flag: string, file: string): AgentOptions {
+  return { ...lab.place(host), verbatim: ["agent", `${flag}=${configOf(lab, host, file)}`] };
 }
 
 function allow(lab: Lab, ...words: string[]) {
@@ -58,7 +66,6 @@ describe.skipIf(isSkipped)("on hosts that drop all input", { timeout: 600_000 },
     const clients = ["a3", "b2"];
     const hosts = [...servers, ...clients];
     const lab = await labOf(hosts);
-    const consul = findAgent("consul") ?? "";
     const security = new Security({
       product: "consul",
       folder: `${lab.folder}/tls`,
@@ -98,15 +105,8 @@ describe.skipIf(isSkipped)("on hosts that drop all input", { timeout: 600_000 },
     await shell(lab, "a1", rulesOf("a1").apply);
     expect(await shell(lab, "a1", LIST_RULES[format])).toBe(opened);
 
-    await startSecured(security, {
-      servers,
-      clients,
-      api: { ip: "127.0.0.1", namespace: lab.namespace("a1") },
-      start: (host) =>
-        Promise.resolve(
-          lab.start(host, host, consul, ["agent", `-config-file=${configOf(lab, host, "consul.json")}`]),
-        ),
-    });
+    const agentOn = (host: string) => asConfigured(lab, host, "-config-file", "consul.json");
+    await startCluster(security, servers.map(agentOn), clients.map(agentOn));
     for (const host of clients)
       for (const datacenter of ["fra", "ams"]) {
         const url = `${security.url("127.0.0.1")}/v1/kv/${host}?dc=${datacenter}`;
@@ -165,7 +165,7 @@ describe.skipIf(isSkipped)("on hosts that drop all input", { timeout: 600_000 },
     for (const host of hosts) {
       await closeHost(lab, host, "nftables");
       await shell(lab, host, printedFor(`the servers of ${datacenterOf(host)}`, printed).apply);
-      lab.start(host, host, nomad, ["agent", `-config=${configOf(lab, host, "nomad.json")}`]);
+      await startAgent("nomad", asConfigured(lab, host, "-config", "nomad.json"));
     }
 
     const env = { NOMAD_ADDR: `http://${lab.ip("b1")}:4646` };
@@ -195,7 +195,7 @@ describe.skipIf(isSkipped)("on hosts that drop all input", { timeout: 600_000 },
     for (const host of hosts) {
       await closeHost(lab, host, "iptables");
       await shell(lab, host, apply);
-      lab.start(host, host, serf, ["agent", `-config-file=${configOf(lab, host, "serf.json")}`]);
+      await startAgent("serf", asConfigured(lab, host, "-config-file", "serf.json"));
     }
 
     // A query and its acks travel over UDP.
@@ -229,13 +229,8 @@ describe.skipIf(isSkipped)("on hosts that drop all input", { timeout: 600_000 },
         "alertmanager.yml",
         "route: {receiver: none}\nreceivers: [{name: none}]\n",
       );
-      const program = withTemplates(findAgent("alertmanager") ?? "");
-      lab.start(host, host, "unshare", [
-        ...program,
-        `--config.file=${config}`,
-        "--storage.path=data",
-        ...flagsOf(host),
-      ]);
+      const verbatim = [`--config.file=${config}`, "--storage.path=data", ...flagsOf(host)];
+      await startAgent("alertmanager", { ...lab.place(host), verbatim });
     }
 
     const silence = {

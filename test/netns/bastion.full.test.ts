@@ -5,8 +5,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Bastion, bastionObstacle, PASSPHRASE } from "./bastion.ts";
-import { SerfLab } from "./lab.ts";
 import { Operator } from "./operator.ts";
+import { SerfLab } from "./serfLab.ts";
 
 const obstacle = bastionObstacle("serf");
 const HOSTS = ["a1", "a2", "a3", "b1", "b2", "b3"];
@@ -23,7 +23,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("a laptop
   let operator: Operator;
 
   const run = (words: string) => operator.type(`TMPDIR=${temporary} lanekeeper ${words}`);
-  const watch = (name: string, words: string): void =>
+  const watch = (name: string, words: string) =>
     lab.start("laptop", name, "sh", [
       "-c",
       `TMPDIR=${temporary} XDG_STATE_HOME=$PWD/state exec ./lanekeeper ${words}`,
@@ -36,7 +36,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("a laptop
   const sockets = () => readdirSync(temporary).filter((name) => name.startsWith("lanekeeper-"));
 
   beforeAll(async () => {
-    await pools.startPools(HOSTS, ["-rpc-addr=0.0.0.0:7373"]);
+    await pools.startPools(HOSTS, { args: ["-rpc-addr=0.0.0.0:7373"] });
     await bastion.build(new Map([["a1.inside.test", lab.ip("a1")]]));
     operator = new Operator(pools.driven(HOSTS, { SNAPSHOT: "none" }), "laptop");
   });

@@ -1,7 +1,8 @@
 /** `lanekeeper check-pool` against six real Serf agents, with troubles that observing alone doesn't show. */
 import { afterAll, describe, expect, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 import { lanekeeper } from "./verify.ts";
 
 const HOSTS = ["a1", "a2", "a3", "a4", "a5", "a6"];
@@ -25,7 +26,7 @@ afterAll(() => Promise.all(labs.map(({ lab }) => lab.remove())));
 async function startPool(args: readonly string[] = []): Promise<SerfLab> {
   const pool = new SerfLab(`lkcp${labs.length}`);
   labs.push(pool);
-  await pool.startPools(HOSTS, args);
+  await pool.startPools(HOSTS, { args });
   return pool;
 }
 
@@ -100,7 +101,7 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
         `keys ${flag}`,
         async () => (await pool.serf("a1", "keys", `${flag}=${NEW_KEY}`)).code === 0,
       );
-    pool.startAgent("a3", [`-encrypt=${OLD_KEY}`]);
+    await pool.start("a3", { args: [`-encrypt=${OLD_KEY}`] });
     await pool.everywhere(["a3"], "a3 to run", (host) => pool.alive(host, ["a3"]));
     const keyFile = pool.lab.write("rt", "keys.txt", `${NEW_KEY}\n${OLD_KEY}\n`);
     const checked = await check(pool, ["a1", "a3"], ["--key-file", keyFile]);

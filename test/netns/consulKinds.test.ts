@@ -15,7 +15,8 @@ import {
 } from "../../engine/diagnose/census/sides.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
 import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
-import { eventually, findAgent, isConsulFrom, skip } from "../support/agents/agents.ts";
+import { isConsulFrom, skip } from "../support/agents/agents.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { complaints } from "./generated.ts";
 import { labObstacle } from "./lab.ts";
@@ -49,16 +50,7 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
     ]);
     await consul.consul("a2", "join", lab.ip("a1"));
     await consul.consul("b1", "join", "-wan", lab.ip("a1"));
-    lab.start("b2", "b2", findAgent("serf") ?? "", [
-      "agent",
-      "-node=b2",
-      `-bind=${lab.ip("b2")}:7946`,
-      "-log-level=debug",
-    ]);
-    await eventually(
-      "the accident",
-      async () => (await lab.exec("b2", "serf", ["join", `${lab.ip("a1")}:8301`])).code === 0,
-    );
+    await startAgent("serf", { ...lab.place("b2"), join: `${lab.ip("a1")}:8301` });
     await consul.everywhere(["a1", "a2"], { a1: "alive", a2: "alive", b2: "alive" });
     await consul.everywhere(["a1", "b1"], { "a1.dc1": "alive", "b1.dc2": "alive" }, ["-wan"]);
   });

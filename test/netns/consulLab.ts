@@ -1,16 +1,14 @@
 /** Consul agents in a lab: one per host, with the host's name. HTTP and command line stay in the host's namespace. */
-import { eventually, findAgent } from "../support/agents/agents.ts";
+import { eventually, requireAgent } from "../support/agents/agents.ts";
 import type { PoolType } from "../../engine/view/view.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { startAgent } from "../support/agents/start.ts";
 import type { Driven } from "./drive.ts";
 import { Lab, type Outcome } from "./lab.ts";
 import { Units } from "./units.ts";
 
-export interface ConsulRole {
-  readonly datacenter: string;
-  /** Number of servers that the datacenter waits for; undefined for a client. */
-  readonly bootstrapExpect?: number;
-  readonly extra?: Readonly<Record<string, unknown>>;
-}
+/** An agent with `bootstrapExpect` is a server. */
+type ConsulRole = Partial<AgentOptions>;
 
 export class ConsulLab {
   readonly lab: Lab;
@@ -56,34 +54,18 @@ export class ConsulLab {
     await this.lab.remove();
   }
 
-  /** Starts an agent, for the first time or again over its old data, and waits until it lists itself. */
+  /** Starts an agent, for the first time or again over its old data. */
   async start(host: string, role: ConsulRole): Promise<void> {
-    const { datacenter, bootstrapExpect, extra } = role;
     this.roles.set(host, role);
-    const config = {
-      datacenter,
-      node_name: host,
-      server: bootstrapExpect !== undefined,
-      ...(bootstrapExpect === undefined ? {} : { bootstrap_expect: bootstrapExpect }),
-      data_dir: `${this.lab.folder}/${host}/data`,
-      bind_addr: this.lab.ip(host),
-      client_addr: "127.0.0.1",
-      disable_update_check: true,
-      // All agents of a lab share one machine.
-      disable_host_node_id: true,
-      ports: { dns: -1, grpc: -1 },
-      performance: { raft_multiplier: 1 },
-      ...extra,
-    };
-    const file = this.lab.write(host, "agent.json", JSON.stringify(config));
-    this.lab.start(host, host, this.binary(), ["agent", `-config-file=${file}`, "-log-level=debug"]);
-    await eventually(`${host} to answer: ${this.lab.log(host).slice(-500)}`, async () =>
-      (await this.statuses(host)).has(host),
-    );
+    await startAgent("consul", {
+      ...this.lab.place(host),
+      server: role.bootstrapExpect !== undefined,
+      ...role,
+    });
   }
 
   consul(host: string, ...args: string[]): Promise<Outcome> {
-    return this.lab.exec(host, this.binary(), args);
+    return this.lab.exec(host, requireAgent("consul"), args);
   }
 
   /** Name to status of the LAN or WAN pool, as that host's agent says. */
@@ -126,12 +108,6 @@ export class ConsulLab {
 
   /** A PATH with the program, for scripts that call it by its name. */
   get path(): string {
-    return `${this.binary().replace(/\/consul$/, "")}:${process.env["PATH"] ?? ""}`;
-  }
-
-  private binary(): string {
-    const place = findAgent("consul");
-    if (place === undefined) throw new Error("consul is not installed");
-    return place;
+    return `${requireAgent("consul").replace(/\/consul$/, "")}:${process.env["PATH"] ?? ""}`;
   }
 }

@@ -8,7 +8,8 @@ import type { PolicyRefusal } from "../../engine/remediate/firewall/refusal.ts";
 import { sideOfMembers, type SidesRule } from "../../engine/diagnose/census/sides.ts";
 import type { PolicyOptions } from "../../engine/remediate/firewall/policy.ts";
 import { eventually } from "../support/agents/agents.ts";
-import { ConsulLab, type ConsulRole } from "./consulLab.ts";
+import type { Config } from "../support/agents/options.ts";
+import { ConsulLab } from "./consulLab.ts";
 import { complaints } from "./generated.ts";
 
 export const SERVERS = ["a1", "a2", "a3", "b1", "b2", "b3"] as const;
@@ -22,7 +23,7 @@ export const SITES: SidesRule = {
 
 export class RaftLab extends ConsulLab {
   /** Starts both sites apart, each with a leader and a key that names the site. */
-  async apart(extraOf: (host: string) => NonNullable<ConsulRole["extra"]> = () => ({})): Promise<void> {
+  async apart(extraOf: (host: string) => Config = () => ({})): Promise<void> {
     await this.lab.build(SERVERS);
     await Promise.all(
       SERVERS.map((host) =>

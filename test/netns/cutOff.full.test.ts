@@ -8,7 +8,8 @@ import { afterAll, expect, it } from "vitest";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
-import { labObstacle, SerfLab, type Lab } from "./lab.ts";
+import { labObstacle, type Lab } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 
 const FIRST = ["a1", "a2", "a3", "b1", "b2"];
 const LATER = ["a4", "b3", "b4"];
@@ -35,7 +36,7 @@ it.skipIf(isSkipped).concurrent("Serf agents that are cut off and come back rais
   cutAndHeal({
     lab: serf.lab,
     port: 7946,
-    start: (host) => Promise.resolve(serf.startAgent(host, ["-tag", "dc=dc1"])),
+    start: (host) => serf.start(host, { tags: { dc: "dc1" } }),
     run: (host, ...words) => serf.serf(host, ...words),
     statuses: (host) => serf.statuses(host),
   }),

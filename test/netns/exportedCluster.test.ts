@@ -4,8 +4,9 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { exportCluster } from "../../engine/simulate/testCluster/export.ts";
-import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { eventually, requireAgent, skip } from "../support/agents/agents.ts";
 import { specOf } from "../engine/simulate/testCluster/clusters.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { setsOf, type ExportedAgent, type ExportedSet } from "./exportedSets.ts";
 import { Lab, labObstacle, type Outcome } from "./lab.ts";
 
@@ -37,23 +38,23 @@ class ExportedLab {
     return this.sets.flatMap(({ agents }) => agents);
   }
 
-  startAgent({ host, dnsName, args }: ExportedAgent): void {
+  async add({ host, dnsName, args }: ExportedAgent): Promise<void> {
     this.names.set(dnsName, this.lab.ip(host));
     this.lab.name(this.names);
     const folder = `${this.lab.folder}/${host}`;
     this.lab.write(host, "gossip.json", JSON.stringify({ [this.keySetting]: KEY }));
-    const words = args.map((word) =>
+    const verbatim = args.map((word) =>
       word
         .replace("$(POD_IP)", this.lab.ip(host))
         .replace("/consul/data", `${folder}/data`)
         .replace("/etc/lanekeeper-key", folder),
     );
-    this.lab.start(host, host, this.program, words);
+    await startAgent(this.kind.product, { ...this.lab.place(host), verbatim });
   }
 
   /** Runs a command as it stands in the manifest, such as `consul members`. */
   run(host: string, [, ...args]: readonly string[]): Promise<Outcome> {
-    return this.lab.exec(host, this.program, args);
+    return this.lab.exec(host, requireAgent(this.kind.product), args);
   }
 
   async alive(host: string, ...flags: string[]): Promise<string[]> {
@@ -74,24 +75,22 @@ class ExportedLab {
   }
 
   private async startSet({ agents, isOrdered, readiness }: ExportedSet): Promise<void> {
+    if (!isOrdered) {
+      await Promise.all(agents.map((agent) => this.add(agent)));
+      return;
+    }
+
     for (const agent of agents) {
-      this.startAgent(agent);
-      if (isOrdered)
-        await eventually(
-          `${agent.name} to be ready`,
-          async () => (await this.run(agent.host, readiness)).code === 0,
-        );
+      await this.add(agent);
+      await eventually(
+        `${agent.name} to be ready`,
+        async () => (await this.run(agent.host, readiness)).code === 0,
+      );
     }
   }
 
   private get keySetting(): string {
     return this.kind.product === "consul" ? "encrypt" : "encrypt_key";
-  }
-
-  private get program(): string {
-    const place = findAgent(this.kind.product);
-    if (place === undefined) throw new Error(`${this.kind.product} is not installed`);
-    return place;
   }
 }
 
@@ -136,7 +135,7 @@ describe.skipIf(isSkipped).each(CASES)("a cluster exported for $format, with $pr
       expect((await exported.run(first.host, first.beforeStop)).code).toBe(0);
       await exported.lab.stop(first.host);
       const next = { ...first, host: SPARE };
-      exported.startAgent(next);
+      await exported.add(next);
       await exported.untilLanesForm([next, ...others]);
     },
   );

@@ -16,7 +16,8 @@ import {
   type LeaveSet,
 } from "../../engine/remediate/runbook/forceLeave.ts";
 import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
-import type { Outcome, SerfLab } from "./lab.ts";
+import type { Outcome } from "./lab.ts";
+import type { SerfLab } from "./serfLab.ts";
 
 const SIDES = clusterSides(["dc1"], ["dc2"]);
 

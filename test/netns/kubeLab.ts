@@ -6,7 +6,8 @@ import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { ApiServer } from "../platforms/apiServer.ts";
 import { findProgram } from "../platforms/programs.ts";
-import { findAgent, withTemplates } from "../support/agents/agents.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { pod, type Chart, type PodOptions } from "../support/pods.ts";
 import { Lab, labObstacle, type Outcome } from "./lab.ts";
 
@@ -85,36 +86,24 @@ export class KubeLab {
     this.kubectl("delete", "pod", own, `--namespace=${namespace}`, "--force", "--grace-period=0");
   }
 
-  startConsul(host: string, name: string, join: string, expect?: number, more: object = {}): void {
-    const extra = {
-      node_name: name,
-      client_addr: "0.0.0.0",
-      retry_join: [this.lab.ip(join)],
-      retry_interval: "1s",
-    };
-    const size = expect === undefined ? {} : { bootstrap_expect: expect, server: true };
-    const config = {
-      ...{ data_dir: `${this.lab.folder}/${host}/${Date.now()}`, bind_addr: this.lab.ip(host) },
-      ...{ disable_update_check: true, disable_host_node_id: true, ports: { dns: -1, serf_wan: -1 } },
-      ...{ ...extra, ...size, ...more },
-    };
-    const file = this.lab.write(host, "agent.json", JSON.stringify(config));
-    this.lab.start(host, host, findAgent("consul") ?? "", ["agent", `-config-file=${file}`]);
+  /** For `startAgent`. A pod keeps no data, and the API server must reach its API. */
+  place(host: string): AgentOptions {
+    return { ...this.lab.place(host), folder: undefined, apiIp: "0.0.0.0", hasDefaults: true };
   }
 
-  startAlertmanager(host: string, peers: readonly string[], ...flags: readonly string[]): void {
-    const file = this.lab.write(
-      host,
-      "alertmanager.yml",
-      "route: {receiver: none}\nreceivers: [{name: none}]\n",
-    );
-    this.lab.start(host, host, "unshare", [
-      ...withTemplates(findAgent("alertmanager") ?? ""),
-      ...[`--config.file=${file}`, `--storage.path=${this.lab.folder}/${host}/${Date.now()}`],
-      `--cluster.listen-address=${this.lab.ip(host)}:9094`,
-      ...peers.map((peer) => `--cluster.peer=${this.lab.ip(peer)}:9094`),
-      ...flags,
-    ]);
+  /** With `expect`, a server. The lab knows it by its host, because pods of two namespaces can have one name. */
+  async startConsul(host: string, name: string, join: string, expect = 0, more: object = {}): Promise<void> {
+    const extra = { node_name: name, retry_interval: "1s", ports: { serf_wan: -1 }, ...more };
+    const role = { server: expect > 0, bootstrapExpect: expect, join: this.lab.ip(join) };
+    await startAgent("consul", { ...this.place(host), ...role, extra });
+  }
+
+  async startAlertmanager(host: string, peers: readonly string[], ...args: readonly string[]): Promise<void> {
+    await startAgent("alertmanager", {
+      ...this.place(host),
+      join: peers.map((peer) => this.lab.ip(peer)),
+      args,
+    });
   }
 
   /** Runs a shell's command line on the router, as that user of the cluster. */

@@ -106,11 +106,11 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? "")).each(
       ]);
       for (const [namespace, host] of Object.entries({ prod: "a1", dev: "a2" })) {
         kube.addPod("consulServer", `${namespace}/consul-server-0`, host);
-        kube.startConsul(host, "consul-server-0", host, 1);
+        await kube.startConsul(host, "consul-server-0", host, 1);
       }
       kube.addPod("consulServer", "secure/consul-server-0", "b1");
       const acl = { enabled: true, default_policy: "deny", tokens: { master: TOKEN, agent: TOKEN } };
-      kube.startConsul("b1", "consul-server-0", "b1", 1, { primary_datacenter: "dc1", acl });
+      await kube.startConsul("b1", "consul-server-0", "b1", 1, { primary_datacenter: "dc1", acl });
       await printed("gateway", "ready");
       for (const host of ["a1", "a2", "b1"]) await printed(host, "Synced node info");
     });

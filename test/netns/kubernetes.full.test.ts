@@ -56,19 +56,19 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
       for (const n of [0, 1]) {
         const name = `${namespace}-consul-server-${n}`;
         kube.addPod("consulServer", `${namespace}/${name}`, `${side}${n + 1}`, { release: namespace });
-        kube.startConsul(`${side}${n + 1}`, name, `${side}1`, 2);
+        await kube.startConsul(`${side}${n + 1}`, name, `${side}1`, 2);
       }
     kube.addPod("consulClient", "prod/agents-x7k2p", "a3", { release: "agents", node: "node-1" });
-    kube.startConsul("a3", "node-1", "a1");
+    await kube.startConsul("a3", "node-1", "a1");
     for (const [n, host] of ["a4", "a5", "a6"].entries()) {
       kube.addPod("alertmanager", `prod/alertmanager-${n}`, host);
-      kube.startAlertmanager(host, ["a4", "a5"]);
+      await kube.startAlertmanager(host, ["a4", "a5"]);
     }
     kube.addPod("alertmanager", "dev/alertmanager-0", "b4");
-    kube.startAlertmanager("b4", []);
+    await kube.startAlertmanager("b4", []);
     kube.addPod("consulServer", "secure/consul-server-0", "b5");
     const acl = { enabled: true, default_policy: "deny", tokens: { master: TOKEN, agent: TOKEN } };
-    kube.startConsul("b5", "consul-server-0", "b5", 1, { primary_datacenter: "dc1", acl });
+    await kube.startConsul("b5", "consul-server-0", "b5", 1, { primary_datacenter: "dc1", acl });
     // No package has Loki, so this pod only serves pages like Loki's.
     const page = readFileSync("test/fixtures/cases/text/pages-of-a-ring/own-memberlist.html", "utf8")
       .replace("10.52.1.4", kube.lab.ip("a7"))
@@ -156,7 +156,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
     }
 
     // Nothing joins the two pools: prod's own retries reach the new agent.
-    kube.startConsul("a3", "node-2", "b1");
+    await kube.startConsul("a3", "node-2", "b1");
     await printed("consul", /mixFound.*Two server sets[^]*unmix plan .*--a \S+ --b \S+/);
     const { code, stdout } = await run("lanekeeper observe --kube prod/prod-consul --once");
     expect(stdout).toMatch(/by .*namespace and release[^]*dev\/dev-consul +2 servers, one client/);
@@ -188,7 +188,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
     );
     expect(kube.lab.log("alertmanager")).not.toContain("mixFound");
 
-    kube.startAlertmanager("a6", ["b4"]);
+    await kube.startAlertmanager("a6", ["b4"]);
     await printed("alertmanager", /mixFound.*Two installations.*dev\/alertmanager[^]*unmix plan/);
     await untilListed("a4", 9093, "/api/v2/status", 4);
     const { code, stdout } = await run("lanekeeper observe --kube prod/alertmanager --once");

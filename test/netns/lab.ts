@@ -2,15 +2,14 @@
  * Two subnets with a router between them, each host a network namespace of its own, and real agents in them:
  * what an agent sends crosses real links, and rules are applied exactly as generated. Needs root.
  */
-import { execFile, execFileSync, spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, execFileSync } from "node:child_process";
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
-import { eventually, findAgent, type AgentProgram } from "../support/agents/agents.ts";
-import type { Driven } from "./drive.ts";
+import { findAgent, type AgentProgram } from "../support/agents/agents.ts";
+import { inNamespace, launch, type Launched } from "../support/agents/launch.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
 
 const run = promisify(execFile);
 
@@ -46,14 +45,16 @@ export class Lab {
   readonly folder = mkdtempSync(path.join(tmpdir(), "lkf-lab-"));
   private readonly hosts: string[] = [];
   private readonly etc: string[] = [];
-  private readonly children = new Map<string, ChildProcess>();
-  private readonly logs = new Map<string, string>();
+  /** Each start of each program, by its name. */
+  private readonly children = new Map<string, Launched[]>();
 
   private readonly prefix: string;
 
   /** `prefix` and the process id keep apart the labs that run at the same time, even those of another checkout. */
   constructor(prefix: string) {
     this.prefix = `${prefix}-${process.pid}`;
+    // Nomad's clients don't run as root.
+    chmodSync(this.folder, 0o711);
   }
 
   async build(hosts: readonly string[]): Promise<void> {
@@ -112,6 +113,19 @@ export class Lab {
 
   ip6(host: string): string {
     return `fd77:${subnetOf(host)}::${10 + Number(host.slice(1))}`;
+  }
+
+  /** For `startAgent`. The agent has its host's name, under which `log`, `signal` and `stop` know it. */
+  place(host: string): AgentOptions {
+    return {
+      name: host,
+      ip: this.ip(host),
+      folder: path.join(this.folder, host),
+      host: {
+        namespace: this.namespace(host),
+        launch: (name, [program = "", ...args]) => this.start(host, name, program, args),
+      },
+    };
   }
 
   async exec(
@@ -180,48 +194,37 @@ export class Lab {
 
   /** Sends a signal to a program that `start` has started. */
   signal(name: string, signal: NodeJS.Signals): void {
-    this.children.get(name)?.kill(signal);
+    this.latest(name)?.signal(signal);
   }
 
   /** Starts a program in a host's namespace; its output is kept. `name` tells several on one host apart. */
-  start(host: string, name: string, program: string, args: readonly string[]): void {
-    const child = spawn("ip", ["netns", "exec", `${this.prefix}-${host}`, program, ...args], {
-      stdio: ["ignore", "pipe", "pipe"],
-      cwd: path.join(this.folder, host),
-    });
-    const keep = (chunk: Buffer): void =>
-      void this.logs.set(name, (this.logs.get(name) ?? "") + chunk.toString());
-    child.stdout.on("data", keep);
-    child.stderr.on("data", keep);
-    this.children.set(name, child);
+  start(host: string, name: string, program: string, args: readonly string[]): Launched {
+    const command = inNamespace(this.namespace(host), [program, ...args]);
+    const child = launch(name, command, path.join(this.folder, host));
+    this.children.set(name, [...(this.children.get(name) ?? []), child]);
+    return child;
   }
 
+  /** The output of all its starts. */
   log(name: string): string {
-    return this.logs.get(name) ?? "";
+    return (this.children.get(name) ?? []).map((child) => child.log()).join("");
   }
 
   pid(name: string): number | undefined {
-    return this.runs(name) ? this.children.get(name)?.pid : undefined;
+    return this.runs(name) ? this.latest(name)?.pid : undefined;
   }
 
   runs(name: string): boolean {
-    const child = this.children.get(name);
-    return child?.exitCode === null && child.signalCode === null;
+    return this.latest(name)?.runs() === true;
   }
 
   /** Resolves when the program has ended. */
   async ended(name: string): Promise<void> {
-    const child = this.children.get(name);
-    if (child?.exitCode === null && child.signalCode === null) await once(child, "exit");
+    await this.latest(name)?.exited;
   }
 
-  async stop(name: string, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
-    const child = this.children.get(name);
-    this.children.delete(name);
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-    child.kill(signal);
-    await gone;
+  async stop(name: string, signal?: "SIGKILL" | "SIGTERM"): Promise<void> {
+    await this.latest(name)?.stop(signal);
   }
 
   /** Gives a host its own copy of a folder below /etc, which `ip netns exec` mounts over the machine's. */
@@ -250,9 +253,13 @@ export class Lab {
   }
 
   async remove(): Promise<void> {
-    await Promise.all([...this.children.keys()].map((name) => this.stop(name)));
+    await Promise.all([...this.children.values()].flat().map((child) => child.stop()));
     for (const host of this.hosts) await ip("netns", "del", `${this.prefix}-${host}`).catch(() => undefined);
     for (const folder of [...this.etc, this.folder]) rmSync(folder, { recursive: true, force: true });
+  }
+
+  private latest(name: string): Launched | undefined {
+    return this.children.get(name)?.at(-1);
   }
 
   private async addHost(router: string, host: string): Promise<void> {
@@ -278,137 +285,4 @@ function subnetOf(host: string): 1 | 2 {
 
 function ip(...args: string[]): Promise<unknown> {
   return run("ip", args);
-}
-
-/** Plain Serf pools in a lab: one agent per host, with the host's name. */
-export class SerfLab {
-  readonly lab: Lab;
-
-  constructor(
-    prefix: string,
-    private readonly program: "serf" | "serf-0.10" = "serf",
-    /** `dual`: all listen on both, the first of each pool advertises IPv4, the others IPv6. */
-    private readonly family: "IPv4" | "IPv6" | "dual" = "IPv4",
-  ) {
-    this.lab = new Lab(prefix);
-  }
-
-  /** The gossip address of a host's agent as it advertises it. */
-  address(host: string): string {
-    const isV6 = this.family === "IPv6" || (this.family === "dual" && !host.endsWith("1"));
-    return isV6 ? `[${this.lab.ip6(host)}]:7946` : `${this.lab.ip(host)}:7946`;
-  }
-
-  /** Starts two separate pools, hosts a… and b…, with datacenters dc1 and dc2 in their tags. */
-  async startPools(hosts: readonly string[], args: readonly string[] = []): Promise<void> {
-    await this.lab.build(hosts);
-    for (const host of hosts) this.startAgent(host, args);
-    for (const host of hosts) {
-      await eventually(
-        `${host} to answer: ${this.lab.log(host)}`,
-        async () => (await this.statuses(host)).size > 0,
-      );
-      const first = hosts.find((other) => other[0] === host[0]);
-      if (first !== undefined && first !== host) await this.serf(host, "join", this.address(first));
-    }
-    await this.everywhere(hosts, "each pool by itself", (host) =>
-      this.alive(
-        host,
-        hosts.filter((other) => other[0] === host[0]),
-      ),
-    );
-  }
-
-  startAgent(host: string, args: readonly string[] = []): void {
-    const address = this.address(host);
-    const bind = this.family === "dual" ? ["-bind=[::]:7946", `-advertise=${address}`] : [`-bind=${address}`];
-    const tag = `dc=dc${host.startsWith("a") ? 1 : 2}`;
-    const words = ["agent", `-node=${host}`, ...bind, "-tag", tag, "-log-level=debug", ...args];
-    this.lab.start(host, host, this.binary(), words);
-  }
-
-  /** The accident: one join from one pool to the other. */
-  async mix(hosts: readonly string[]): Promise<void> {
-    await this.serf("a1", "join", this.address("b1"));
-    await this.everywhere(hosts, "one mixed pool", (host) => this.alive(host, hosts));
-  }
-
-  serf(host: string, ...args: string[]): Promise<Outcome> {
-    return this.lab.exec(host, this.binary(), args);
-  }
-
-  /** Name to status, as that host's agent says. */
-  async statuses(host: string): Promise<Map<string, string>> {
-    const { code, stdout } = await this.serf(host, "members", "-format=json");
-    if (code !== 0) return new Map();
-    const { members } = JSON.parse(stdout) as { members: { name: string; status: string }[] };
-    return new Map(members.map(({ name, status }) => [name, status]));
-  }
-
-  /** Whether exactly these are alive in the host's list. */
-  async alive(host: string, wanted: readonly string[]): Promise<boolean> {
-    const alive = [...(await this.statuses(host))]
-      .filter(([, status]) => status === "alive")
-      .map(([name]) => name);
-    return alive.sort().join() === [...wanted].sort().join();
-  }
-
-  /** Whether the host lists every member of the other side with one of these statuses. */
-  async foreignAre(host: string, hosts: readonly string[], statuses: readonly string[]): Promise<boolean> {
-    const seen = await this.statuses(host);
-    return hosts
-      .filter((other) => other[0] !== host[0])
-      .every((other) => statuses.includes(seen.get(other) ?? "absent"));
-  }
-
-  async everywhere(
-    hosts: readonly string[],
-    what: string,
-    check: (host: string) => Promise<boolean>,
-    timeoutMs = 120_000,
-  ): Promise<void> {
-    await eventually(
-      what,
-      async () => {
-        for (const host of hosts) if (!(await check(host))) return false;
-        return true;
-      },
-      timeoutMs,
-    );
-  }
-
-  /** Polls the check for `forMs`, and throws as soon as it fails. */
-  async stays(
-    hosts: readonly string[],
-    what: string,
-    check: (host: string) => Promise<boolean>,
-    forMs: number,
-  ): Promise<void> {
-    const end = Date.now() + forMs;
-    while (Date.now() < end) {
-      for (const host of hosts) {
-        if (!(await check(host)))
-          throw new Error(
-            `${what}: not any more on ${host}: ${JSON.stringify([...(await this.statuses(host))])}`,
-          );
-      }
-      await pause(500);
-    }
-  }
-
-  /** For `Drive`: what each agent prints, and a PATH with its program. */
-  driven(hosts: readonly string[], env: Readonly<Record<string, string>> = {}): Driven {
-    const print = async (host: string): Promise<string[]> => {
-      const { code, stdout } = await this.serf(host, "members", "-format=json");
-      return code === 0 ? [stdout] : [];
-    };
-    const path = `${this.binary().replace(/\/serf$/, "")}:${process.env["PATH"] ?? ""}`;
-    return { lab: this.lab, hosts, print, member: (host) => host, env: () => ({ PATH: path, ...env }) };
-  }
-
-  private binary(): string {
-    const place = findAgent(this.program);
-    if (place === undefined) throw new Error(`${this.program} is not installed`);
-    return place;
-  }
 }

@@ -1,11 +1,11 @@
 /** Without an address, a command asks the local agent. Only in a namespace can a test do so and miss the developer's own. */
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { skip } from "../support/agents/agents.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { Lab, labObstacle } from "./lab.ts";
 
-const consul = findAgent("consul") ?? "";
-const obstacle = consul === "" ? "consul is not here" : labObstacle([], []);
+const obstacle = labObstacle(["consul"], []);
 
 describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
   "check-pool without an address",
@@ -23,8 +23,9 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
     it("asks for one until an agent runs, and then finds that agent", async () => {
       expect(await check()).toContain("give the gossip address");
 
-      lab.start("a1", "consul", consul, ["agent", "-dev", "-node=here", "-hcl=disable_update_check=true"]);
-      await eventually("a leader", () => Promise.resolve(lab.log("consul").includes("member joined")));
+      const verbatim = ["agent", "-dev", "-node=here", "-hcl=disable_update_check=true"];
+      const agent = await startAgent("consul", { ...lab.place("a1"), verbatim });
+      await agent.untilPrinted(/member joined/);
       expect(await check()).toMatch(/using the local Consul.*Verdict: well/s);
       expect(await check("1")).toContain("give the gossip address");
     });

@@ -3,11 +3,13 @@
  * wrong join merges them. Hosts `a1`… and `b1`… are servers, `a9` and `b9` clients, and `a8` a client that may be down.
  */
 import { randomBytes } from "node:crypto";
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { eventually, findAgent } from "../support/agents/agents.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import type { Config } from "../support/agents/options.ts";
+import { bootstrap, Security } from "../support/agents/secured.ts";
+import { startAgent } from "../support/agents/start.ts";
 import type { Driven } from "./drive.ts";
 import { Lab, type Outcome } from "./lab.ts";
 import { Units } from "./units.ts";
@@ -42,7 +44,6 @@ export interface Scene {
 
 /** With this many keys, Consul ages by itself. Smaller clusters are told to take a snapshot, and keep a short log. */
 export const AGED_BY_DEFAULT = 16_500;
-const NOBODY = 65_534;
 
 export const siteOf = (host: string): Site => (host.startsWith("a") ? "a" : "b");
 export const otherSite = (site: Site): Site => (site === "a" ? "b" : "a");
@@ -356,12 +357,11 @@ export class MergedClusters {
 
   private async startSide(site: Site): Promise<void> {
     const hosts = this.hosts.filter((host) => siteOf(host) === site);
-    await startSecured(this.security[site], {
-      servers: hosts.filter((host) => !this.isClient(host)),
-      clients: hosts.filter((host) => this.isClient(host)),
-      start: (host) => this.units.perform(host, "start"),
-      api: { ip: "127.0.0.1", namespace: this.lab.namespace(`${site}1`) },
-    });
+    const api = { ip: "127.0.0.1", namespace: this.lab.namespace(`${site}1`) };
+
+    for (const host of hosts) if (!this.isClient(host)) await this.units.perform(host, "start");
+    await bootstrap(this.security[site], api);
+    for (const host of hosts) if (this.isClient(host)) await this.units.perform(host, "start");
   }
 
   private async fill(site: Site): Promise<void> {
@@ -392,107 +392,40 @@ export class MergedClusters {
   }
 
   private async start(host: string): Promise<void> {
-    const config = this.folder(host, "config");
-    mkdirSync(config, { recursive: true });
-    const security = this.security[siteOf(host)];
-    // Like `consul acl bootstrap` long ago: the token is in the data only, once the cluster has started.
-    const hasInitialToken = !existsSync(path.join(config, "zz-gossip-key.hcl"));
-    const settings = security.protect(this.isNomad ? this.nomad(host) : this.consul(host), {
-      hasInitialToken,
-    });
-    this.lab.write(host, "config/agent.json", JSON.stringify(settings));
+    const site = siteOf(host);
+    const servers = this.servers(site).map((server) => this.lab.ip(server));
+    const isOfDc2 = host.length > 2;
 
-    const words = ["agent", `-config${this.isNomad ? "" : "-dir"}=${config}`];
-    if (this.runsTasks(host)) this.startUnprivileged(host, words);
-    else this.lab.start(host, host, this.binary, words);
-    // Any answer will do: without a leader, no token works.
-    const ask = ["-s", "--max-time", "2", ...security.curlWords(), `${this.url}/agent/none`];
-    await eventually(
-      () => `${host} to answer: ${this.lab.log(host).slice(-900)}`,
-      async () => (await this.lab.exec(host, "curl", ask)).code === 0,
-    );
+    await startAgent(this.scene.product, {
+      ...this.lab.place(host),
+      ...(this.scene.tls && { apiIp: "0.0.0.0" }),
+      ...(isOfDc2
+        ? { datacenter: "dc2", joinWan: servers }
+        : { join: servers, bootstrapExpect: this.bootstrapExpect[site] }),
+      server: !this.isClient(host),
+      runsTasks: this.runsTasks(host),
+      security: this.security[site],
+      // Like `consul acl bootstrap` long ago: the token is in the data only, once the cluster has started.
+      lacksInitialToken: existsSync(this.folder(host, "config/zz-gossip-key.hcl")),
+      hasDefaults: true,
+      extra: this.settings(host),
+    });
   }
 
   private runsTasks(host: string): boolean {
     return this.isNomad && (this.isClient(host) || this.scene.alsoClients?.includes(host) === true);
   }
 
-  /** As root, a Nomad client would change the machine's cgroups, and find its sockets in /run. */
-  private startUnprivileged(host: string, words: readonly string[]): void {
-    const data = this.folder(host, "data");
-    chmodSync(this.lab.folder, 0o711);
-    mkdirSync(data, { recursive: true });
-    for (const folder of [path.dirname(data), data]) chownSync(folder, NOBODY, NOBODY);
-    const docker = `plugin "docker" { config { endpoint = "unix://${data}/no-docker.sock" } }`;
-    this.lab.write(
-      host,
-      "config/drivers.hcl",
-      `plugin "raw_exec" { config { enabled = true } }\n${docker}\n`,
-    );
-    // The program's own folder may be closed to that user.
-    const mounts = 'mount -t tmpfs none /run && touch /run/nomad && mount --bind "$0" /run/nomad';
-    const start = `HOME=${data} exec setpriv --reuid=${NOBODY} --regid=${NOBODY} --clear-groups /run/nomad "$@"`;
-    this.lab.start(host, host, "unshare", ["-m", "sh", "-c", `${mounts} && ${start}`, this.binary, ...words]);
-  }
+  /** Joins are quick, and a small cluster that is to age keeps a short log. */
+  private settings(host: string): Config {
+    const retry = { retry_interval: "1s" };
+    if (this.isClient(host)) return this.isNomad ? {} : retry;
 
-  private raftSettings(): object {
-    return this.scene.keys.a < AGED_BY_DEFAULT && this.scene.aged.length > 0
-      ? { raft_trailing_logs: 20 }
-      : {};
-  }
-
-  private consul(host: string): Record<string, unknown> {
-    const site = siteOf(host);
-    const isOfDc2 = host.length > 2;
-    const joins = this.servers(site).map((server) => this.lab.ip(server));
-    return {
-      datacenter: isOfDc2 ? "dc2" : "dc1",
-      node_name: host,
-      data_dir: this.folder(host, "data"),
-      bind_addr: this.lab.ip(host),
-      disable_update_check: true,
-      disable_host_node_id: true,
-      ports: { dns: -1, grpc: -1 },
-      ...(isOfDc2 ? { retry_join_wan: joins } : { retry_join: joins, retry_interval: "1s" }),
-      ...(this.scene.tls && { client_addr: "0.0.0.0" }),
-      ...(!this.isClient(host) && {
-        server: true,
-        bootstrap_expect: isOfDc2 ? 1 : this.bootstrapExpect[site],
-        ...this.raftSettings(),
-      }),
-    };
-  }
-
-  private nomad(host: string): Record<string, unknown> {
-    const site = siteOf(host);
-    const joins = this.servers(site).map((server) => this.lab.ip(server));
-    const server = {
-      enabled: true,
-      bootstrap_expect: this.bootstrapExpect[site],
-      server_join: { retry_join: joins, retry_interval: "1s" },
-      ...this.raftSettings(),
-    };
-    return {
-      name: host,
-      data_dir: this.folder(host, "data"),
-      bind_addr: this.lab.ip(host),
-      addresses: { http: this.scene.tls ? "0.0.0.0" : "127.0.0.1" },
-      advertise: { http: this.lab.ip(host) },
-      disable_update_check: true,
-      consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
-      ...(!this.isClient(host) && { server }),
-      ...(this.runsTasks(host) && {
-        client: { enabled: true, servers: joins, cpu_total_compute: 4_000, options: NO_FINGERPRINTS },
-      }),
-    };
+    const { keys, aged } = this.scene;
+    const raft = keys.a < AGED_BY_DEFAULT && aged.length > 0 ? { raft_trailing_logs: 20 } : {};
+    return this.isNomad ? { server: { server_join: retry, ...raft } } : { ...retry, ...raft };
   }
 }
-
-/** A Nomad client would ask the metadata addresses of clouds. */
-const NO_FINGERPRINTS = {
-  "fingerprint.denylist": "env_aws,env_gce,env_azure,env_digitalocean,consul,vault",
-  "driver.allowlist": "raw_exec",
-};
 
 /** The keys of these tests in a snapshot, where they are plain text. */
 export function keysInSnapshot(file: string): string[] {

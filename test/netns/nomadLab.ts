@@ -1,56 +1,30 @@
 /** Nomad servers in a lab: one per host, with the host's name. HTTP and command line stay in the host's namespace. */
-import { eventually, findAgent } from "../support/agents/agents.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
+import { requireAgent } from "../support/agents/agents.ts";
+import type { Role } from "../support/agents/options.ts";
+import { startAgent } from "../support/agents/start.ts";
 import type { Driven } from "./drive.ts";
 import { Lab, type Outcome } from "./lab.ts";
 import { Units } from "./units.ts";
 
-export interface NomadRole {
-  readonly region: string;
-  readonly bootstrapExpect: number;
-  /** Addresses for `server_join`. */
-  readonly joins?: readonly string[];
-}
-
 export class NomadLab {
   readonly lab: Lab;
-  private readonly roles = new Map<string, NomadRole>();
+  private readonly roles = new Map<string, Role>();
   private units: Units | undefined;
 
   constructor(prefix: string) {
     this.lab = new Lab(prefix);
   }
 
-  /** Starts a server, for the first time or again over its old data, and waits until it lists itself. */
-  async start(host: string, role: NomadRole): Promise<void> {
+  /** Starts a server, for the first time or again over its old data. */
+  async start(host: string, role: Role): Promise<void> {
     this.roles.set(host, role);
-    const config = {
-      name: host,
-      region: role.region,
-      data_dir: `${this.lab.folder}/${host}/data`,
-      bind_addr: this.lab.ip(host),
-      addresses: { http: "127.0.0.1" },
-      advertise: { http: this.lab.ip(host) },
-      disable_update_check: true,
-      consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
-      server: {
-        enabled: true,
-        bootstrap_expect: role.bootstrapExpect,
-        raft_multiplier: 1,
-        server_join: { retry_join: role.joins ?? [] },
-      },
-    };
-    const file = this.lab.write(host, "agent.json", JSON.stringify(config));
-    this.lab.start(host, host, this.binary(), ["agent", `-config=${file}`, "-log-level=debug"]);
-    await eventually(
-      () => `${host} to answer: ${this.lab.log(host).slice(-500)}`,
-      async () => (await this.statuses(host)).has(this.member(host)),
-    );
+    await startAgent("nomad", { ...this.lab.place(host), ...role });
   }
 
   nomad(host: string, ...args: string[]): Promise<Outcome> {
-    return this.lab.exec(host, this.binary(), args);
+    return this.lab.exec(host, requireAgent("nomad"), args);
   }
 
   /** Asks the HTTP API of the host's server. */
@@ -97,7 +71,7 @@ export class NomadLab {
   /** For `Drive`: what each server prints, and an environment in which commands can stop and start it. */
   async driven(hosts: readonly string[], more: Readonly<Record<string, string>> = {}): Promise<Driven> {
     const units = new Units(this.lab, {
-      start: (host) => this.start(host, this.roles.get(host) ?? { region: "global", bootstrapExpect: 1 }),
+      start: (host) => this.start(host, this.roles.get(host) ?? { datacenter: "global", bootstrapExpect: 1 }),
     });
     this.units = units;
     await units.listen(hosts);
@@ -109,7 +83,10 @@ export class NomadLab {
       );
     };
     const env = (host: string): Record<string, string> => ({
-      PATH: units.pathOf(host, `${this.binary().replace(/\/nomad$/, "")}:${process.env["PATH"] ?? ""}`),
+      PATH: units.pathOf(
+        host,
+        `${requireAgent("nomad").replace(/\/nomad$/, "")}:${process.env["PATH"] ?? ""}`,
+      ),
       DATA_DIR: `${this.lab.folder}/${host}/data`,
       ...more,
     });
@@ -122,13 +99,7 @@ export class NomadLab {
   }
 
   private member(host: string): string {
-    return `${host}.${this.roles.get(host)?.region ?? ""}`;
-  }
-
-  private binary(): string {
-    const place = findAgent("nomad");
-    if (place === undefined) throw new Error("nomad is not installed");
-    return place;
+    return `${host}.${this.roles.get(host)?.datacenter ?? ""}`;
   }
 }
 

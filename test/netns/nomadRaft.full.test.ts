@@ -20,7 +20,7 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
 
   beforeAll(async () => {
     await lab.build(SERVERS);
-    await Promise.all(SERVERS.map((host) => nomad.start(host, { region: "global", bootstrapExpect: 3 })));
+    await Promise.all(SERVERS.map((host) => nomad.start(host, { datacenter: "global", bootstrapExpect: 3 })));
     for (const host of ["a2", "a3", "b2", "b3"])
       await nomad.nomad(host, "server", "join", lab.ip(`${host[0] ?? ""}1`));
     for (const host of ["a1", "b1"])

@@ -17,8 +17,8 @@ describe.skipIf(isSkipped)("two federated regions of Nomad that should not be", 
   beforeAll(async () => {
     await nomad.lab.build(SERVERS);
     const [eu, us] = [
-      { region: "eu", bootstrapExpect: 3 },
-      { region: "us", bootstrapExpect: 1 },
+      { datacenter: "eu", bootstrapExpect: 3 },
+      { datacenter: "us", bootstrapExpect: 1 },
     ];
     await Promise.all(SERVERS.map((host) => nomad.start(host, host === "b1" ? us : eu)));
     for (const host of ["a2", "a3", "b1"]) await nomad.nomad(host, "server", "join", nomad.lab.ip("a1"));

@@ -3,7 +3,8 @@ import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, it, type TestContext } from "vitest";
-import { eventually, findAgent, skip, withTemplates } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Lab, labObstacle } from "./lab.ts";
 import { NomadLab } from "./nomadLab.ts";
@@ -49,7 +50,7 @@ async function nomadPool(name: string, { onTestFinished }: TestContext): Promise
   onTestFinished(() => lab.remove());
   await lab.build([...SERVERS, OBSERVER]);
   const start = (host: string): Promise<void> =>
-    nomad.start(host, { region: "eu", bootstrapExpect: 3, joins: [lab.ip("a1")] });
+    nomad.start(host, { datacenter: "eu", bootstrapExpect: 3, join: [lab.ip("a1")] });
   for (const host of SERVERS) await start(host);
   await eventually("a leader", () => nomad.put("a1", "own"));
   return { lab, words: [`${lab.ip("a1")}:4648`], start };
@@ -60,14 +61,8 @@ async function alertmanagers(name: string, { onTestFinished }: TestContext): Pro
   onTestFinished(() => lab.remove());
   await lab.build([...SERVERS, OBSERVER]);
   const start = async (host: string): Promise<void> => {
-    const config = lab.write(host, "am.yml", "route: { receiver: none }\nreceivers: [{ name: none }]\n");
-    lab.start(host, host, "unshare", [
-      ...withTemplates(findAgent("alertmanager") ?? ""),
-      `--config.file=${config}`,
-      "--storage.path=data",
-      `--cluster.listen-address=${lab.ip(host)}:9094`,
-      ...SERVERS.map((peer) => `--cluster.peer=${lab.ip(peer)}:9094`),
-    ]);
+    const join = SERVERS.map((peer) => lab.ip(peer));
+    await startAgent("alertmanager", { ...lab.place(host), apiIp: "0.0.0.0", join });
     await pause(3_000);
   };
   for (const host of SERVERS) await start(host);

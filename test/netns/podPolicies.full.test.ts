@@ -15,7 +15,8 @@ import {
 } from "../engine/remediate/firewall/readPodPolicies.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { rules, writeRules } from "./generated.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 
 const obstacle = labObstacle(["serf"], ["nft", "conntrack"]);
 const PODS = ["a1", "a2", "b1", "b2"];
@@ -73,7 +74,7 @@ class Cluster {
       for (const end of ["-s", "-d"])
         await this.lab.exec(nodeOf(host), "conntrack", ["-D", end, this.lab.ip(host)]);
       const peer = PODS.find((other) => other !== host && other[0] === host[0]) ?? "";
-      this.pools.startAgent(host, [`-join=${this.pools.address(peer)}`]);
+      await this.pools.start(host, { args: [`-join=${this.pools.address(peer)}`] });
       await eventually(
         `${host} to be back`,
         async () => (await this.pools.statuses(host)).get(peer) === "alive",

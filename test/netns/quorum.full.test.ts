@@ -73,7 +73,7 @@ async function recoverAsPrinted(cluster: Cluster, printing = run(cluster, "peers
     if (step.includes("systemctl stop")) await cluster.stop(hosts, "SIGTERM");
     for (const { host, name } of hosts)
       expect(
-        await cluster.lab.exec(host, "sh", ["-ec", script], { DATA_DIR: cluster.file(name) }),
+        await cluster.lab.exec(host, "sh", ["-ec", script], { DATA_DIR: cluster.file(name, "data") }),
       ).toMatchObject({ code: 0 });
     if (step.includes("systemctl start")) await cluster.start(hosts);
   }
@@ -150,7 +150,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     await cluster.stop(cluster.agents);
     for (const { name } of cluster.agents)
       writeFileSync(
-        cluster.file(name, product === "nomad" ? "server" : "", "raft/peers.json"),
+        cluster.file(name, "data", product === "nomad" ? "server" : "", "raft/peers.json"),
         JSON.stringify(addresses.map((address) => ({ id: address, address }))),
       );
     await cluster.start(cluster.agents);

@@ -56,12 +56,12 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
     for (const n of [0, 1, 2]) {
       const [own, loki] = [`a${n + 1}`, `a${n + 4}`];
       kube.addPod("alertmanager", `prod/alertmanager-${n}`, own);
-      kube.startAlertmanager(own, n === 2 ? [] : ["a1"]);
+      await kube.startAlertmanager(own, n === 2 ? [] : ["a1"]);
       kube.addPod("loki", `prod/loki-write-${n}`, loki);
       kube.lab.start(loki, loki, process.execPath, ["-e", PAGES, `${kube.lab.folder}/rt`]);
     }
     kube.addPod("alertmanager", "dev/alertmanager-0", "b1");
-    kube.startAlertmanager("b1", []);
+    await kube.startAlertmanager("b1", []);
     kube.setService("prod/loki-memberlist", { "app.kubernetes.io/instance": "loki" });
   });
 
@@ -103,7 +103,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
       ).code,
     ).toBe(1);
     await kube.lab.stop("a3");
-    kube.startAlertmanager("a3", ["a1"]);
+    await kube.startAlertmanager("a3", ["a1"]);
     // Blocked UDP wouldn't show.
     expect((await until(check, /3 alive[^]*Network +not checked/)).code).toBe(0);
   });
@@ -125,7 +125,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
   });
 
   it("the runbook is followed to its end with the commands that it prints", async () => {
-    kube.startAlertmanager("a3", ["b1", "a1"]);
+    await kube.startAlertmanager("a3", ["b1", "a1"]);
     const merged = await until(
       "lanekeeper observe --kube prod/alertmanager --once",
       /(?:(?::9094 +alive)[^]*){4}unmix plan/,
@@ -140,7 +140,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
       ["b1", "a3", "dev"],
     ] as const) {
       await kube.lab.stop(host, "SIGTERM");
-      kube.startAlertmanager(host, [peer], `--cluster.label=${label}`);
+      await kube.startAlertmanager(host, [peer], `--cluster.label=${label}`);
     }
     const second = await run(nextIn(planned));
     expect(second.stdout).toMatch(/Step 2 of 2/);

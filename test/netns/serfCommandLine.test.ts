@@ -7,7 +7,8 @@ import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { complaints } from "./generated.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 import { lanekeeper } from "./verify.ts";
 
 vi.setConfig({ testTimeout: 300_000 });

@@ -5,7 +5,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { complaints, leavePlan, rules, writeRules } from "./generated.ts";
-import { labObstacle, SerfLab, type Outcome } from "./lab.ts";
+import { labObstacle, type Outcome } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 import { standings, toldByAll, verifyFromRouter } from "./verify.ts";
 
 vi.setConfig({ testTimeout: 120_000 });

@@ -1,6 +1,7 @@
 /** The demo's story with real agents: a Serf cluster joins a Consul datacenter, and the printed commands separate them. */
 import { afterAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
+import { startAgent } from "../support/agents/start.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { labObstacle } from "./lab.ts";
 import { Operator } from "./operator.ts";
@@ -24,14 +25,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
       await lab.build([...EAST, ...CACHE]);
       await Promise.all(EAST.map((host) => consul.start(host, { datacenter: "east", bootstrapExpect: 3 })));
       await consul.consul("a1", "join", lab.ip("a2"), lab.ip("a3"));
-      for (const host of CACHE)
-        lab.start(host, host, findAgent("serf") ?? "", [
-          "agent",
-          `-node=${host}`,
-          `-bind=${lab.ip(host)}`,
-          "-tag",
-          "dc=cache",
-        ]);
+      for (const host of CACHE) await startAgent("serf", { ...lab.place(host), tags: { dc: "cache" } });
       for (const host of CACHE) await join(host, lab.ip("b1"));
       await join("b3", `${lab.ip("a1")}:8301`);
       await consul.everywhere(EAST, all([...EAST, ...CACHE], "alive"));

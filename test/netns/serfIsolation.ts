@@ -5,7 +5,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { complaints, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
-import { labObstacle, SerfLab, type Lab } from "./lab.ts";
+import { labObstacle, type Lab } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 
 export interface SerfCut {
   readonly firewallFormat:

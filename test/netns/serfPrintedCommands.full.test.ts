@@ -1,8 +1,9 @@
 /** Two Serf pools without tags, merged before anybody looked, are separated by the printed commands alone. */
 import { afterAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
 import { Operator } from "./operator.ts";
+import { SerfLab } from "./serfLab.ts";
 
 const obstacle = labObstacle(["serf"], ["nft"]);
 const HOSTS = ["a1", "a2", "a3", "a4", "b1", "b2", "b3", "b4"];

@@ -15,8 +15,9 @@ import { runAheadOfOtherWork } from "../interop/watching.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
 import { worded } from "../support/worded.ts";
+import { SerfLab } from "./serfLab.ts";
 
 vi.setConfig({ testTimeout: 300_000 });
 
@@ -48,7 +49,7 @@ describe.skipIf(isSkipped)("agents that reconnect every three seconds", () => {
   beforeAll(async () => {
     const config = `${lab.folder}/serf.json`;
     writeFileSync(config, JSON.stringify({ reconnect_interval: "3s" }));
-    await pools.startPools(HOSTS, [`-config-file=${config}`]);
+    await pools.startPools(HOSTS, { args: [`-config-file=${config}`] });
     await pools.mix(HOSTS);
     drive = await open(pools);
   });
@@ -91,7 +92,7 @@ describe.skipIf(isSkipped)("an agent that was stopped while the pools were mixed
   let remembered = "";
 
   beforeAll(async () => {
-    await pools.startPools(HOSTS, ["-snapshot=serf.snapshot"]);
+    await pools.startPools(HOSTS, { args: ["-snapshot=serf.snapshot"] });
     await pools.mix(HOSTS);
     drive = await open(pools);
     // The snapshot's lines are buffered until more is written. An event does that: it moves a clock.
@@ -121,7 +122,7 @@ describe.skipIf(isSkipped)("an agent that was stopped while the pools were mixed
 
   it("does no harm with a clean snapshot (P7)", async () => {
     rmSync(snapshot);
-    pools.startAgent("a2", ["-snapshot=serf.snapshot"]);
+    await pools.start("a2", { args: ["-snapshot=serf.snapshot"] });
     await eventually(
       "a2 to join",
       async () => (await pools.serf("a2", "join", pools.address("a1"))).code === 0,
@@ -135,7 +136,7 @@ describe.skipIf(isSkipped)("an agent that was stopped while the pools were mixed
     await lab.stop("a2");
     await lab.stop("a1");
     writeFileSync(snapshot, remembered);
-    pools.startAgent("a2", ["-snapshot=serf.snapshot"]);
+    await pools.start("a2", { args: ["-snapshot=serf.snapshot"] });
     await eventually("the board to say so", async () => (await drive.look()).current?.id === "isolate");
     expect(drive.journal.log.at(-1)?.text).toMatch(/Members of the other side are back: .*a2 is alive on b/);
   });
@@ -207,7 +208,7 @@ describe.skipIf(isSkipped)("one name on both sides", () => {
 
   beforeAll(async () => {
     await lab.build(HOSTS);
-    for (const host of HOSTS) pools.startAgent(host, args(host));
+    for (const host of HOSTS) await pools.start(host, { args: args(host) });
     for (const host of ["a2", "b2"]) {
       const first = host === "a2" ? "a1" : "b1";
       await eventually(
@@ -254,7 +255,7 @@ describe.skipIf(isSkipped)("one name on both sides", () => {
 
   it("is two names when the advice is taken, and the pools stay apart without the rules (P9)", async () => {
     await lab.stop("b2");
-    pools.startAgent("b2", ["-node=b2"]);
+    await pools.start("b2", { args: ["-node=b2"] });
     await eventually(
       "b2 to join",
       async () => (await pools.serf("b2", "join", pools.address("b1"))).code === 0,

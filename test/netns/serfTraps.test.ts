@@ -11,7 +11,8 @@ import { openJournal } from "../../engine/remediate/runbook/journal.ts";
 import { observeEvidence } from "../../engine/remediate/runbook/observation.ts";
 import { skip } from "../support/agents/agents.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 import { standings, toldByAll } from "./verify.ts";
 
 const HOSTS = ["a1", "a2", "b1", "b2"];

@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { complaints, rules, writeRules } from "./generated.ts";
-import { labObstacle, SerfLab } from "./lab.ts";
+import { labObstacle } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 import { standings, toldByAll, verifyFromRouter } from "./verify.ts";
 
 const HOSTS = ["a1", "a2", "b1", "b2"];

@@ -7,7 +7,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
-import { labObstacle, SerfLab, type Lab } from "./lab.ts";
+import { labObstacle, type Lab } from "./lab.ts";
+import { SerfLab } from "./serfLab.ts";
 
 const obstacle = labObstacle(["serf", "consul"], ["nft"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
@@ -86,7 +87,7 @@ describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began",
     onTestFinished(() => serf.lab.remove());
     await serf.startPools(HOSTS.filter((host) => host !== SICK));
     await serf.lab.addHosts([OBSERVER, SICK]);
-    serf.startAgent(SICK, ["-advertise=10.77.1.99:7946", `-join=${serf.address("a1")}`]);
+    await serf.start(SICK, { args: ["-advertise=10.77.1.99:7946", `-join=${serf.address("a1")}`] });
     await pause(20_000);
     const wanted = `unreachableAddress:${SICK}`;
     // Its first lasting sign of life is a refutation at its second push/pull, up to 90 s after its start.
@@ -101,7 +102,7 @@ describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began",
     onTestFinished(() => serf.lab.remove());
     await serf.startPools(HOSTS.filter((host) => host !== SICK));
     await serf.lab.addHosts([OBSERVER, SICK]);
-    serf.startAgent(SICK);
+    await serf.start(SICK);
     await pause(5_000);
     expect(await observe(serf.lab, [serf.address("a1"), serf.address(SICK)], "", 60_000)).toEqual([
       "notJoined",

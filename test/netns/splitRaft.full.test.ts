@@ -57,7 +57,7 @@ describe.skipIf(isSkipped)("three servers with a Raft each", () => {
   it("of Nomad each save their own namespace, and then all have that of the kept one", async () => {
     const { lab } = nomad;
     await lab.build(HOSTS);
-    await Promise.all(HOSTS.map((host) => nomad.start(host, { region: "global", bootstrapExpect: 1 })));
+    await Promise.all(HOSTS.map((host) => nomad.start(host, { datacenter: "global", bootstrapExpect: 1 })));
     for (const host of HOSTS) await eventually(`a write on ${host}`, () => nomad.put(host, `of-${host}`));
     for (const host of OTHERS) await nomad.nomad(host, "server", "join", lab.ip("a1"));
     const driven = await nomad.driven(HOSTS);
@@ -66,7 +66,7 @@ describe.skipIf(isSkipped)("three servers with a Raft each", () => {
 
     await stopAndEmptyOthers(lab);
     for (const host of OTHERS) {
-      await nomad.start(host, { region: "global", bootstrapExpect: 0, joins: [lab.ip("a1")] });
+      await nomad.start(host, { datacenter: "global", bootstrapExpect: 0, join: [lab.ip("a1")] });
       await eventually(
         () => `the kept namespace on ${host}: ${lab.log("a1").slice(-2_000)}`,
         () => nomad.has(host, "of-a1"),

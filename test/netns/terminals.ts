@@ -1,7 +1,10 @@
 /** Terminals of 110 columns on the hosts of a lab, with what the examples of the README and the manual need. */
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { eventually, findAgent } from "../support/agents/agents.ts";
+import { eventually } from "../support/agents/agents.ts";
+import { serversAt } from "../support/agents/cluster.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { memberlistPage, pod, podList, ringPage } from "../support/pods.ts";
 import { Bastion, bastionObstacle } from "./bastion.ts";
 import { Lab, labObstacle } from "./lab.ts";
@@ -49,11 +52,13 @@ export class Terminals {
 
   /** Three real servers, from `srv-1` at 127.77.1.1 on. */
   async startConsul(host: string): Promise<void> {
-    for (const at of [1, 2, 3]) {
-      const place = `-node srv-${at} -data-dir srv-${at} -bind 127.77.1.${at} -client 127.77.1.${at}`;
-      const cluster = "-bootstrap-expect 3 -retry-join 127.77.1.1 -hcl disable_update_check=true";
-      await this.type(host, `"${findAgent("consul")}" agent -server ${place} ${cluster}`, "agent running");
-    }
+    for (const server of serversAt("127.77.1", 3)) await this.startOnLoopback(host, server);
+  }
+
+  /** A Consul agent that shares its host with others. */
+  startOnLoopback(host: string, agent: AgentOptions): Promise<RunningAgent> {
+    const place = { ...this.lab.place(host), folder: undefined, apiIp: agent.ip };
+    return startAgent("consul", { ...place, hasDefaults: true, ...agent });
   }
 
   copy(host: string, fixture: string, name: string): void {

@@ -1,7 +1,8 @@
 /** `lanekeeper unmix verify`, run on the router of a lab: it reaches both sides and belongs to neither. */
 import path from "node:path";
 import { eventually } from "../support/agents/agents.ts";
-import type { Outcome, SerfLab } from "./lab.ts";
+import type { Outcome } from "./lab.ts";
+import type { SerfLab } from "./serfLab.ts";
 
 export function verifyFromRouter(pools: SerfLab, words: readonly string[]): Promise<Outcome> {
   const from = ["--from", pools.address("a1"), "--a", "dc1", "--b", "dc2"];

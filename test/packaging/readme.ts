@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 import { Terminals } from "../netns/terminals.ts";
-import { eventually, findAgent } from "../support/agents/agents.ts";
+import { requireAgent } from "../support/agents/agents.ts";
 
 /** How each command begins, and what it must print. Some go on until Ctrl-C. */
 const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goes on"])[] = [
@@ -32,20 +32,18 @@ const COMMAND = /(?<=^(?:\$ )?)lanekeeper .*|(?<=^- \*\*(?:Lint|Generate|Start).
 const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|firewall|check-pool +#)/;
 
 /** A server, and its client web-3, which has failed. */
-async function startConsul({ lab }: Terminals): Promise<void> {
-  const consul = findAgent("consul") ?? "";
-  symlinkSync(consul, `${lab.folder}/bin/consul`);
+async function addFailedClient(terminals: Terminals): Promise<void> {
+  symlinkSync(requireAgent("consul"), `${terminals.lab.folder}/bin/consul`);
+  const server = await terminals.startOnLoopback("laptop", { name: "srv-1", ip: "127.0.0.1", server: true });
+  const client = await terminals.startOnLoopback("laptop", {
+    name: "web-3",
+    ip: "127.0.0.3",
+    join: server.ip,
+  });
 
-  const start = (name: string, ip: string, more: string): void => {
-    const words = `agent -node=${name} -bind=${ip} -client=${ip} -data-dir=${name} -hcl=disable_update_check=true ${more}`;
-    lab.start("laptop", name, consul, words.split(" "));
-  };
-  const awaitLog = (text: string) => eventually(text, () => Promise.resolve(lab.log("srv-1").includes(text)));
-  start("srv-1", "127.0.0.1", "-server -bootstrap");
-  start("web-3", "127.0.0.3", "-retry-join=127.0.0.1 -retry-interval=1s");
-  await awaitLog("marking health alive: member=web-3");
-  await lab.stop("web-3");
-  await awaitLog("EventMemberFailed: web-3");
+  await server.untilPrinted(/marking health alive: member=web-3/);
+  await client.stop();
+  await server.untilPrinted(/EventMemberFailed: web-3/);
 }
 
 export async function expectReadmeToRun(program: string): Promise<void> {
@@ -56,7 +54,7 @@ export async function expectReadmeToRun(program: string): Promise<void> {
   terminals.copy("laptop", "outputs/R-merged.txt", "members.txt");
   terminals.copy("laptop", "outputs/R-as1.log", "consul.log");
   terminals.addKubectl();
-  await startConsul(terminals);
+  await addFailedClient(terminals);
   await terminals.startLoki("laptop");
   for (const host of ["laptop", "rt"])
     await terminals.startCluster(host, "dc1=1+2,dc2=1+2 --name examples --range 127.10.0.0/16");

@@ -3,14 +3,10 @@ import { afterAll, describe, expect, it, vi } from "vitest";
 import { alarmReceivers } from "../../engine/cli/commands/observe/alarmReceiver.ts";
 import type { NamedFinding } from "../../engine/cli/poolOutput.ts";
 import { printed, User } from "../promises/user.ts";
-import {
-  canRunAlertmanager,
-  findAgent,
-  skip,
-  startAlertmanager,
-  startSerf,
-} from "../support/agents/agents.ts";
+import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { canRunAlertmanager } from "../support/agents/products/alertmanager.ts";
+import { startAgent } from "../support/agents/start.ts";
 
 const IP = `${LOOPBACK}.9.1`;
 const URL = `http://${IP}:9093`;
@@ -26,7 +22,7 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
 
   it("gets the alarm when it is back", async () => {
     const start = (dc: number) =>
-      startSerf({ name: `dc${dc}-1`, ip: `${LOOPBACK}.${dc}.1`, tags: { dc: `dc${dc}` } });
+      startAgent("serf", { name: `dc${dc}-1`, ip: `${LOOPBACK}.${dc}.1`, tags: { dc: `dc${dc}` } });
     const [here, there] = [await start(1), await start(2)];
     running.push(here, there);
     const line = `lanekeeper observe ${here.ip}:7946 --webhook --webhook-format alertmanager 2>&1`;
@@ -36,7 +32,7 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
     const refused = printed(observer, /ECONNREFUSED. Lanekeeper keeps trying/);
     await there.command("join", `${here.ip}:7946`);
     await refused;
-    running.push(await startAlertmanager(IP, []));
+    running.push(await startAgent("alertmanager", { name: "am", ip: IP }));
     expect(await output).not.toMatch(new RegExp(`S3CRET|${IP}`));
     expect(await firing('alertname="GossipPoolsMixed"')).toMatchObject([
       {
@@ -47,8 +43,12 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
   });
 
   it("gets an alarm for two pools that were one from the start", async () => {
-    const first = await startSerf({ name: "web-1", ip: `${LOOPBACK}.3.1` });
-    const second = await startSerf({ name: "web-2", ip: `${LOOPBACK}.3.2`, join: `${first.ip}:7946` });
+    const first = await startAgent("serf", { name: "web-1", ip: `${LOOPBACK}.3.1` });
+    const second = await startAgent("serf", {
+      name: "web-2",
+      ip: `${LOOPBACK}.3.2`,
+      join: `${first.ip}:7946`,
+    });
     running.push(first, second);
     user.start(
       `lanekeeper observe ${first.ip}:7946 ${second.ip}:7946 --webhook ${URL} --webhook-format alertmanager`,

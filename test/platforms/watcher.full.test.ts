@@ -14,16 +14,11 @@ import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { interrupted, printed, User } from "../promises/user.ts";
-import {
-  findAgent,
-  skip,
-  startAlertmanager,
-  startConsul,
-  startSerf,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { findAgent, skip } from "../support/agents/agents.ts";
+import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { Security } from "../support/agents/secured.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { ask, isMissing } from "./programs.ts";
 
 const FILES = path.resolve("engine/observe/metrics");
@@ -36,16 +31,12 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
   const folder = mkdtempSync(path.join(tmpdir(), "lk-watcher-"));
   const running: Pick<RunningAgent, "stop">[] = [];
   beforeAll(async () => {
-    running.push(await startSerf({ name: "web-1", ip: AGENT }));
+    running.push(await startAgent("serf", { name: "web-1", ip: AGENT }));
 
     const security = new Security({ product: "consul", folder });
-    const token = await startSecured(security, {
-      servers: [{ name: "srv-1", ip: CONSUL, datacenter: "dc1", server: true, security }],
-      start: async (agent) => running.push(await startConsul(agent)),
-      api: { ip: CONSUL },
-    });
+    running.push(...(await startCluster(security, [{ name: "srv-1", ip: CONSUL }])));
     writeFileSync(path.join(folder, "key.txt"), security.gossipKey);
-    writeFileSync(path.join(folder, "token.txt"), token);
+    writeFileSync(path.join(folder, "token.txt"), security.readingToken);
   });
   afterAll(async () => {
     await Promise.all([user.leave(), ...running.map((each) => each.stop())]);
@@ -144,7 +135,13 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
 
     // No package has Loki. Alertmanager's pool has a label too, but isn't asked as a ring.
     it("takes the arguments for a ring, and observes a pool with a label", async () => {
-      running.push(await startAlertmanager(`${LOOPBACK}.2.1`, ["--cluster.label=prod"]));
+      running.push(
+        await startAgent("alertmanager", {
+          name: "am",
+          ip: `${LOOPBACK}.2.1`,
+          args: ["--cluster.label=prod"],
+        }),
+      );
       const ring = manifest
         .replace(FOR_CONSUL, "")
         .replace("# - loki-memberlist:7946", `- ${LOOPBACK}.2.1:9094`)

@@ -207,8 +207,7 @@ function signal({ lab }: Cluster, agents: readonly Agent[], name: "SIGSTOP" | "S
 function loadCertificates(cluster: Cluster, agents: readonly Agent[], isExpired: boolean): void {
   for (const agent of agents) {
     agent.isExpired = isExpired;
-    cluster.writeConfig(agent);
-    cluster.lab.signal(agent.name, "SIGHUP");
+    cluster.reload(agent);
   }
 }
 
@@ -220,5 +219,5 @@ async function blockGossip(cluster: Cluster, agents: readonly Agent[], over: "ud
 }
 
 function serverFile(cluster: Cluster, { name }: Agent, file: string): string {
-  return cluster.file(name, cluster.product.raft?.folder ?? "", file);
+  return cluster.file(name, "data", cluster.product.raft?.folder ?? "", file);
 }

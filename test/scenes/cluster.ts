@@ -2,9 +2,11 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { Lab } from "../netns/lab.ts";
-import { eventually, findAgent } from "../support/agents/agents.ts";
+import { findAgent } from "../support/agents/agents.ts";
 import { curl, type HttpAnswer } from "../support/agents/curl.ts";
-import { PROTECTIONS, Security, startSecured } from "../support/agents/secured.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
+import { bootstrap, PROTECTIONS, Security } from "../support/agents/secured.ts";
+import { startAgent, writeConfig } from "../support/agents/start.ts";
 import { datacenterAt, datacentersOf } from "./places.ts";
 import { GOSSIP_KEY, PRODUCTS, type Product } from "./products.ts";
 import type { PlannedAgent, Scene, Site } from "./scene.ts";
@@ -60,33 +62,39 @@ export class Cluster {
   private async startCluster(agents: readonly Agent[]): Promise<void> {
     const first = agents.find(({ isServer }) => isServer);
     if (this.security === undefined || first === undefined) return this.start(agents);
-    await startSecured(this.security, {
-      servers: agents.filter(({ isServer }) => isServer),
-      clients: agents.filter(({ isServer }) => !isServer),
-      start: (agent) => this.start([agent]),
-      api: { ip: this.ip(first), namespace: this.lab.namespace(first.host) },
-    });
+
+    await this.start(agents.filter(({ isServer }) => isServer));
+    await bootstrap(this.security, { ip: this.ip(first), namespace: this.lab.namespace(first.host) });
+    await this.start(agents.filter(({ isServer }) => !isServer));
   }
 
   /** One after the other, so that each finds those before it. */
   async start(agents: readonly Agent[]): Promise<void> {
     for (const agent of agents) {
-      const { host, name } = agent;
-      this.writeConfig(agent);
-      this.lab.start(host, name, "env", [`PATH=${this.path}`, ...this.product.command(this, agent)]);
-      await eventually(
-        () => `${name} to start: ${this.lab.log(name).slice(-500)}`,
-        async () => (await this.shell(agent, `ss -Hltn sport ${this.apiPort}`)).includes("LISTEN"),
-      );
+      await startAgent(this.product.program, this.optionsOf(agent));
       agent.isUp = true;
     }
   }
 
-  writeConfig(agent: Agent): void {
-    const config = this.product.config(this, agent);
-    const text = JSON.stringify(this.security?.protect(config) ?? config);
-    const expired = text.replaceAll(this.file("tls", "server."), this.file("tls", "expired."));
-    this.lab.write(agent.host, "agent.json", agent.isExpired ? expired : text);
+  reload(agent: Agent): void {
+    writeConfig(this.product.program, this.optionsOf(agent), this.file(agent.name));
+    this.lab.signal(agent.name, "SIGHUP");
+  }
+
+  private optionsOf(agent: Agent): AgentOptions {
+    return {
+      ...this.lab.place(agent.host),
+      name: agent.name,
+      folder: this.file(agent.name),
+      apiIp: "0.0.0.0",
+      datacenter: datacenterAt(this.scene, agent.site),
+      server: agent.isServer,
+      bootstrapExpect: this.bootstrapExpect(agent),
+      security: this.security,
+      hasExpiredCertificate: agent.isExpired,
+      hasDefaults: true,
+      ...this.product.options(this, agent),
+    };
   }
 
   async stop(agents: readonly Agent[], signal?: "SIGTERM"): Promise<void> {
@@ -179,7 +187,7 @@ export class Cluster {
     return `${this.has("tls") ? "https" : "http"}://${this.ip(agent)}:${this.apiPort}`;
   }
 
-  /** An agent's data folder has the agent's name. */
+  /** An agent's folder has the agent's name, because it moves with it to another host. */
   file(...names: string[]): string {
     return path.join(this.lab.folder, ...names);
   }

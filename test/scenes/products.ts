@@ -1,7 +1,7 @@
-/** How each product is started and asked. All timings and log levels are the product's defaults. */
-import { findAgent, withTemplates, type AgentProgram } from "../support/agents/agents.ts";
+/** Which role each product's agents get, and how they are asked. */
+import type { AgentProgram } from "../support/agents/agents.ts";
+import type { AgentOptions } from "../support/agents/options.ts";
 import type { Agent, Cluster } from "./cluster.ts";
-import { datacenterAt } from "./places.ts";
 import type { ProductName } from "./scene.ts";
 
 export const GOSSIP_KEY = Buffer.alloc(32, 7).toString("base64");
@@ -10,9 +10,8 @@ export interface Product {
   readonly program: AgentProgram;
   readonly gossipPort: number;
   readonly apiPort: number;
-  /** The content of `agent.json` before it is secured, and the command that starts an agent with it. */
-  config(cluster: Cluster, agent: Agent): Record<string, unknown>;
-  command(cluster: Cluster, agent: Agent): string[];
+  /** What `Cluster` doesn't set for all products. */
+  options(cluster: Cluster, agent: Agent): Partial<AgentOptions>;
   /** The addresses of the members that this agent lists as alive. */
   aliveIps(cluster: Cluster, agent: Agent): Promise<string[]>;
   /** The command that joins an address; absent if only a restart does. */
@@ -53,21 +52,11 @@ const consul: Product = {
   program: "consul",
   gossipPort: 8301,
   apiPort: 8500,
-  config: (cluster, agent) => ({
-    node_name: agent.name,
-    datacenter: datacenterAt(cluster.scene, agent.site),
-    primary_datacenter: "dc1",
-    data_dir: cluster.file(agent.name),
-    bind_addr: cluster.ip(agent),
-    client_addr: "0.0.0.0",
-    disable_update_check: true,
-    retry_join: cluster.joinAddresses(agent),
-    ...(agent.isServer && { server: true, bootstrap_expect: cluster.bootstrapExpect(agent) }),
-    ...(["remote", "third", "retired"].includes(agent.site) && {
-      retry_join_wan: [cluster.ip(cluster.firstServer)],
-    }),
+  options: (cluster, agent) => ({
+    join: cluster.joinAddresses(agent),
+    joinWan: ["remote", "third", "retired"].includes(agent.site) ? cluster.ip(cluster.firstServer) : [],
+    extra: { primary_datacenter: "dc1" },
   }),
-  command: () => ["consul", "agent", "-config-file=agent.json"],
   async aliveIps(cluster, agent) {
     type Members = { Addr: string; Status: number }[];
     const members = await cluster.json<Members>(agent, "/v1/agent/members", cluster.security?.recoveryToken);
@@ -93,25 +82,9 @@ const nomad: Product = {
   program: "nomad",
   gossipPort: 4648,
   apiPort: 4646,
-  config: (cluster, agent) => ({
-    name: agent.name,
-    region: datacenterAt(cluster.scene, agent.site),
-    data_dir: cluster.file(agent.name),
-    bind_addr: cluster.ip(agent),
-    disable_update_check: true,
-    consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
-    server: {
-      enabled: true,
-      bootstrap_expect: cluster.bootstrapExpect(agent),
-      authoritative_region: "global",
-      server_join: {
-        retry_join: cluster.joinAddresses(
-          ["remote", "retired"].includes(agent.site) ? cluster.witness : agent,
-        ),
-      },
-    },
+  options: (cluster, agent) => ({
+    join: cluster.joinAddresses(["remote", "retired"].includes(agent.site) ? cluster.witness : agent),
   }),
-  command: () => ["nomad", "agent", "-config=agent.json"],
   async aliveIps(cluster, agent) {
     type List = { Members: { Addr: string; Status: string }[] };
     const list = await cluster.json<List>(agent, "/v1/agent/members");
@@ -137,15 +110,12 @@ const serf: Product = {
   program: "serf-0.10",
   gossipPort: 7946,
   apiPort: 7373,
-  config: (cluster, agent) => ({
-    node_name: agent.name,
-    bind: cluster.ip(agent),
-    rpc_addr: "0.0.0.0:7373",
+  options: (cluster, agent) => ({
     tags: { dc: agent.site === "own" ? "dc1" : "dc2" },
-    retry_join: cluster.joinAddresses(agent),
-    ...(cluster.has("key") && { encrypt_key: GOSSIP_KEY }),
+    // With `join`, the start would wait for seeds that may be down.
+    extra: { retry_join: cluster.joinAddresses(agent) },
+    ...(cluster.has("key") && { key: GOSSIP_KEY }),
   }),
-  command: () => ["serf", "agent", "-config-file=agent.json"],
   aliveIps: async (cluster, agent) => ipsIn(await cluster.shell(agent, "serf members -status=alive")),
   join: "serf join",
   outputs: { members: "serf members", detailed: "serf members -detailed" },
@@ -156,15 +126,7 @@ const alertmanager: Product = {
   program: "alertmanager",
   gossipPort: 9094,
   apiPort: 9093,
-  config: () => ({ route: { receiver: "none" }, receivers: [{ name: "none" }] }),
-  command: (cluster, agent) => [
-    "unshare",
-    ...withTemplates(findAgent("alertmanager") ?? ""),
-    "--config.file=agent.json",
-    `--storage.path=${cluster.file(agent.name)}`,
-    `--cluster.listen-address=${cluster.gossipAddress(agent)}`,
-    ...cluster.joinAddresses(agent).map((address) => `--cluster.peer=${address}`),
-  ],
+  options: (cluster, agent) => ({ join: cluster.joinAddresses(agent) }),
   aliveIps: async (cluster, agent) => ipsIn((await cluster.http(agent, "/api/v2/status")).body),
   outputs: { members: "curl -s localhost:9093/api/v2/status" },
   routes: () => ["/api/v2/status"],

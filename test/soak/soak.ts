@@ -7,9 +7,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { memberRow } from "../../engine/view/view.ts";
-import { findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";
+import { findAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attach } from "../interop/watching.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { virtualHour } from "./virtualHour.ts";
 
 const NET = `${LOOPBACK}.0`;
@@ -76,7 +77,7 @@ async function soak(
 }
 
 function start(index: number): Promise<RunningAgent> {
-  return startSerf({
+  return startAgent("serf", {
     name: `soak${index}`,
     ip: `${NET}.${index}`,
     tags: { dc: "dc1" },

@@ -14,8 +14,9 @@ import { local } from "../../../engine/protocol/swim/config.ts";
 import { surface } from "../../promises/surface.ts";
 import { Commands } from "../../cases/commands.ts";
 import { printed, User } from "../../promises/user.ts";
-import { findAgent, skip, startSerf } from "../../support/agents/agents.ts";
+import { findAgent, skip } from "../../support/agents/agents.ts";
 import { LOOPBACK } from "../../support/agents/loopback.ts";
+import { startAgent } from "../../support/agents/start.ts";
 import { serveApi } from "../../support/standInApi.ts";
 import { StandInCluster } from "../../support/standInCluster.ts";
 
@@ -292,7 +293,12 @@ async function gossipOfServer(ip: string): Promise<string> {
 /** A real agent with an auth key. `sent` has what it gets through a port at its own address, and through one at 127.0.0.1. */
 async function serfBehindTaps(user: User, name: string, ip: string) {
   writeFileSync(path.join(user.folder, `${name}.key`), `key-of-${name}`);
-  const agent = await startSerf({ name: `${name}-1`, ip, tags: { dc: name }, authKey: `key-of-${name}` });
+  const agent = await startAgent("serf", {
+    name: `${name}-1`,
+    ip,
+    tags: { dc: name },
+    authKey: `key-of-${name}`,
+  });
   onTestFinished(() => agent.stop());
 
   const sent: string[] = [];

@@ -86,6 +86,6 @@ export class Background {
   private async add(host: string): Promise<void> {
     this.consul.ignored.add(host);
     await this.consul.addHosts([host]);
-    this.consul.start(host);
+    await this.consul.start(host);
   }
 }

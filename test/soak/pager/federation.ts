@@ -3,7 +3,10 @@ import { rmSync } from "node:fs";
 import path from "node:path";
 import type { Lab } from "../../netns/lab.ts";
 import { eventually, findAgent } from "../../support/agents/agents.ts";
-import { Security, startSecured, type Place } from "../../support/agents/secured.ts";
+import { startCluster } from "../../support/agents/cluster.ts";
+import type { AgentOptions, Role } from "../../support/agents/options.ts";
+import { Security, type Api } from "../../support/agents/secured.ts";
+import { startAgent } from "../../support/agents/start.ts";
 
 /** The server whose URL and gossip address the watcher is given. */
 export const NAMED = "a1";
@@ -54,12 +57,12 @@ export class Federation {
   async build(): Promise<void> {
     await this.lab.build([DESK]);
     await this.addHosts(this.agents);
-    await startSecured(this.security, {
-      servers: this.servers,
-      clients: [REMOTE, ...this.clients],
-      start: (host) => Promise.resolve(this.start(host)),
-      api: this.api(),
-    });
+    const servers = [...this.servers, REMOTE].map((host) => this.optionsOf(host));
+    await startCluster(
+      this.security,
+      servers,
+      this.clients.map((host) => this.optionsOf(host)),
+    );
     await this.untilWhole();
   }
 
@@ -76,46 +79,38 @@ export class Federation {
     return host;
   }
 
-  /** Raft and Autopilot keep their defaults, with which an election takes five to ten seconds. */
-  start(host: string, settings: object = {}): void {
-    const { lab, security } = this;
-    const seeds = this.servers.map((server) => lab.ip(server));
-    const [elsewhere] = Object.entries(SERVER_OF).find(([, server]) => server === host) ?? [];
-    const config = security.protect({
-      node_name: host,
-      data_dir: "data",
-      bind_addr: lab.ip(host),
-      client_addr: lab.ip(host),
-      ports: { dns: -1 },
-      disable_update_check: true,
-      ...(elsewhere === undefined
-        ? { datacenter: "fra", retry_join: seeds, retry_interval: "3s" }
-        : { datacenter: elsewhere, server: true, bootstrap_expect: 1, retry_join_wan: seeds }),
-      ...(this.servers.includes(host) && { server: true, bootstrap_expect: 3 }),
-      ...settings,
-    });
-    const expired = { cert_file: security.file("expired.pem"), key_file: security.file("expired.key") };
-    const changes = {
-      encrypt: this.gossipKey,
-      ...(this.expired.has(host) && { tls: { defaults: expired } }),
-    };
+  async start(host: string, role: Role = {}): Promise<void> {
+    await startAgent("consul", { ...this.optionsOf(host), ...role });
+  }
 
-    lab.start(host, host, findAgent("consul") ?? "", [
-      "agent",
-      `-config-file=${lab.write(host, "agent.json", JSON.stringify(config))}`,
-      `-config-file=${lab.write(host, "changes.json", JSON.stringify(changes))}`,
-    ]);
+  /** Raft and Autopilot keep their defaults, with which an election takes five to ten seconds. */
+  private optionsOf(host: string): AgentOptions {
+    const { lab, security, servers } = this;
+    const seeds = servers.map((server) => lab.ip(server));
+    const [elsewhere] = Object.entries(SERVER_OF).find(([, server]) => server === host) ?? [];
+
+    return {
+      ...lab.place(host),
+      apiIp: lab.ip(host),
+      ...(elsewhere === undefined
+        ? { datacenter: "fra", server: servers.includes(host), bootstrapExpect: 3, join: seeds }
+        : { datacenter: elsewhere, server: true, joinWan: seeds }),
+      security,
+      hasExpiredCertificate: this.expired.has(host),
+      hasDefaults: true,
+      extra: { encrypt: this.gossipKey, retry_interval: "3s" },
+    };
   }
 
   async restart(host: string): Promise<void> {
     await this.lab.stop(host, "SIGTERM");
-    this.start(host);
+    await this.start(host);
   }
 
   /** Starts an empty server, waits for its vote, and lets the old one leave. */
   async replace(old: string, fresh: string): Promise<void> {
     this.servers = [...this.servers, fresh].sort();
-    this.start(fresh);
+    await this.start(fresh);
     await this.untilWhole();
 
     this.servers = this.servers.filter((host) => host !== old);
@@ -160,7 +155,7 @@ export class Federation {
       if (this.expired.delete(host)) await this.lab.stop(host);
 
       if (this.lab.runs(host)) await this.limitFiles(host, "unlimited");
-      else this.start(host);
+      else await this.start(host);
     }
   }
 
@@ -182,7 +177,7 @@ export class Federation {
     );
   }
 
-  api(host = this.servers[0] ?? NAMED): Place {
+  api(host = this.servers[0] ?? NAMED): Api {
     return { ip: this.lab.ip(host), namespace: this.lab.namespace(DESK) };
   }
 

@@ -2,8 +2,8 @@
 import path from "node:path";
 import type { Lab } from "../../netns/lab.ts";
 import { findProgram } from "../../platforms/programs.ts";
-import { eventually, findAgent, withTemplates } from "../../support/agents/agents.ts";
 import { curl } from "../../support/agents/curl.ts";
+import { startAgent } from "../../support/agents/start.ts";
 import { DESK } from "./federation.ts";
 
 /** All in the desk's own network namespace. */
@@ -42,14 +42,7 @@ export class Pager {
 
   async start(): Promise<void> {
     const { lab } = this;
-    const routes = { route: { receiver: "none" }, receivers: [{ name: "none" }] };
-    lab.start(DESK, "alertmanager", "unshare", [
-      ...withTemplates(findAgent("alertmanager") ?? ""),
-      `--config.file=${lab.write(DESK, "alertmanager.yml", JSON.stringify(routes))}`,
-      "--storage.path=alertmanager",
-      `--web.listen-address=${ALERTMANAGER}`,
-      "--cluster.listen-address=",
-    ]);
+    await startAgent("alertmanager", lab.place(DESK));
 
     const config = {
       global: { scrape_interval: "5s", evaluation_interval: "5s", external_labels: { sender: "prometheus" } },
@@ -62,8 +55,6 @@ export class Pager {
       "--storage.tsdb.path=prometheus",
       `--web.listen-address=${PROMETHEUS}`,
     ]);
-
-    await eventually("Alertmanager", () => this.read(`${ALERTMANAGER}/api/v2/status`));
   }
 
   /** Whether all pools are read, and have no problem. Clients keep failing, so a warning about members doesn't count. */

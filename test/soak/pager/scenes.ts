@@ -95,7 +95,7 @@ const OPERATIONS: Scenes = {
   scaling: ({ referee, consul, lab }) =>
     referee.operation("scaling out and in", async () => {
       const hosts = [await consul.newHost(), await consul.newHost(), await consul.newHost()];
-      for (const host of hosts) consul.start(host);
+      for (const host of hosts) await consul.start(host);
       for (const host of hosts) await consul.untilListed(host, "alive");
       await pause(15_000);
       await Promise.all(hosts.map((host) => lab.stop(host, "SIGTERM")));
@@ -194,7 +194,7 @@ const ONE_AGENT: Scenes = {
         await lab.stop(CLIENT);
         await consul.untilListed(CLIENT, "gone");
         key = await useNewKey(consul, watcher);
-        consul.start(CLIENT);
+        await consul.start(CLIENT);
       },
       async repair() {
         await consul.command(["keyring", `-use=${consul.gossipKey}`]);
@@ -285,7 +285,7 @@ const LAST: Scenes = {
     // With a later term than the stranger's, the cluster keeps its own data.
     await consul.transferTo(await consul.follower());
     const stray = await consul.newHost();
-    consul.start(stray, { server: true, bootstrap_expect: 1, retry_join: [] });
+    await consul.start(stray, { server: true, bootstrapExpect: 1, join: [] });
     await consul.leader(stray);
 
     await referee.trouble("stray server merges", {

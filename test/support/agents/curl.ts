@@ -1,5 +1,6 @@
 /** Asks an agent's API with curl, which can do so from inside a network namespace. */
 import { execFile } from "node:child_process";
+import { inNamespace } from "./launch.ts";
 
 export interface HttpAnswer {
   /** 0 if there was no answer in time. */
@@ -33,10 +34,11 @@ export async function curl(
     url,
   ];
   if (body !== undefined) command.push("--request", "PUT", "--data", JSON.stringify(body));
-  if (namespace !== undefined) command.unshift("ip", "netns", "exec", namespace);
 
   const output = await new Promise<string>((resolve) => {
-    execFile("env", command, (error, stdout) => resolve(error === null ? stdout : ""));
+    execFile("env", inNamespace(namespace, command), (error, stdout) =>
+      resolve(error === null ? stdout : ""),
+    );
   });
 
   const [head = "", ...rest] = output.split("\r\n\r\n");

@@ -8,6 +8,7 @@ import path from "node:path";
 import { eventually, isConsulFrom } from "./agents.ts";
 import { makeCertificates } from "./certificates.ts";
 import { curl, type HttpAnswer } from "./curl.ts";
+import type { Config } from "./options.ts";
 
 export const READING_RULES =
   'agent_prefix "" { policy = "read" } node_prefix "" { policy = "read" } operator = "read"';
@@ -28,41 +29,34 @@ export interface SecurityOptions {
   readonly apiPort?: number;
 }
 
-/** The agents of one cluster, in whatever form `start` takes them. */
-export interface Launch<Agent> {
-  readonly servers: readonly Agent[];
-  readonly clients?: readonly Agent[];
-  /** Starts an agent whose config went through `Security.protect`. It must not wait for a leader. */
-  readonly start: (agent: Agent) => Promise<unknown>;
-  /** Where one of the servers answers. */
-  readonly api: Place;
+/** How one agent differs from the rest of its cluster. */
+export interface Flaws {
+  readonly hasExpiredCertificate?: boolean | undefined;
+  /** An empty Consul server then knows no token. */
+  readonly lacksInitialToken?: boolean;
 }
 
-export interface Place {
+/** Where an agent answers. */
+export interface Api {
   readonly ip: string;
   /** The network namespace to ask from; absent on loopback. */
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
 }
 
-/** Starts the servers, sets up their ACLs, and starts the clients. Returns the token that reads agent, node and operator. */
-export async function startSecured<Agent>(security: Security, launch: Launch<Agent>): Promise<string> {
-  const { servers, clients = [], start, api } = launch;
+/** Waits for a leader, makes the tokens, and trusts Connect. It comes after the servers' start, and before the clients'. */
+export async function bootstrap(security: Security, api: Api): Promise<void> {
   const isConsul = security.product === "consul";
-  if (security.has("tls") && !existsSync(security.file("ca.pem"))) makeAuthority(security);
-
-  for (const server of servers) await start(server);
-  await untilAnswer(security, api, "/v1/status/leader", /:\d+"/);
+  await untilLeaderAt(security, api);
 
   if (security.has("acls") && !isConsul) await bootstrapNomad(security, api);
   if (security.has("acls") && isConsul)
     await makeConsulToken(security, api, READING_RULES, security.readingToken);
   if (security.has("tls") && isConsul) await trustConnect(security, api);
-
-  for (const client of clients) await start(client);
-  return security.readingToken;
 }
 
-type Config = Readonly<Record<string, unknown>>;
+export async function untilLeaderAt(security: Security, api: Api): Promise<void> {
+  await untilAnswer(security, api, "/v1/status/leader", /^"[^"]+:\d+"/);
+}
 
 /** One cluster's secrets, the settings that use them, and the way in. */
 export class Security {
@@ -71,7 +65,7 @@ export class Security {
   readonly gossipKey: string;
   readonly apiPort: number;
   readonly managementToken: string = randomUUID();
-  /** Nomad chooses its own, so there it is known only after `startSecured`. */
+  /** Nomad chooses its own, so there it is known only after `bootstrap`. */
   readingToken: string = randomUUID();
   /** A Consul agent accepts it without asking a server. */
   readonly recoveryToken: string = randomUUID();
@@ -137,26 +131,25 @@ export class Security {
   }
 
   /** A GET, or with a body a PUT; by default with the management token. */
-  ask(
-    place: Place,
-    route: string,
-    { token, body }: { token?: string; body?: object } = {},
-  ): Promise<HttpAnswer> {
-    return curl(this.url(place.ip) + route, {
+  ask(api: Api, route: string, { token, body }: { token?: string; body?: object } = {}): Promise<HttpAnswer> {
+    return curl(this.url(api.ip) + route, {
       words: this.curlWords(token),
-      namespace: place.namespace,
+      namespace: api.namespace,
       body,
     });
   }
 
-  /** Adds the protections to an agent's config. Without `hasInitialToken`, empty Consul servers know no token. */
-  protect(config: Config, { hasInitialToken = true } = {}): Config {
-    if (this.product === "nomad") return this.protectNomad(config);
+  /** Adds the protections to an agent's config. The first call makes the certificates. */
+  protect(config: Config, { hasExpiredCertificate, lacksInitialToken }: Flaws = {}): Config {
+    if (this.has("tls") && !existsSync(this.file("ca.pem"))) makeAuthority(this);
+    const certificates = this.certificates(hasExpiredCertificate ? "expired" : "server");
+
+    if (this.product === "nomad") return this.protectNomad(config, certificates);
     return {
       ...config,
       ...(this.has("key") && { encrypt: this.gossipKey }),
-      ...(this.has("acls") && this.consulAcls(hasInitialToken)),
-      ...(this.has("tls") && this.consulTls(config)),
+      ...(this.has("acls") && this.consulAcls(!lacksInitialToken)),
+      ...(this.has("tls") && this.consulTls(config, certificates)),
     };
   }
 
@@ -174,11 +167,11 @@ export class Security {
     };
   }
 
-  private consulTls(config: Config): Config {
+  private consulTls(config: Config, certificates: Config): Config {
     const isServer = config["server"] === true;
     const hasTlsBlock = isConsulFrom(1, 12);
     const defaults = {
-      ...(isServer ? this.certificates() : { ca_file: this.file("ca.pem") }),
+      ...(isServer ? certificates : { ca_file: this.file("ca.pem") }),
       // An old client can demand a certificate only if its own is in a file.
       verify_incoming: isServer || hasTlsBlock,
       verify_outgoing: true,
@@ -193,23 +186,27 @@ export class Security {
     };
   }
 
-  private protectNomad(config: Config): Config {
+  private protectNomad(config: Config, certificates: Config): Config {
     const server = config["server"] as Config | undefined;
     const tls = { http: true, rpc: true, verify_server_hostname: true, verify_https_client: true };
     return {
       ...config,
       ports: { http: this.apiPort },
-      ...(this.has("key") && server && { server: { ...server, encrypt: this.gossipKey } }),
+      server: server && {
+        ...server,
+        authoritative_region: this.datacenters[0],
+        ...(this.has("key") && { encrypt: this.gossipKey }),
+      },
       ...(this.has("acls") && { acl: { enabled: true, replication_token: this.managementToken } }),
-      ...(this.has("tls") && { tls: { ...tls, ...this.certificates() } }),
+      ...(this.has("tls") && { tls: { ...tls, ...certificates } }),
     };
   }
 
-  private certificates(): Config {
+  private certificates(name: string): Config {
     return {
       ca_file: this.file("ca.pem"),
-      cert_file: this.file("server.pem"),
-      key_file: this.file("server.key"),
+      cert_file: this.file(`${name}.pem`),
+      key_file: this.file(`${name}.key`),
     };
   }
 
@@ -241,7 +238,7 @@ function makeAuthority(security: Security): void {
 /** Makes a token with these rules, and returns its secret. */
 export async function makeConsulToken(
   security: Security,
-  api: Place,
+  api: Api,
   rules: string,
   secret: string = randomUUID(),
 ): Promise<string> {
@@ -253,7 +250,7 @@ export async function makeConsulToken(
   return secret;
 }
 
-async function bootstrapNomad(security: Security, api: Place): Promise<void> {
+async function bootstrapNomad(security: Security, api: Api): Promise<void> {
   const secret = { BootstrapSecret: security.managementToken };
   await untilAnswer(security, api, "/v1/acl/bootstrap", /"AccessorID"|already done/, secret);
 
@@ -267,7 +264,7 @@ async function bootstrapNomad(security: Security, api: Place): Promise<void> {
   security.readingToken = (JSON.parse(token) as { SecretID: string }).SecretID;
 }
 
-async function trustConnect(security: Security, api: Place): Promise<void> {
+async function trustConnect(security: Security, api: Api): Promise<void> {
   const answer = await untilAnswer(security, api, "/v1/connect/ca/roots", /BEGIN CERTIFICATE/);
   const { Roots } = JSON.parse(answer) as { Roots: { RootCert: string }[] };
   for (const { RootCert } of Roots) appendFileSync(security.file("ca-and-connect.pem"), `${RootCert}\n`);
@@ -275,7 +272,7 @@ async function trustConnect(security: Security, api: Place): Promise<void> {
 
 function untilAnswer(
   security: Security,
-  api: Place,
+  api: Api,
   route: string,
   wanted: RegExp,
   body?: object,

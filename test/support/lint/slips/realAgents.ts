@@ -6,6 +6,7 @@ import { Lab } from "../../../netns/lab.ts";
 import { findAgent } from "../../agents/agents.ts";
 import { makeCertificates } from "../../agents/certificates.ts";
 import { curl } from "../../agents/curl.ts";
+import { startAgent } from "../../agents/start.ts";
 import { hostOf, type Deployment } from "./deployments.ts";
 
 /** `refused`: by the product's validator. `exits`: an agent ends. `apart`: all run, but not as one cluster. */
@@ -39,7 +40,9 @@ export async function fateOf({ product, files }: Deployment, lab: Lab, patienceM
 
   try {
     for (const host of hosts) {
-      lab.start(host, host, program, ["agent", product === "nomad" ? "-config" : "-config-dir", "config"]);
+      const verbatim = ["agent", product === "nomad" ? "-config" : "-config-dir", "config"];
+      // An agent that ends or never gets ready is a result here, which the loop below sees.
+      startAgent(product, { ...lab.place(host), verbatim }).catch(() => undefined);
       // Agents that start at the same instant may each join only themselves.
       await pause(400);
     }

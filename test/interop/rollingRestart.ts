@@ -5,16 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
-import {
-  eventually,
-  findAgent,
-  skip,
-  startConsul,
-  startNomad,
-  type RunningAgent,
-} from "../support/agents/agents.ts";
+import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { Security, startSecured } from "../support/agents/secured.ts";
+import { bootstrap, Security } from "../support/agents/secured.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { serveApi } from "../support/standInApi.ts";
 
 type Product = Security["product"];
@@ -56,8 +50,8 @@ class Cluster {
     onTestFinished(() => cluster.end());
 
     const { security, ips, ipsOfAms } = cluster;
-    const api = { ip: ips[0] ?? "" };
-    await startSecured(security, { servers: [...ips, ...ipsOfAms], start: (ip) => cluster.start(ip), api });
+    for (const ip of [...ips, ...ipsOfAms]) await cluster.start(ip);
+    await bootstrap(security, { ip: ips[0] ?? "" });
     await cluster.addCommands();
     void cluster.keepWriting();
     return cluster;
@@ -74,14 +68,17 @@ class Cluster {
 
   async start(ip: string, name = `srv-${ip.split(".").slice(2).join("-")}`): Promise<void> {
     const isOfFra = this.ips.includes(ip);
-    const extra = { data_dir: path.join(this.folder, name), leave_on_terminate: true };
-    const join = [...this.agents.keys()][0] ?? this.ips[1] ?? "";
-    const bootstrapExpect = (isOfFra ? this.ips : this.ipsOfAms).length;
-    const options = { name, ip, join, extra, bootstrapExpect, security: this.security };
-    const agent =
-      this.product === "consul"
-        ? await startConsul({ ...options, datacenter: "fra", server: true })
-        : await startNomad({ ...options, region: isOfFra ? "fra" : "ams", authoritativeRegion: "fra" });
+    const agent = await startAgent(this.product, {
+      name,
+      ip,
+      folder: path.join(this.folder, name),
+      datacenter: isOfFra ? "fra" : "ams",
+      server: true,
+      bootstrapExpect: (isOfFra ? this.ips : this.ipsOfAms).length,
+      join: [...this.agents.keys()][0] ?? this.ips[1] ?? "",
+      security: this.security,
+      extra: { leave_on_terminate: true },
+    });
     this.agents.set(ip, agent);
   }
 
@@ -89,9 +86,7 @@ class Cluster {
     const agent = this.agents.get(ip);
     if (agent === undefined) throw new Error(`no server runs at ${ip}`);
     this.agents.delete(ip);
-    agent.signal(signal);
-    await agent.exited;
-    await agent.stop();
+    await agent.stop(signal);
   }
 
   /** Runs a script in a shell that has the reading token, and the address of this server. */
@@ -173,7 +168,8 @@ class Cluster {
   }
 }
 
-for (const product of ["consul", "nomad"] as const)
+/** Each product has a test file of its own, so that they run side by side. */
+export function describeRollingRestart(product: Product): void {
   describe.skipIf(skip("interop", findAgent(product) !== undefined, `${product} is not here`))(
     product,
     () => {
@@ -279,3 +275,4 @@ for (const product of ["consul", "nomad"] as const)
         );
     },
   );
+}

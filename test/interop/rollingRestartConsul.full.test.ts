@@ -1,0 +1,3 @@
+import { describeRollingRestart } from "./rollingRestart.ts";
+
+describeRollingRestart("consul");
