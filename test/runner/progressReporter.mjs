@@ -4,8 +4,14 @@ export default class ProgressReporter {
   ended = 0;
   failed = 0;
 
+  onInit({ config }) {
+    this.shard = config.shard ?? { index: 1, count: 1 };
+  }
+
+  /** These are the files of all shards. The first shards get the remainder. */
   onTestRunStart(files) {
-    this.total = files.length;
+    const { index, count } = this.shard;
+    this.total = Math.ceil((files.length - index + 1) / count);
   }
 
   /** Vitest prints the errors only when the project ends, which can be half an hour later. */
