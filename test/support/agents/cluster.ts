@@ -5,18 +5,19 @@ import { startAgent, type RunningAgent } from "./start.ts";
 
 /** The servers of one datacenter in a subnet such as `127.143.1`, from `srv-1` at `.1` on. */
 export function serversAt(subnet: string, count: number, name = "srv"): AgentOptions[] {
-  return Array.from({ length: count }, (_, index) => ({
+  const ips = Array.from({ length: count }, (_, index) => `${subnet}.${index + 1}`);
+  return ips.map((ip, index) => ({
     name: `${name}-${index + 1}`,
-    ip: `${subnet}.${index + 1}`,
+    ip,
     server: true,
     bootstrapExpect: count,
-    join: `${subnet}.1`,
+    join: ips,
   }));
 }
 
 /**
  * Returns the servers and then the clients, once the tokens exist and each agent knows a leader. The first server is of the
- * primary datacenter. If an agent fails to start, the others are stopped.
+ * primary datacenter, and clients join it by default. If an agent fails to start, the others are stopped.
  */
 export async function startCluster(
   security: Security,
@@ -35,7 +36,7 @@ export async function startCluster(
   try {
     for (const server of servers) await start(server, true);
     await bootstrap(security, apis[0] as Api);
-    for (const client of clients) await start(client, false);
+    for (const client of clients) await start({ join: servers[0]?.ip ?? [], ...client }, false);
     for (const api of apis) await untilLeaderAt(security, api);
     return agents;
   } catch (error) {
