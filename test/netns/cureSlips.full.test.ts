@@ -202,6 +202,9 @@ describeScene(
     await tasks.start("staying", "a9");
     await tasks.start("on-server", "b2");
     await tasks.start("on-client", "b9");
+    // By chance, a client asks a server of the other side, which doesn't know its task. Then the merge ends it, before any cure.
+    await clusters.lab.block("a9", "reject", "", "ip daddr 10.77.2.0/24 tcp dport 4647");
+    await clusters.lab.block("b9", "reject", "", "ip daddr 10.77.1.0/24 tcp dport 4647");
     await clusters.merge();
     await clusters.settle();
     const user = new TiredUser(clusters);
