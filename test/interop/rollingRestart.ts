@@ -14,10 +14,9 @@ import { serveApi } from "../support/standInApi.ts";
 type Product = Security["product"];
 
 const ROLLS = 10;
-const KILLS = 20;
 /** Longer than an election on a busy machine. */
 const ELECTION_MS_MAX = 30_000;
-const LONG = { timeout: 2_400_000 };
+export const LONG = { timeout: 2_400_000 };
 
 /** The rolls take turns. A server that `staysAway` is started only once the others have stored a write. */
 const STOPS = [
@@ -32,7 +31,7 @@ const RELEASED_CHECK = `report=$(lanekeeper check-pool --fail-on warning) &&
   echo "$report" | grep -Eq 'OK.*Servers.* (one|[2-9]) may fail'`;
 
 /** The servers of fra. Nomad also has the region ams, with two servers. */
-class Cluster {
+export class Cluster {
   readonly folder = mkdtempSync(path.join(tmpdir(), "lk-rolling-"));
   readonly security: Security;
   readonly ips: readonly string[];
@@ -192,87 +191,6 @@ export function describeRollingRestart(product: Product): void {
           async () => (await cluster.run(RELEASED_CHECK)).code === 0,
         );
       });
-
-      it("may not stop a server just after another was killed", LONG, async () => {
-        const cluster = await Cluster.start(product);
-        const { ips } = cluster;
-        await cluster.untilWhole();
-
-        for (let kill = 0; kill < KILLS; kill += 1) {
-          const [victim = "", asked] = [ips[kill % 3], ips[(kill + 1 + (kill % 2)) % 3]];
-          const killed = cluster.stop(victim, "SIGKILL");
-          await sleep((kill * 2_000) / (KILLS - 1));
-          const { code, out } = await cluster.run("lanekeeper check-pool --ok-to-stop", asked);
-          console.log(`${product}, kill ${kill + 1}: ${out}`);
-          expect([1, 2], out).toContain(code);
-
-          await killed;
-          await cluster.start(victim);
-          expect(await cluster.run("lanekeeper check-pool --ok-to-stop --wait 5m", victim)).toMatchObject({
-            code: 0,
-          });
-        }
-      });
-
-      it("stops the loop where the first of five servers doesn't return", LONG, async () => {
-        const cluster = await Cluster.start(product, 5);
-        cluster.neverReturns = cluster.ips[0] ?? "";
-        await cluster.untilWhole();
-
-        const { code, out } = await cluster.run(cluster.loopOfManual().replaceAll("5m", "1m"));
-        expect([code, cluster.restarted], out).toEqual([2, [cluster.neverReturns]]);
-      });
-
-      it("retires a rebuilt server, and is whole after the printed removal", LONG, async () => {
-        const cluster = await Cluster.start(product);
-        const [, , ip = ""] = cluster.ips;
-        await cluster.untilWhole();
-        await cluster.stop(ip, "SIGKILL");
-        await cluster.start(ip, "rebuilt");
-
-        const removal = await eventually(
-          "the old name to be retired",
-          async () => {
-            const { code, out } = await cluster.run("lanekeeper check-pool --fail-on warning");
-            return code === 0 && /Retired: srv-1-3\S* was rebuilt as rebuilt.* run `(.*)`/.exec(out)?.[1];
-          },
-          300_000,
-        );
-        const variable = product === "consul" ? "CONSUL_HTTP_TOKEN" : "NOMAD_TOKEN";
-        expect(await cluster.run(`${variable}=${cluster.security.managementToken} ${removal}`)).toMatchObject(
-          { code: 0 },
-        );
-        if (product === "consul") {
-          await cluster.stop(ip, "SIGTERM");
-          await cluster.start(ip, "rebuilt");
-        }
-
-        await cluster.untilWhole();
-        await eventually("the old name to go", async () => {
-          const { code, out } = await cluster.run("lanekeeper check-pool --fail-on warning");
-          return code === 0 && !out.includes("srv-1-3");
-        });
-      });
-
-      if (product === "nomad")
-        it(
-          "may not stop one of a region's two servers, whatever the other region can spare",
-          LONG,
-          async () => {
-            const cluster = await Cluster.start(product);
-            await cluster.untilWhole();
-
-            const check = "NOMAD_REGION=fra lanekeeper check-pool --ok-to-stop";
-            const [ip] = cluster.ipsOfAms;
-            await eventually("an answer of ams", async () =>
-              (await cluster.run(check, ip)).out.includes("No: ams has only 2 voters"),
-            );
-            expect(await cluster.run(`${check} --wait 20s`, ip)).toMatchObject({ code: 1 });
-            expect(
-              await cluster.run("NOMAD_REGION=ams lanekeeper check-pool --ok-to-stop --wait 1m"),
-            ).toMatchObject({ code: 0 });
-          },
-        );
     },
   );
 }
