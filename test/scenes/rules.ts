@@ -43,7 +43,7 @@ const NO_PATH = ["leaderUnreachable", "forwardingFails"];
 const CUT = ["wanUnreachable", "linkCut"];
 const DOWN = ["failed", "vanished", "cutOff", "networkDown", "noAnswer", "nothingListens"];
 
-const TROUBLES = {
+export const TROUBLES = {
   merged: { shownBy: WITH_TAGS, names: MERGE, excuses: ["members", "raft"] },
   /** No write succeeds, and most servers are down. */
   quorumLost: { shownBy: [...LISTS, "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
@@ -84,7 +84,7 @@ export interface Truth {
 }
 
 /** The rows of the report that no source may call ok. */
-const ROWS: Readonly<Record<Trouble, readonly string[]>> = {
+export const ROWS: Readonly<Record<Trouble, readonly string[]>> = {
   merged: ["merges"],
   quorumLost: ["servers", "leader"],
   noLeader: ["servers", "leader"],
@@ -194,6 +194,6 @@ function fitsExitCode({ code }: Answer, { outcome, reasons }: Assessment): boole
   return code === undefined || reasons.join() === "failed" || (code === 0) === (outcome === "well");
 }
 
-function overlap(some: readonly string[], others: readonly string[]): boolean {
+export function overlap(some: readonly string[], others: readonly string[]): boolean {
   return some.some((item) => others.includes(item));
 }

@@ -1,0 +1,228 @@
+/** Draws a history from a seed. A change here gives every seed another history, so the known failures need new seeds. */
+import { SeededRandom } from "../../engine/base/random.ts";
+import { clients, DATACENTERS, HOME, identify, servers, STRAY, within, type Act, type Cut } from "./acts.ts";
+
+export interface History {
+  readonly seed: number;
+  readonly agents: readonly string[];
+  /** Those of them that crashed long before the watch begins. */
+  readonly longDead: readonly string[];
+  readonly source: Source;
+  readonly episodes: readonly Episode[];
+  readonly checksAtS: readonly number[];
+  readonly lengthS: number;
+}
+
+/** What the user has given the watcher. Single checks get the URL, and what is accepted. */
+export interface Source {
+  readonly asked: string;
+  /** `--federation` reads a server's WAN list too. `--cidr` lets the watcher ask the other servers. */
+  readonly reach: "url" | "federation" | "cidr";
+  readonly acceptedLeftovers: number;
+  readonly acceptedDatacenter: string | undefined;
+}
+
+/** A fault with its repair, or one operation, such as `[{ atS: 60, kind: "freeze", … }, { atS: 200, kind: "thaw", … }]`. */
+export type Episode = readonly (Act & { readonly atS: number })[];
+
+const LENGTH_S = 900;
+/** Long enough for an acceptance to lapse. */
+const LONG_S = 1_500;
+/** The last minutes have no acts, so that every incident can end. */
+const CALM_S = 240;
+const CLIENTS = 12;
+
+export function drawHistory(seed: number): History {
+  return new Drawing(seed).history();
+}
+
+class Drawing {
+  private readonly random: SeededRandom;
+  /** Those that run when the watch begins. */
+  private readonly running: readonly string[];
+  private readonly leftovers: readonly string[];
+  /** The servers of a datacenter that is switched off. */
+  private readonly retired: readonly string[];
+  private readonly asked: string;
+  private readonly lengthS: number;
+
+  constructor(private readonly seed: number) {
+    this.random = new SeededRandom(seed);
+    const others = DATACENTERS.slice(1, this.pick([1, 2, 2, 3, 3]));
+    const retired = this.chance(0.4) ? others.pop() : undefined;
+
+    this.running = [
+      ...servers(HOME, this.pick([3, 3, 3, 5])),
+      ...clients(HOME, CLIENTS),
+      ...others.flatMap((name) => [...servers(name, this.pick([1, 3])), ...clients(name, 2)]),
+    ];
+    this.leftovers = clients(HOME, this.pick([0, 0, 2, 4]), CLIENTS + 1);
+    this.retired = retired === undefined ? [] : servers(retired, 1);
+    this.asked = this.pick(["fra-srv-1", "fra-srv-2", "fra-web-1"]);
+    this.lengthS = this.chance(retired === undefined ? 0.05 : 0.4) ? LONG_S : LENGTH_S;
+  }
+
+  history(): History {
+    const { seed, asked, leftovers, retired, lengthS } = this;
+    const churn = this.chance(0.3) ? this.churn() : [];
+    const episodes = [...churn, ...this.comeback(), ...this.troubles()];
+
+    const source: Source = {
+      asked,
+      reach: identify(asked).role === "server" ? this.pick(["url", "federation", "cidr"]) : "url",
+      acceptedLeftovers: this.chance(0.7) ? leftovers.length + churn.length : 0,
+      acceptedDatacenter: retired.map(identify)[0]?.datacenter,
+    };
+    const checksAtS = Array.from(
+      { length: lengthS / 60 - 1 },
+      (_, minute) => 60 * minute + this.between(0, 59),
+    );
+    const longDead = [...leftovers, ...retired];
+    return { seed, agents: [...this.running, ...longDead], longDead, source, episodes, checksAtS, lengthS };
+  }
+
+  /** Spread evenly, few acts would meet. So each begins while the first fault is likely to last. */
+  private troubles(): Episode[] {
+    const firstS = this.between(40, 200);
+    const faults = Array.from({ length: this.pick([0, 1, 1, 2, 2, 3]) }, (_, index) => {
+      const atS = firstS + (index === 0 ? 0 : this.between(0, 200));
+      const lastsS = this.chance(0.15) ? this.between(2, 40) : this.between(150, 420);
+      return this.fault(atS, Math.min(atS + lastsS, this.lengthS - CALM_S));
+    });
+
+    const count = faults.length === 0 ? 2 : this.pick([0, 1, 1, 2]);
+    const operations = Array.from({ length: count }, () => this.operation(firstS + this.between(20, 230)));
+    return [...faults, ...operations.flat()];
+  }
+
+  private fault(atS: number, untilS: number): Episode {
+    const lasting = (fault: Simple, repair: Simple, agents: readonly string[]) =>
+      pair(fault, repair, agents, atS, untilS);
+    const cut = (agents: readonly string[], all = this.everybody): Episode => {
+      const others = all.filter((name) => !agents.includes(name));
+      const where: Cut = { agents, others, isOneWay: this.chance(0.4) };
+      return [
+        { atS, kind: "cut", ...where },
+        { atS: untilS, kind: "heal", ...where },
+      ];
+    };
+    const lose = (agents: readonly string[]) =>
+      this.weigh([
+        [3, () => lasting("crash", "start", agents)],
+        [1, () => lasting("freeze", "thaw", agents)],
+        [1, () => cut(agents)],
+      ]);
+
+    const own = within(this.running, HOME, "server");
+    // The first client may be the asked one, and the last is the autoscaler's.
+    const fleet = clients(HOME, CLIENTS - 2, 2);
+    const far = DATACENTERS.slice(1).filter((name) => within(this.running, name).length > 0);
+
+    return this.weigh([
+      [4, () => lose(this.some(own, 1))],
+      [2, () => lose(this.some(own, (own.length + 1) / 2))],
+      [1, () => lasting("leave", "start", this.some(own, 1))],
+      [2, () => lasting("closeRpc", "openRpc", this.some(own, 1))],
+      // The first server leads, unless an earlier act has changed that.
+      [3, () => lasting("closeRpc", "openRpc", ["fra-srv-1"])],
+      [1, () => lose([this.asked])],
+      [1, () => lose(this.some(fleet, 1))],
+      [3, () => lose(this.some(fleet, this.between(6, 8)))],
+      [3, () => lasting("start", "leave", [STRAY])],
+      [far.length > 0 ? 4 : 0, () => lose(within(this.running, this.pick(far)))],
+      [
+        far.length > 0 ? 2 : 0,
+        () => lose(this.some(within(this.running, this.pick(far), "server"), this.between(1, 2))),
+      ],
+      [
+        far.length > 1 ? 2 : 0,
+        () => cut(within(this.running, "lon"), within(this.running, this.pick([HOME, "ams"]))),
+      ],
+    ]);
+  }
+
+  private operation(atS: number): Episode[] {
+    const own = within(this.running, HOME, "server");
+    const restart = (stop: Simple, agents: readonly string[], fromS = atS) =>
+      pair(stop, "start", agents, fromS, fromS + this.between(1, 6));
+    const rolling = (stop: Simple) => own.map((name, index) => restart(stop, [name], atS + 50 * index));
+
+    return this.weigh([
+      [4, () => [restart("crash", [this.asked])]],
+      [1, () => [pair("freeze", "thaw", [this.asked], atS, atS + this.between(2, 6))]],
+      [1, () => rolling("crash")],
+      [1, () => rolling("leave")],
+      [1, () => [restart("crash", own)]],
+    ]);
+  }
+
+  /** An autoscaler replaces its newest client every two minutes. */
+  private churn(): Episode[] {
+    const names = [...clients(HOME, 1, CLIENTS), ...clients(HOME, 5, 31)];
+    return names.slice(1).map((name, index) => {
+      const atS = 120 * index + this.between(30, 90);
+      return [
+        { atS, kind: "start", agents: [name] },
+        { atS: atS + 5, kind: this.pick(["crash", "leave"] as const), agents: names.slice(index, index + 1) },
+      ];
+    });
+  }
+
+  /** The accepted datacenter runs again for a while. In a long history, that outlasts its acceptance. */
+  private comeback(): Episode[] {
+    const isLong = this.lengthS === LONG_S;
+    if (this.retired.length === 0 || !(isLong || this.chance(0.3))) return [];
+
+    const atS = this.between(20, 60);
+    return [
+      pair(
+        "start",
+        "crash",
+        this.retired,
+        atS,
+        atS + (isLong ? this.between(690, 900) : this.between(60, 500)),
+      ),
+    ];
+  }
+
+  private get everybody(): readonly string[] {
+    return [...this.running, ...this.retired, ...clients(HOME, 5, 31), STRAY];
+  }
+
+  private weigh<Result>(choices: readonly (readonly [weight: number, make: () => Result])[]): Result {
+    return this.pick(choices.flatMap(([weight, make]) => Array.from({ length: weight }, () => make)))();
+  }
+
+  private some(names: readonly string[], count: number): string[] {
+    const chosen = [...names];
+    while (chosen.length > count) chosen.splice(this.random.below(chosen.length), 1);
+    return chosen;
+  }
+
+  private pick<const Item>(items: readonly Item[]): Item {
+    return items[this.random.below(items.length)] as Item;
+  }
+
+  private between(least: number, most: number): number {
+    return least + this.random.below(most - least + 1);
+  }
+
+  private chance(share: number): boolean {
+    return this.random.float() < share;
+  }
+}
+
+type Simple = Exclude<Act["kind"], "cut" | "heal">;
+
+function pair(
+  first: Simple,
+  second: Simple,
+  agents: readonly string[],
+  atS: number,
+  untilS: number,
+): Episode {
+  return [
+    { atS, kind: first, agents },
+    { atS: untilS, kind: second, agents },
+  ];
+}

@@ -1,0 +1,133 @@
+/** Runs `observe` and `check-pool` against the model while it plays a history. Only the clock and the transport are replaced. */
+import { inVirtualTime } from "./clock.ts";
+
+import { Command } from "commander";
+import { PassThrough } from "node:stream";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { runCheckPool } from "../../../engine/cli/commands/checkPool/checkPool.ts";
+import { addCommand as addCheckPool } from "../../../engine/cli/commands/checkPool/index.ts";
+import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
+import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
+import { redirectedStreams, type Streams } from "../../../engine/cli/terminal.ts";
+import { assess, type Assessment } from "../../scenes/answer.ts";
+import { identify } from "../acts.ts";
+import type { History, Source } from "../draw.ts";
+import { Api, TOKEN } from "../model/api.ts";
+import { Federation } from "../model/federation.ts";
+import { Truth, type Moment } from "../truth.ts";
+import { Receiver, type Page } from "./receiver.ts";
+import { connectTo } from "./transport.ts";
+
+export interface Check {
+  readonly fromS: number;
+  readonly atS: number;
+  /** With `--fail-on error`. */
+  readonly code: number;
+  readonly said: Assessment;
+}
+
+/** What happened, and what we said. Times count from the start of the watch. */
+export interface Course {
+  /** One for each second. */
+  readonly moments: readonly Moment[];
+  readonly pages: readonly Page[];
+  readonly checks: readonly Check[];
+}
+
+const WEBHOOK = "http://127.77.99.1:9093";
+const LONG_AGO_S = 300;
+const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0/16"] };
+
+export function play(history: History): Promise<Course> {
+  // Virtual timers fire in this context, so it takes all that the watcher prints.
+  return redirectedStreams.run(streamsTo(new PassThrough().resume()), () =>
+    inVirtualTime(() => run(history)),
+  );
+}
+
+async function run(history: History): Promise<Course> {
+  const { source } = history;
+  const model = new Federation(history.agents, history.seed);
+  model.perform({ kind: "crash", agents: history.longDead });
+  model.advance(LONG_AGO_S);
+
+  const api = new Api(model);
+  const truth = new Truth(model, source);
+  const receiver = new Receiver();
+  connectTo(({ url, headers, body }) =>
+    url.origin === WEBHOOK
+      ? receiver.answer(secondsSoFar(), body)
+      : api.answer(url, headers["x-consul-token"] === TOKEN),
+  );
+  process.env = { CONSUL_HTTP_ADDR: urlOf(source), CONSUL_HTTP_TOKEN: TOKEN, LANEKEEPER_NO_LOCAL_AGENT: "1" };
+
+  const moments: Moment[] = [];
+  const checks: Promise<Check>[] = [];
+  const playActs = async (): Promise<void> => {
+    const acts = history.episodes.flat();
+    for (let atS = 0; atS < history.lengthS; atS += 1) {
+      for (const act of acts) if (act.atS === atS) model.perform(act);
+      moments.push(truth.look());
+      if (history.checksAtS.includes(atS)) checks.push(check(source));
+      await sleep(1_000);
+      model.advance(1);
+    }
+  };
+
+  const code = await watch(source, playActs());
+  if (moments.length < history.lengthS) throw new Error(`observe ended with ${code} in seed ${history.seed}`);
+  return { moments, pages: receiver.pages, checks: await Promise.all(checks) };
+}
+
+function watch(source: Source, stopped: Promise<void>): Promise<number> {
+  const alarms = [
+    `--webhook=${WEBHOOK}`,
+    "--webhook-format=alertmanager",
+    "--alarm-on=trouble",
+    "--cluster-name=prod",
+  ];
+  const command = parsed(addObserve, [...alarms, ...REACH[source.reach], ...acceptances(source)]);
+  return runObserve([urlOf(source)], command.opts(), stopped);
+}
+
+async function check(source: Source): Promise<Check> {
+  const fromS = secondsSoFar();
+  const command = parsed(addCheckPool, ["--format=json", "--fail-on=error", ...acceptances(source)]);
+  const stdout = new PassThrough();
+  const code = await redirectedStreams.run(streamsTo(stdout), () =>
+    runCheckPool([urlOf(source)], command.opts(), new Promise(() => undefined)),
+  );
+  return {
+    fromS,
+    atS: secondsSoFar(),
+    code,
+    said: assess({ sources: ["url"], json: await text(stdout.end()) }),
+  };
+}
+
+/** Leaves out the command's action, which would take the signals and the exit code of this process. */
+function parsed(addCommand: (program: Command) => void, words: readonly string[]): Command {
+  const program = new Command();
+  addCommand(program);
+  return (program.commands[0] as Command).action(() => undefined).parse(words, { from: "user" });
+}
+
+function acceptances({ acceptedLeftovers, acceptedDatacenter }: Source): string[] {
+  return [
+    ...(acceptedLeftovers > 0 ? [`--accept=leftovers=${acceptedLeftovers}`] : []),
+    ...(acceptedDatacenter === undefined ? [] : [`--accept=${acceptedDatacenter}`]),
+  ];
+}
+
+function urlOf({ asked }: Source): string {
+  return `http://${identify(asked).ip}:8500`;
+}
+
+function streamsTo(stdout: PassThrough): Streams {
+  return { stdin: new PassThrough(), stdout, stderr: new PassThrough().resume() };
+}
+
+function secondsSoFar(): number {
+  return Math.floor(performance.now() / 1_000);
+}

@@ -1,0 +1,250 @@
+/** The four rules that hold what we said against the truth. */
+import { groupBy } from "../../engine/base/collections.ts";
+import { overlap, ROWS, TROUBLES as SCENE_TROUBLES } from "../scenes/rules.ts";
+import { HOME, identify } from "./acts.ts";
+import { mayExplain, tellsOf } from "./claims.ts";
+import type { Source } from "./draw.ts";
+import type { Check, Course } from "./play/play.ts";
+import type { Claim, Page } from "./play/receiver.ts";
+import {
+  AFTER_OUTAGE_S,
+  ELECTIONS_IN_A_ROW,
+  ENDS_WITHIN_S,
+  OUTAGES,
+  RESTART_S,
+  TROUBLES,
+  type TroubleKind,
+} from "./troubles.ts";
+import { nameOf, type Moment, type Trouble } from "./truth.ts";
+
+export interface Failure {
+  readonly rule:
+    | "wrongAllClear"
+    | "wrongRow"
+    | "silentAllClear"
+    | "missedPage"
+    | "pagedTwice"
+    | "wrongPlace"
+    | "earlyEnd"
+    | "lateEnd"
+    | "needlessPage"
+    | "needlessError";
+  /** The trouble, or where there is none, the topic of the page. */
+  readonly about: TroubleKind | Claim["topic"] | "check";
+  readonly atS: number;
+}
+
+/** One trouble, from its first second to its last. */
+interface Span {
+  readonly trouble: Trouble;
+  readonly fromS: number;
+  untilS: number;
+  /** For each of its seconds, for how long the asked agent has been able to show it. */
+  readonly shownForS: number[];
+}
+
+/** A page may come this long after its trouble has ended, since it rests on readings from before. */
+const LAG_S = 45;
+
+export function findFailures(source: Source, { moments, pages, checks }: Course): Failure[] {
+  const spans = spansOf(moments);
+  const pageable = spans.filter(({ trouble }) => mayPage(trouble));
+  const incidents = [...groupBy(pages, ({ incident }) => incident).values()];
+
+  return [
+    ...checks.flatMap((check) => wrongGoodNews(check, spans, source)),
+    ...pageable.flatMap((span) => missingPage(span, pages, spans, source)),
+    ...unfoundedPages(incidents, pageable, spans),
+    ...pageable.flatMap((span) => earlyEnd(span, pages)),
+    ...incidents.flatMap((incident) => lateEnd(incident, moments)),
+    ...checks.flatMap((check) => needlessError(check, moments)),
+  ].sort((a, b) => a.atS - b.atS);
+}
+
+/** Such as `earlyEnd wave`. */
+export function kindOf({ rule, about }: Failure): string {
+  return `${rule} ${about}`;
+}
+
+/** Rule 1: no good news during a lasting trouble. A source that can't show one must say what it hasn't checked. */
+function wrongGoodNews({ fromS, atS, code, said }: Check, spans: readonly Span[], source: Source): Failure[] {
+  const viewer = identify(source.asked).role === "server" ? "serverCheck" : "clientCheck";
+  const okRows = (said.checks ?? []).filter(({ status }) => status === "ok").map(({ check }) => check);
+
+  return spans.flatMap((span): Failure | [] => {
+    const { kind: about, datacenter, acceptance } = span.trouble;
+    const { like, shownBy, noticedS, waitS } = TROUBLES[about];
+    const hasLasted = (span.shownForS[atS - span.fromS] ?? 0) > noticedS + atS - fromS;
+    if (!hasLasted || acceptance !== undefined) return [];
+
+    const isAllClear = said.outcome === "well" || (code === 0 && waitS !== undefined);
+    if (!shownBy.includes(viewer)) {
+      const excuses = datacenter === HOME && like ? SCENE_TROUBLES[like].excuses : ["otherDatacenters"];
+      return isAllClear && !overlap(said.unchecked, excuses) ? { rule: "silentAllClear", about, atS } : [];
+    }
+
+    if (isAllClear) return { rule: "wrongAllClear", about, atS };
+    const ruledOut = datacenter === HOME ? like && ROWS[like] : ["wan"];
+    return overlap(okRows, ruledOut ?? []) ? { rule: "wrongRow", about, atS } : [];
+  });
+}
+
+/** Rule 2: a lasting trouble pages in time. */
+function missingPage(span: Span, pages: readonly Page[], spans: readonly Span[], source: Source): Failure[] {
+  const { trouble } = span;
+  const { shownBy, noticedS, waitS = Infinity } = TROUBLES[trouble.kind];
+  if (!shownBy.includes(source.reach) || trouble.acceptance === "lapsing") return [];
+
+  const outages = spans.filter((each) => each !== span && OUTAGES.includes(each.trouble.kind));
+  const dueAfterS = span.shownForS.findIndex((shownS, second) => {
+    const nowS = span.fromS + second;
+    const followsOutage = outages.some((outage) => meets(outage, nowS - shownS - AFTER_OUTAGE_S, nowS));
+    return shownS > noticedS + waitS + (followsOutage ? AFTER_OUTAGE_S : 0);
+  });
+  if (dueAfterS < 0) return [];
+
+  const atS = span.fromS + dueAfterS;
+  const isTold = pages.some((page) => firstWordOf(span, page) <= atS);
+  return isTold ? [] : [{ rule: "missedPage", about: trouble.kind, atS }];
+}
+
+/**
+ * Rules 2 and 4: each page needs a lasting trouble at the place that it names, and each incident one of its own. Maintenance
+ * and the background make none.
+ */
+function unfoundedPages(
+  incidents: readonly (readonly Page[])[],
+  pageable: readonly Span[],
+  all: readonly Span[],
+): Failure[] {
+  const failures: Failure[] = [];
+  const owners = new Map<Span, readonly Span[]>();
+
+  for (const incident of incidents)
+    for (const page of incident) {
+      const { atS } = page;
+      const claims = claimsAt(page, atS);
+      const recent = pageable.filter((span) => meets(span, atS - LAG_S, atS));
+      const fitting = recent.filter(({ trouble }) => claims.some((claim) => mayExplain(trouble, claim)));
+      const causes = fitting.filter((span) => isLasting(span, all));
+      const isElsewhere = fitting.length === 0 && recent.some((span) => isLasting(span, all));
+
+      if (causes[0] === undefined)
+        failures.push({ rule: isElsewhere ? "wrongPlace" : "needlessPage", about: topicOf(page), atS });
+      else if (page === incident[0] && !assignOne(causes, owners))
+        failures.push({ rule: "pagedTwice", about: causes[0].trouble.kind, atS });
+    }
+  return failures;
+}
+
+/** Gives an incident one of its possible causes. An earlier incident makes way if it has another. */
+function assignOne(
+  causes: readonly Span[],
+  owners: Map<Span, readonly Span[]>,
+  tried = new Set<Span>(),
+): boolean {
+  for (const cause of causes) {
+    if (tried.has(cause)) continue;
+    tried.add(cause);
+
+    const earlier = owners.get(cause);
+    if (earlier !== undefined && !assignOne(earlier, owners, tried)) continue;
+    owners.set(cause, causes);
+    return true;
+  }
+  return false;
+}
+
+/** Rule 3: once a page has told of a trouble, one stays open until the repair. */
+function earlyEnd(span: Span, pages: readonly Page[]): Failure[] {
+  const { kind: about } = span.trouble;
+  const telling = pages.filter((page) => firstWordOf(span, page) < Infinity);
+  const ended = telling.find(
+    ({ endedAtS }) =>
+      endedAtS > span.fromS + TROUBLES[about].noticedS + RESTART_S &&
+      endedAtS < span.untilS &&
+      !telling.some((other) => other.atS <= endedAtS && other.endedAtS > endedAtS),
+  );
+  return ended === undefined ? [] : [{ rule: "earlyEnd", about, atS: ended.endedAtS }];
+}
+
+/** Rule 3: an incident ends soon after the repair can be read. */
+function lateEnd(incident: readonly Page[], moments: readonly Moment[]): Failure[] {
+  const [first] = incident as [Page];
+  const claims = incident.flatMap(({ updates }) => updates.flatMap((update) => update.claims));
+  const endedAtS = Math.max(...incident.map((page) => page.endedAtS));
+  const keepsOpen = (trouble: Trouble): boolean =>
+    OUTAGES.includes(trouble.kind) ||
+    (mayPage(trouble) && claims.some((claim) => mayExplain(trouble, claim)));
+
+  let goodForS = 0;
+  for (const [second, moment] of moments.slice(first.atS, endedAtS).entries()) {
+    goodForS = moment.some(keepsOpen) ? 0 : goodForS + 1;
+    if (goodForS > ENDS_WITHIN_S)
+      return [{ rule: "lateEnd", about: topicOf(first), atS: first.atS + second }];
+  }
+  return [];
+}
+
+/** Rule 4, for a single check. It can't date a failure, so any trouble that isn't accepted excuses an error. */
+function needlessError({ fromS, atS, code }: Check, moments: readonly Moment[]): Failure[] {
+  const recent = moments.slice(Math.max(0, fromS - LAG_S), atS + 1).flat();
+  const isExcused = recent.some(({ acceptance }) => acceptance === undefined);
+  return code === 1 && !isExcused ? [{ rule: "needlessError", about: "check", atS }] : [];
+}
+
+function mayPage({ kind, acceptance }: Trouble): boolean {
+  return TROUBLES[kind].waitS !== undefined && acceptance !== "holds";
+}
+
+/** Whether it is more than a restart. Short outages add up if one leads into the next. */
+function isLasting(span: Span, all: readonly Span[]): boolean {
+  if (span.trouble.kind === "quorumLost" || span.trouble.kind === "merged") return true;
+
+  const elections = all.filter(({ trouble }) => trouble.kind === "noLeader");
+  if (elections.indexOf(span) + 1 >= ELECTIONS_IN_A_ROW) return true;
+
+  const before = all.filter(
+    (each) => OUTAGES.includes(each.trouble.kind) && meets(each, span.fromS - 1, span.fromS),
+  );
+  return span.untilS - Math.min(span.fromS, ...before.map(({ fromS }) => fromS)) >= RESTART_S;
+}
+
+/** When this page first told of the trouble; Infinity if it never did. */
+function firstWordOf({ trouble, fromS, untilS }: Span, page: Page): number {
+  const moments = [fromS, ...page.updates.map(({ atS }) => atS)].filter(
+    (atS) => atS >= fromS && atS <= untilS + LAG_S,
+  );
+  return moments.find((atS) => claimsAt(page, atS).some((claim) => tellsOf(claim, trouble))) ?? Infinity;
+}
+
+function claimsAt({ updates, endedAtS }: Page, atS: number): readonly Claim[] {
+  return atS >= endedAtS ? [] : (updates.filter((update) => update.atS <= atS).at(-1)?.claims ?? []);
+}
+
+function topicOf(page: Page): Claim["topic"] {
+  return (page.updates[0]?.claims[0] as Claim).topic;
+}
+
+function meets(span: Span, fromS: number, untilS: number): boolean {
+  return span.fromS <= untilS && span.untilS >= fromS;
+}
+
+function spansOf(moments: readonly Moment[]): Span[] {
+  const spans: Span[] = [];
+  const latest = new Map<string, Span>();
+
+  for (const [atS, moment] of moments.entries())
+    for (const trouble of moment) {
+      let span = latest.get(nameOf(trouble));
+      if (span?.untilS !== atS - 1) {
+        span = { trouble, fromS: atS, untilS: atS, shownForS: [] };
+        latest.set(nameOf(trouble), span);
+        spans.push(span);
+      }
+
+      span.untilS = atS;
+      span.shownForS.push(trouble.isHidden ? 0 : (span.shownForS.at(-1) ?? 0) + 1);
+    }
+  return spans;
+}

@@ -1,0 +1,183 @@
+/** What is really wrong, second by second. It is read from the model's state, and never from an answer. */
+import { HOME } from "./acts.ts";
+import type { Source } from "./draw.ts";
+import type { Datacenter } from "./model/datacenter.ts";
+import type { Federation } from "./model/federation.ts";
+import type { Host } from "./model/network.ts";
+import { LAPSES_AFTER_S, OUTAGES, type TroubleKind } from "./troubles.ts";
+
+export interface Trouble {
+  readonly kind: TroubleKind;
+  readonly datacenter: string;
+  /** Set if it is about one member. */
+  readonly member?: string;
+  /** The asked agent has no trace of it: Consul has forgotten it, or an outage is in the way. */
+  readonly isHidden?: boolean;
+  /** `lapsing`: it has been back for ten minutes, but the watcher couldn't see all of them. */
+  readonly acceptance?: "holds" | "lapsing" | "lapsed";
+}
+
+export type Moment = readonly Trouble[];
+
+const WAVE_MIN = 5;
+/** For the polling that sees an accepted datacenter come and go. */
+const LAPSE_SLACK_S = 60;
+
+export class Truth {
+  private readonly asked: Host;
+  private readonly home: Datacenter;
+  private readonly usualClients: number;
+  /** How long the accepted datacenter has been back, and how much of that the asked agent could show. */
+  private readonly back = { forS: 0, shownS: 0 };
+  private acceptance: NonNullable<Trouble["acceptance"]> = "holds";
+
+  constructor(
+    private readonly model: Federation,
+    private readonly source: Source,
+  ) {
+    this.asked = model.network.host(source.asked);
+    this.home = model.datacenterOf(this.asked);
+    this.usualClients = [...coreOf(this.home)].filter(isClient).length;
+  }
+
+  /** Call it once a second. */
+  look(): Moment {
+    const atHome = [...this.outages(), ...this.ofServers(), ...this.ofOtherMembers()];
+    const outage = atHome.find(({ kind }) => OUTAGES.includes(kind));
+    const far = [...this.model.datacenters].flatMap(([name, datacenter]) =>
+      name === HOME
+        ? []
+        : this.withAcceptance(name, this.ofFarDatacenter(name, datacenter), outage === undefined),
+    );
+
+    return [...atHome, ...far].map((trouble) =>
+      outage === undefined || trouble === outage ? trouble : { ...trouble, isHidden: true },
+    );
+  }
+
+  /** The nearest to the user comes first. */
+  private outages(): Trouble[] {
+    const { asked, home } = this;
+    const leader = home.raft.workingLeader;
+    const core = coreOf(home);
+    const kinds: TroubleKind[] = [];
+
+    const isShunned =
+      asked.role === "server" && leader !== undefined && home.raft.leaderOf(asked) === undefined;
+    if (!core.has(asked) || isShunned) kinds.push("sourceLost");
+
+    if (leader === undefined) kinds.push(hasQuorum(home) ? "noLeader" : "quorumLost");
+    else if (leader.isRpcClosed)
+      kinds.push(leader === asked ? "askedLeaderUnreachable" : "leaderUnreachable");
+    return kinds.map((kind) => ({
+      kind,
+      datacenter: HOME,
+      ...(kind === "sourceLost" && { member: asked.name }),
+    }));
+  }
+
+  private ofServers(): Trouble[] {
+    const { raft, lan } = this.home;
+    const leader = raft.workingLeader;
+    const core = coreOf(this.home);
+
+    return raft.servers.flatMap((server): Trouble | [] => {
+      const place = { datacenter: HOME, member: server.name };
+      if (server.state === "left") return { kind: "serverLeft", ...place };
+      if (!core.has(server) || !isListedAlive(lan, server, this.asked))
+        return { kind: "serverDown", ...place };
+
+      const follows = leader === undefined || this.model.network.calls(leader, server);
+      return follows ? [] : { kind: "notFollowing", ...place };
+    });
+  }
+
+  private ofOtherMembers(): Trouble[] {
+    const { asked, home, usualClients } = this;
+    const core = coreOf(home);
+    const troubles: Trouble[] = [];
+
+    const stray = home.lan.members.find(({ role, state }) => role === "stray" && state === "running");
+    if (stray !== undefined) troubles.push({ kind: "merged", datacenter: HOME, isHidden: !core.has(stray) });
+
+    const clients = home.lan.members.filter((host) => isClient(host) && host.state !== "left");
+    const down = clients.filter((host) => !core.has(host) || !isListedAlive(home.lan, host, asked));
+    const catalog = home.raft.leader && home.raft.stateOf(home.raft.leader).replica.catalog;
+    const known = down.filter((host) => home.lan.listOf(asked).has(host) || catalog?.has(host));
+
+    const missing = usualClients - (clients.length - down.length);
+    if (missing >= Math.max(WAVE_MIN, usualClients / 3))
+      troubles.push({ kind: "wave", datacenter: HOME, isHidden: known.length < missing });
+
+    const accepted = this.source.acceptedLeftovers;
+    if (down.length > accepted)
+      troubles.push({ kind: "clientsDown", datacenter: HOME, isHidden: known.length <= accepted });
+    return troubles;
+  }
+
+  private ofFarDatacenter(name: string, datacenter: Datacenter): Trouble[] {
+    const { network, wan } = this.model;
+    const { servers, workingLeader } = datacenter.raft;
+    const near = this.model.serverOf(this.asked);
+    const core = coreOf(datacenter);
+
+    const isKnown = (server: Host): boolean => near !== undefined && wan.listOf(near).has(server);
+    const isUp = (server: Host): boolean =>
+      core.has(server) &&
+      (near === undefined ||
+        !coreOf(this.home).has(near) ||
+        (network.talks(near, server) && isListedAlive(wan, server, near)));
+
+    if (workingLeader === undefined || !servers.some(isUp))
+      return [{ kind: "datacenterUnreachable", datacenter: name, isHidden: !servers.some(isKnown) }];
+    return servers
+      .filter((server) => !isUp(server))
+      .map((server) => ({ kind: "farServerDown", datacenter: name, member: server.name }));
+  }
+
+  private withAcceptance(name: string, troubles: Trouble[], isInSight: boolean): Trouble[] {
+    if (name !== this.source.acceptedDatacenter) return troubles;
+
+    const { back } = this;
+    const isBack = troubles.length === 0;
+    back.forS = isBack ? back.forS + 1 : 0;
+    back.shownS = isBack ? back.shownS + Number(isInSight) : 0;
+    if (back.shownS >= LAPSES_AFTER_S + LAPSE_SLACK_S) this.acceptance = "lapsed";
+    else if (back.forS >= LAPSES_AFTER_S - LAPSE_SLACK_S && this.acceptance === "holds")
+      this.acceptance = "lapsing";
+
+    // Only its absence is accepted.
+    const isRunning = this.model.wan.members.some(
+      ({ datacenter, state }) => datacenter === name && state === "running",
+    );
+    return isRunning ? troubles : troubles.map((trouble) => ({ ...trouble, acceptance: this.acceptance }));
+  }
+}
+
+/** The agents that gossip with the leader. Without one, the largest group. */
+function coreOf({ lan, raft }: Datacenter): ReadonlySet<Host> {
+  const leader = raft.workingLeader;
+  if (leader !== undefined) return lan.groupOf(leader);
+  return lan.members
+    .map((host) => lan.groupOf(host))
+    .reduce((most, group) => (group.size > most.size ? group : most));
+}
+
+function hasQuorum(datacenter: Datacenter): boolean {
+  const core = coreOf(datacenter);
+  const { servers } = datacenter.raft;
+  return servers.filter((server) => core.has(server)).length > servers.length / 2;
+}
+
+/** After a repair, a member is back only once gossip has found it again. An agent that is out of reach is no judge of that. */
+function isListedAlive(pool: Datacenter["lan"], member: Host, agent: Host): boolean {
+  return !pool.groupOf(agent).has(member) || pool.statusOf(member, agent) === "alive";
+}
+
+function isClient({ role }: Host): boolean {
+  return role === "client";
+}
+
+export function nameOf({ kind, datacenter, member }: Trouble): string {
+  return `${kind} ${member ?? datacenter}`;
+}
