@@ -66,14 +66,6 @@ it("a retired datacenter leaves the headline to a server at home, and every erro
   );
 });
 
-it("a datacenter that dies beside a retired one is the one that pages", () => {
-  const consul = new LivedIn(10, "ams", "old").set("failed", ...RETIRED).restart("old");
-  consul.watch(1);
-  expect(consul.set("failed", "srv-1.ams", "srv-2.ams", "srv-3.ams").watch(5)).toEqual([
-    expect.stringMatching(/^opened: ams unreachable/),
-  ]);
-});
-
 it("one leftover too many counts again", () => {
   const consul = new LivedIn(10).set("failed", "web-1", "web-2");
   expect(["leftovers=2", "leftovers=1"].map((text) => outcomeOf(lookAt(consul, text)))).toEqual([

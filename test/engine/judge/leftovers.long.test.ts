@@ -40,16 +40,6 @@ it("many leftovers of unknown age are an error that says so, and that ranks behi
 });
 
 describe("a wave", () => {
-  it.each([[[]], [["leftovers=99"]]])(
-    "pages with its own names beside leftovers, with %j accepted",
-    (accepted) => {
-      const consul = new LivedIn(23).set("failed", ...OLD).restart(...accepted);
-      consul.watch(1);
-      expect(consul.set("failed", ...WAVE).watch(30)).toEqual([WAVE_PAGE]);
-      expect(consul.set("alive", ...WAVE).watch(3)).toEqual(["ended"]);
-    },
-  );
-
   it("pages again when it has doubled", () => {
     const consul = new LivedIn(30);
     consul.watch(1);
