@@ -1,4 +1,4 @@
-/** `--ok-to-stop` on secured servers that can't spare one. */
+/** `--ok-to-stop` on secured servers beside one that dies, returns, or is rebuilt. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
@@ -70,6 +70,20 @@ for (const product of ["consul", "nomad"] as const)
           return code === 0 && !out.includes("srv-1-3");
         });
       });
+
+      if (product === "consul")
+        it("may stop any server once one is back that Autopilot had just forced out", LONG, async () => {
+          const cluster = await Cluster.start(product);
+          const [, , ip = ""] = cluster.ips;
+          await cluster.untilWhole();
+
+          await cluster.stop(ip, "SIGKILL");
+          await eventually("the force-leave", async () =>
+            (await cluster.run("consul members")).out.includes(" left "),
+          );
+          await cluster.start(ip);
+          await cluster.untilWhole();
+        });
 
       if (product === "nomad")
         it(

@@ -21,6 +21,7 @@ import { spareVotes } from "../../diagnose/health/servers.ts";
 import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../view/report/report.ts";
 import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/servers.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 
@@ -30,8 +31,8 @@ export interface StopAnswer {
   readonly reason: Message;
   /** What failed, if that is why. */
   readonly problem?: PoolProblem | undefined;
-  /** Further readings within the next seconds may make it a yes. */
-  readonly isOpen?: true;
+  /** Further readings may make it a yes, until the check has run for this long. */
+  readonly openForMs?: number;
 }
 
 /** The asked server, and its own Raft. */
@@ -41,14 +42,21 @@ interface Asked {
   /** All that its list has of that cluster. */
   readonly servers: readonly Member[];
   readonly raft: RaftAnswer;
-  /** The node IDs of the servers that have begun to leave Consul's WAN pool. They leave the LAN pool seconds later. */
+  /** The node IDs of the servers that have begun to leave Consul's WAN pool. */
   readonly leavingWan: readonly string[];
 }
 
+/** Enough for the two renewals of Autopilot's figures that are needed. */
+const RENEWALS_MS = 10_000;
+
 const GIVE_OPERATOR = msg`Give a token that may read operator.`;
 
-/** The cluster is read through a server's API. */
-export function okToStop({ own: view, pools }: WholeCluster, report: Report): StopAnswer {
+/** The cluster is read through a server's API. `leavingWan` is from `WanLeaves`. */
+export function okToStop(
+  { own: view }: WholeCluster,
+  report: Report,
+  leavingWan: readonly string[],
+): StopAnswer {
   const merge = suspectedMerge(report);
   if (merge !== undefined) return no(msg`Pools may have merged. ${merge.sentence}`);
 
@@ -71,7 +79,7 @@ export function okToStop({ own: view, pools }: WholeCluster, report: Report): St
 
   const { confirmed, failure } = raft?.autopilot ?? {};
   if (failure !== undefined)
-    return { ...unread(msg`Autopilot of ${cluster} wasn't read: ${failure}`), isOpen: true };
+    return { ...unread(msg`Autopilot of ${cluster} wasn't read: ${failure}`), openForMs: RENEWALS_MS };
   if (raft?.leader === undefined || confirmed === undefined)
     return unread(whyUnread ? "" : msg`Autopilot of ${cluster} wasn't read. ${GIVE_OPERATOR}`, whyUnread);
 
@@ -79,13 +87,9 @@ export function okToStop({ own: view, pools }: WholeCluster, report: Report): St
   if (raft.hasOnlyAddresses === true)
     return {
       ...no(msg`${self.name} and the leader of ${cluster} don't list the same servers yet.`),
-      isOpen: true,
+      openForMs: RENEWALS_MS,
     };
 
-  const wanLists = pools.slice(1).map((pool) => new ViewReader().members(pool.view));
-  const leavingWan = wanLists.flatMap((members) =>
-    members.filter((server) => isLeaving(server, members)).map(({ agent }) => agent.nodeId),
-  );
   return byVotes({ self, cluster, servers, raft, leavingWan });
 }
 
@@ -109,13 +113,15 @@ function byVotes(asked: Asked): StopAnswer {
   const isExtra = self.agent.isNonVoter === true || isFullSet(count, expected);
   if (!own.voter && !isExtra) return no(msg`${self.name} has no vote in ${cluster} yet.`);
 
-  const gone = voters.filter(
-    (peer) => serverAt(peer, servers)?.state !== "alive" || leavingWan.includes(peer.id),
-  );
+  const down = voters.filter((peer) => serverAt(peer, servers)?.state !== "alive");
+  const gone = voters.filter((peer) => down.includes(peer) || leavingWan.includes(peer.id));
   if (gone.length > 0)
-    return no(
-      msg`${namesOf(gone, servers)} ${gone.length}{votes in|vote in} ${cluster}, but ${gone.length}{is|are} down or leaving.`,
-    );
+    return {
+      ...no(
+        msg`${namesOf(gone, servers)} ${gone.length}{votes in|vote in} ${cluster}, but ${gone.length}{is|are} down or leaving.`,
+      ),
+      ...(down.length === 0 && { openForMs: SETTLED_MS + RENEWALS_MS / 2 }),
+    };
 
   const doomed = aboutToLoseVote(asked);
   if (doomed !== undefined) return doomed;
@@ -179,21 +185,13 @@ function whyUnconfirmed(
       ...no(
         msg`Nothing shows that ${namesOf(missing, servers)} ${missing.length}{follows|follow} the leader of ${cluster} now.`,
       ),
-      isOpen: true,
+      openForMs: RENEWALS_MS,
     };
 
   // The leader may know of a voter that the asked server hasn't heard of.
   return own.voter && mayFail < 1
-    ? { ...no(msg`Autopilot says that ${cluster} has no server to spare.`), isOpen: true }
+    ? { ...no(msg`Autopilot says that ${cluster} has no server to spare.`), openForMs: RENEWALS_MS }
     : undefined;
-}
-
-/** A renamed server keeps its ID, so its old name says nothing. */
-function isLeaving({ state, agent }: Member, members: readonly Member[]): boolean {
-  const runsUnderOtherName = members.some(
-    (each) => each.agent.nodeId === agent.nodeId && each.state === "alive",
-  );
-  return (state === "leaving" || state === "left") && !runsUnderOtherName;
 }
 
 function serverAt(peer: RaftPeer, servers: readonly Member[]): Member | undefined {

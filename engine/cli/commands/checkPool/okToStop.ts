@@ -10,6 +10,7 @@ import { attachPool } from "../../../io/network/attach.ts";
 import { parseClusterAccess, type ClusterAccess } from "../../../io/network/clusterAccess.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { okToStop, withoutAnswer, type StopAnswer } from "../../../observe/check/okToStop.ts";
+import { WanLeaves } from "../../../observe/check/wanLeaves.ts";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
@@ -24,9 +25,8 @@ export interface StopOptions extends CheckPoolOptions {
 const EXIT_CODES = { yes: 0, no: 1, unread: 2 } as const;
 const OPENINGS = { yes: msg`Yes:`, no: msg`No:`, unread: msg`Can't tell:` };
 
-/** Autopilot renews its figures every two seconds, and two renewals are needed. */
+/** Autopilot renews its figures every two seconds. */
 const READ_EVERY_MS = 1_000;
-const CHECK_MS_MAX = 10_000;
 const BETWEEN_CHECKS_MS = 2_000;
 
 const GIVE_SERVER = msg`--ok-to-stop needs the URL of one Consul or Nomad server, such as https://HOST:8501. Give the one that you want to stop`;
@@ -122,14 +122,16 @@ async function settledAnswer(
   session: LocalSession,
   signal: AbortSignal,
 ): Promise<StopAnswer> {
-  const deadline = now() + CHECK_MS_MAX;
+  const startedAt = now();
+  const wanLeaves = new WanLeaves();
+
   for (;;) {
     const { whole, readings } = cluster.watch.read({ main: session, parts: cluster.partsOf(session) });
     const answer =
       whole === undefined
         ? withoutAnswer(session.pool.name, session.problem)
-        : okToStop(whole, makeReport(readings));
-    if (answer.isOpen !== true || now() >= deadline || signal.aborted) return answer;
+        : okToStop(whole, makeReport(readings), wanLeaves.update(now(), whole));
+    if (now() - startedAt >= (answer.openForMs ?? 0) || signal.aborted) return answer;
     await sleep(READ_EVERY_MS / 4);
   }
 }

@@ -1,4 +1,4 @@
-/** `check-pool --ok-to-stop` as a script calls it. `test/interop/rollingRestart.full.test.ts` has real servers. */
+/** `check-pool --ok-to-stop` as a script calls it. `test/interop/okToStop.full.test.ts` has real servers. */
 import { once } from "node:events";
 import { expect, it, onTestFinished } from "vitest";
 import { printed, User } from "../../../promises/user.ts";
@@ -96,6 +96,19 @@ const SCENES: Readonly<Record<string, Scene>> = {
   },
   "beside a voter that has begun to leave, which only the WAN pool shows": {
     change: (fra) => (fra.agent("fra-3").wanStatus = "left"),
+    code: 1,
+    says: "No: fra-3 votes in fra, but is down or leaving.",
+  },
+  "beside a voter that works, although the WAN pool keeps it as leaving": {
+    change: (fra) => (fra.agent("fra-3").wanStatus = "leaving"),
+    code: 0,
+    says: "Yes:",
+  },
+  "beside a voter that takes its time to leave the WAN pool, and then leaves the LAN pool": {
+    change(fra) {
+      fra.agent("fra-3").wanStatus = "leaving";
+      setTimeout(() => (fra.agent("fra-3").status = "leaving"), 13_000);
+    },
     code: 1,
     says: "No: fra-3 votes in fra, but is down or leaving.",
   },
