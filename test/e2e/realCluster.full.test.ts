@@ -50,8 +50,8 @@ describe.skipIf(isSkipped)("a test cluster of real Consul", () => {
 
   it("has its servers restarted by the manual's loop", async () => {
     const [loop] =
-      /^for server.*?^done$/ms.exec(readFileSync("extension/docs/test-clusters.md", "utf8")) ?? [];
-    await type(`${loop}; echo "restarted $server"`, "restarted dc1-server-3");
+      /^\(\n  for server.*?^\)$/ms.exec(readFileSync("extension/docs/test-clusters.md", "utf8")) ?? [];
+    await type(`${loop}; echo "the loop ended with $?"`, "the loop ended with 0");
   });
 
   it("loses its quorum with one click, and recovers by the page's commands", async () => {
