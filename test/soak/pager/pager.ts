@@ -42,7 +42,7 @@ export class Pager {
 
   async start(): Promise<void> {
     const { lab } = this;
-    await startAgent("alertmanager", lab.place(DESK));
+    await startAgent("alertmanager", { ...lab.place(DESK), name: "alertmanager" });
 
     const config = {
       global: { scrape_interval: "5s", evaluation_interval: "5s", external_labels: { sender: "prometheus" } },
