@@ -1,5 +1,5 @@
 /** How what a page claims relates to a true trouble. It goes by an alert's fields, and never by its wording. */
-import { placesOf } from "../../engine/view/report/places.ts";
+import { whereIs } from "../../engine/view/subject.ts";
 import { TROUBLES as SCENE_TROUBLES } from "../scenes/rules.ts";
 import type { Claim } from "./play/receiver.ts";
 import type { Trouble } from "./truth.ts";
@@ -9,9 +9,7 @@ const NO_WRITES = [...SCENE_TROUBLES.noLeader.names, ...SCENE_TROUBLES.leaderUnr
 /** Whether somebody who reads this is sent to the trouble. */
 export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): boolean {
   const { topic, subject, names } = claim;
-  // A link is blamed on the end that isn't reached.
-  const places = subject.kind === "link" ? subject.between.slice(1) : placesOf(subject);
-  const isThere = places.includes(datacenter);
+  const isThere = whereIs(subject).includes(datacenter);
   const isOfServers = topic === "servers" && isThere;
   const stopsWrites = isOfServers && NO_WRITES.includes(claim.kind);
   const namesMember = isThere && topic !== "merge" && names.includes(member ?? "");
@@ -21,7 +19,7 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
       return topic === "merge";
     case "wave":
     case "clientsDown":
-      return topic === "members" && isThere;
+      return topic === "members" && isThere && claim.kind !== "leftovers";
     // An agent that is cut off can't tell that from an outage.
     case "sourceLost":
       return topic === "blind" || isOfServers || namesMember;
@@ -31,18 +29,21 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
     case "askedLeaderUnreachable":
       return stopsWrites;
     case "datacenterUnreachable":
-      return isOfServers;
+      return stopsWrites || (isOfServers && SCENE_TROUBLES.datacenterUnreachable.names.includes(claim.kind));
     // A server that Consul has forgotten has no name.
     case "serverDown":
     case "serverLeft":
     case "notFollowing":
     case "farServerDown":
-      return namesMember || (isOfServers && names.length === 0 && !stopsWrites);
+      return namesMember || (isOfServers && names.length === 0 && claim.kind === "serversDown");
   }
 }
 
-/** Whether the trouble makes the claim true. An outage also blinds the asked agent, and cuts off its servers. */
+/** Whether the trouble makes the claim true. An outage shows in its servers too, and at home it blinds the asked agent. */
 export function mayExplain(trouble: Trouble, claim: Claim): boolean {
+  if (trouble.kind === "datacenterUnreachable")
+    return claim.topic === "servers" && whereIs(claim.subject).includes(trouble.datacenter);
+
   const isOutage = ["quorumLost", "noLeader", "leaderUnreachable"].includes(trouble.kind);
   return tellsOf(claim, trouble) || (isOutage && tellsOf(claim, { ...trouble, kind: "sourceLost" }));
 }

@@ -1,28 +1,20 @@
-/**
- * Plays histories, prints a line for each, and counts the failures by kind. It exits with 1 if there are any.
- *
- *   npm run histories -- 1-100 412
- *   npm run histories -- 412 --explain [--kind "earlyEnd wave"]
- *   npm run histories -- 412 --timeline
- */
+/** `npm run histories`: prints a line for each seed, and counts the failures by kind. It exits with 1 if there are any. */
 import { play } from "./play/play.ts";
 
-import { parseArgs } from "node:util";
+import { Command } from "commander";
 import { drawHistory } from "./draw.ts";
 import { explain, timeline } from "./explain.ts";
 import { findFailures, kindOf } from "./rules.ts";
 
-const { values: flags, positionals } = parseArgs({
-  options: {
-    explain: { type: "boolean" },
-    timeline: { type: "boolean" },
-    kind: { type: "string", multiple: true },
-  },
-  allowPositionals: true,
-});
-
-const seeds = positionals.flatMap(parseSeeds);
-if (seeds.length === 0) refuse();
+const command = new Command("histories")
+  .argument("<seeds...>", "such as 412 or 1-100")
+  .option("--explain", "cut each failure down to the acts that it needs")
+  .option("--kind <words...>", "explain only the failures that have these words, such as earlyEnd")
+  .option("--timeline", "print each whole history")
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
+  .parse();
+const flags = command.opts<{ explain?: true; kind?: string[]; timeline?: true }>();
+const seeds = command.args.flatMap(parseSeeds);
 
 const seedsByKind = new Map<string, number[]>();
 for (const seed of seeds) {
@@ -35,7 +27,8 @@ for (const seed of seeds) {
 
   for (const kind of kinds) {
     seedsByKind.set(kind, [...(seedsByKind.get(kind) ?? []), seed]);
-    if (flags.kind?.includes(kind) ?? flags.explain) console.log(`\n${await explain(history, kind)}\n`);
+    if (flags.kind?.some((words) => kind.includes(words)) ?? flags.explain)
+      console.log(`\n${await explain(history, kind)}\n`);
   }
 }
 
@@ -47,11 +40,7 @@ process.exitCode = failing.size > 0 ? 1 : 0;
 
 function parseSeeds(word: string): number[] {
   const [first = 0, last = first] = word.split("-").map(Number);
-  if (!/^\d{1,9}(?:-\d{1,9})?$/.test(word) || last < first) refuse();
+  if (!/^\d{1,9}(?:-\d{1,9})?$/.test(word) || last < first)
+    command.error(`${word} isn't a seed or a range of seeds.`);
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
-}
-
-function refuse(): never {
-  console.error("Give seeds, such as 412 or 1-100.");
-  process.exit(2);
 }

@@ -44,9 +44,22 @@ it.each<[string, Page[], Check[]]>([
   ["pagedTwice serverDown", [RIGHT, page(200, 440)], []],
   ["wrongPlace servers", [RIGHT, page(200, 240, "fra-srv-2")], []],
   ["earlyEnd serverDown", [page(135, 300)], []],
+  ["earlyEnd serverDown,missedPage serverDown", [page(125, 140)], []],
+  ["missedPage serverDown", [{ ...RIGHT, updates: [...RIGHT.updates, { atS: 150, claims: [] }] }], []],
   ["lateEnd servers", [page(135, Infinity)], []],
   ["needlessPage servers", [RIGHT, page(710, 750)], []],
+  ["needlessError check", [RIGHT], [check(600, 2, "unknown")]],
   ["needlessError check", [RIGHT], [check(600, 1, "trouble")]],
 ])("the rules find %j", (kind, pages, checks) => {
   expect(findFailures(SOURCE, { moments, pages, checks }).map(kindOf).join()).toBe(kind);
+});
+
+it("a source that can't show a trouble must say what it hasn't checked", () => {
+  const far = moments.map(() => [{ kind: "farServerDown", datacenter: "ams", member: "ams-srv-1" } as const]);
+  const silent = check(200, 0, "well");
+  const honest: Check = { ...silent, atS: 300, said: { ...silent.said, unchecked: ["otherDatacenters"] } };
+
+  expect(
+    findFailures({ ...SOURCE, asked: "fra-web-1" }, { moments: far, pages: [], checks: [silent, honest] }),
+  ).toEqual([{ rule: "silentAllClear", about: "farServerDown", atS: 200 }]);
 });

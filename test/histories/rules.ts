@@ -45,6 +45,8 @@ interface Span {
 
 /** A page may come this long after its trouble has ended, since it rests on readings from before. */
 const LAG_S = 45;
+/** Elections within this time are in a row. */
+const IN_A_ROW_S = 300;
 
 export function findFailures(source: Source, { moments, pages, checks }: Course): Failure[] {
   const spans = spansOf(moments);
@@ -104,8 +106,7 @@ function missingPage(span: Span, pages: readonly Page[], spans: readonly Span[],
   if (dueAfterS < 0) return [];
 
   const atS = span.fromS + dueAfterS;
-  const isTold = pages.some((page) => firstWordOf(span, page) <= atS);
-  return isTold ? [] : [{ rule: "missedPage", about: trouble.kind, atS }];
+  return isToldAt(atS, trouble, pages) ? [] : [{ rule: "missedPage", about: trouble.kind, atS }];
 }
 
 /**
@@ -155,17 +156,18 @@ function assignOne(
   return false;
 }
 
-/** Rule 3: once a page has told of a trouble, one stays open until the repair. */
-function earlyEnd(span: Span, pages: readonly Page[]): Failure[] {
-  const { kind: about } = span.trouble;
-  const telling = pages.filter((page) => firstWordOf(span, page) < Infinity);
-  const ended = telling.find(
-    ({ endedAtS }) =>
-      endedAtS > span.fromS + TROUBLES[about].noticedS + RESTART_S &&
-      endedAtS < span.untilS &&
-      !telling.some((other) => other.atS <= endedAtS && other.endedAtS > endedAtS),
-  );
-  return ended === undefined ? [] : [{ rule: "earlyEnd", about, atS: ended.endedAtS }];
+/** Rule 3: of the pages that have told of a trouble, one stays open until the repair. They may be reworded meanwhile. */
+function earlyEnd({ trouble, fromS, untilS }: Span, pages: readonly Page[]): Failure[] {
+  // Until then, the page of an earlier trouble may still end.
+  const noticedAtS = fromS + TROUBLES[trouble.kind].noticedS;
+  const telling = new Set<Page>();
+
+  for (let atS = fromS; atS < untilS; atS += 1) {
+    for (const page of pages) if (isToldAt(atS, trouble, [page])) telling.add(page);
+    const lastEndS = Math.max(...[...telling].map(({ endedAtS }) => endedAtS));
+    if (lastEndS === atS && atS >= noticedAtS) return [{ rule: "earlyEnd", about: trouble.kind, atS }];
+  }
+  return [];
 }
 
 /** Rule 3: an incident ends soon after the repair can be read. */
@@ -190,7 +192,7 @@ function lateEnd(incident: readonly Page[], moments: readonly Moment[]): Failure
 function needlessError({ fromS, atS, code }: Check, moments: readonly Moment[]): Failure[] {
   const recent = moments.slice(Math.max(0, fromS - LAG_S), atS + 1).flat();
   const isExcused = recent.some(({ acceptance }) => acceptance === undefined);
-  return code === 1 && !isExcused ? [{ rule: "needlessError", about: "check", atS }] : [];
+  return code !== 0 && !isExcused ? [{ rule: "needlessError", about: "check", atS }] : [];
 }
 
 function mayPage({ kind, acceptance }: Trouble): boolean {
@@ -201,7 +203,9 @@ function mayPage({ kind, acceptance }: Trouble): boolean {
 function isLasting(span: Span, all: readonly Span[]): boolean {
   if (span.trouble.kind === "quorumLost" || span.trouble.kind === "merged") return true;
 
-  const elections = all.filter(({ trouble }) => trouble.kind === "noLeader");
+  const elections = all.filter(
+    ({ trouble, untilS }) => trouble.kind === "noLeader" && untilS > span.fromS - IN_A_ROW_S,
+  );
   if (elections.indexOf(span) + 1 >= ELECTIONS_IN_A_ROW) return true;
 
   const before = all.filter(
@@ -210,12 +214,8 @@ function isLasting(span: Span, all: readonly Span[]): boolean {
   return span.untilS - Math.min(span.fromS, ...before.map(({ fromS }) => fromS)) >= RESTART_S;
 }
 
-/** When this page first told of the trouble; Infinity if it never did. */
-function firstWordOf({ trouble, fromS, untilS }: Span, page: Page): number {
-  const moments = [fromS, ...page.updates.map(({ atS }) => atS)].filter(
-    (atS) => atS >= fromS && atS <= untilS + LAG_S,
-  );
-  return moments.find((atS) => claimsAt(page, atS).some((claim) => tellsOf(claim, trouble))) ?? Infinity;
+function isToldAt(atS: number, trouble: Trouble, pages: readonly Page[]): boolean {
+  return pages.some((page) => claimsAt(page, atS).some((claim) => tellsOf(claim, trouble)));
 }
 
 function claimsAt({ updates, endedAtS }: Page, atS: number): readonly Claim[] {

@@ -45,7 +45,7 @@ const ROWS = {
   askedLeaderUnreachable: { like: "leaderUnreachable", shownBy: ["cidr"], noticedS: 20, waitS: USUAL_S },
   serverDown: { like: "serverDown", shownBy: ALL, noticedS: 20, waitS: USUAL_S },
   serverLeft: { like: "serverDown", shownBy: ALL, noticedS: 20, waitS: LEAVE_S + USUAL_S },
-  /** It gossips, but has no vote, or gets no entries. */
+  /** It gossips, but gets no entries. */
   notFollowing: { like: "notFollowing", shownBy: ALL, noticedS: 30, waitS: USUAL_S },
   /** A third of the clients are down, at least five, and aren't replaced. */
   wave: { like: "memberDown", shownBy: ALL, noticedS: 20, waitS: USUAL_S },

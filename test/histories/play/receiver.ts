@@ -8,7 +8,7 @@ export type Claim = Pick<Symptom, "topic" | "kind" | "subject" | "names">;
 export interface Page {
   readonly incident: string;
   readonly atS: number;
-  /** Infinity while it fires. */
+  /** While it fires, when it would expire. */
   endedAtS: number;
   readonly text: string;
   /** One entry each time that it was sent. */
@@ -23,7 +23,8 @@ interface Alert {
 
 export class Receiver {
   readonly pages: Page[] = [];
-  private readonly firing = new Map<string, Page>();
+  /** By their labels. */
+  private readonly latest = new Map<string, Page>();
 
   /** A request without a body asks for the alerts of an earlier watcher. */
   answer(atS: number, body = "[]"): Reply {
@@ -33,17 +34,19 @@ export class Receiver {
 
   private receive({ labels, annotations, endsAt }: Alert, atS: number): void {
     const key = JSON.stringify(labels);
-    const known = this.firing.get(key);
-    if (Date.parse(endsAt) <= Date.now()) {
+    const latest = this.latest.get(key);
+    const known = latest !== undefined && latest.endedAtS > atS ? latest : undefined;
+    const leftS = Math.ceil((Date.parse(endsAt) - Date.now()) / 1_000);
+    if (leftS <= 0) {
       if (known !== undefined) known.endedAtS = atS;
-      this.firing.delete(key);
       return;
     }
 
     const { incident, summary: text, lanekeeper } = annotations;
-    const page = known ?? { incident, atS, endedAtS: Infinity, text, updates: [] };
+    const page = known ?? { incident, atS, endedAtS: atS, text, updates: [] };
+    page.endedAtS = atS + leftS;
     page.updates.push({ atS, claims: (JSON.parse(lanekeeper) as { symptoms: Claim[] }).symptoms });
-    this.firing.set(key, page);
+    this.latest.set(key, page);
     if (known === undefined) this.pages.push(page);
   }
 }

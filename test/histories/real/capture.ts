@@ -3,6 +3,7 @@
  *
  *   CONSUL=~/bin/consul node test/script.mjs test/histories/real/capture.ts [SCRIPT …]
  */
+import assert from "node:assert";
 import { setTimeout as pause } from "node:timers/promises";
 import { writeAnswers, PATIENCE_S, type Answered } from "./answers.ts";
 import { RealFederation } from "./realFederation.ts";
@@ -11,6 +12,7 @@ import { questionsOf, SCRIPTS, type Script } from "./scripts.ts";
 const AT_ONCE = 4;
 
 const named = process.argv.slice(2);
+for (const name of named) assert(name in SCRIPTS, `scripts.ts has no script ${name}`);
 const waiting = Object.entries(SCRIPTS).filter(([name]) => named.length === 0 || named.includes(name));
 
 await Promise.all(
@@ -20,7 +22,7 @@ await Promise.all(
 );
 
 async function capture(name: string, script: Script): Promise<void> {
-  const consul = new RealFederation(name, script.agents);
+  const consul = new RealFederation(name, script);
   const answers: Answered[] = [];
   const askAll = () => Promise.all(questionsOf(script).map((question) => consul.ask(question, PATIENCE_S)));
 

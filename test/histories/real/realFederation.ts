@@ -1,4 +1,4 @@
-/** Real agents that play acts, each on a host of its own. */
+/** Real agents that play acts, each on a host of its own. `heal` and `openRpc` lift all blocks of a host. */
 import { Lab } from "../../netns/lab.ts";
 import { eventually } from "../../support/agents/agents.ts";
 import { startCluster } from "../../support/agents/cluster.ts";
@@ -8,7 +8,7 @@ import { Security } from "../../support/agents/secured.ts";
 import { startAgent, type RunningAgent } from "../../support/agents/start.ts";
 import { DATACENTERS, HOME, identify, STRAY, within, type Act } from "../acts.ts";
 import type { Answered } from "./answers.ts";
-import type { Question } from "./scripts.ts";
+import type { Question, Script } from "./scripts.ts";
 
 /** Large parts of answers that nobody compares. */
 const LEFT_OUT = ["DebugConfig", "xDS", "Roots", "Coord", "runtime"];
@@ -20,15 +20,15 @@ interface Health {
 export class RealFederation {
   readonly lab: Lab;
   private readonly security: Security;
+  /** Those that run at first, and all. */
+  private readonly first: readonly string[];
   private readonly names: readonly string[];
   private readonly agents = new Map<string, RunningAgent>();
 
-  constructor(
-    title: string,
-    private readonly first: readonly string[],
-  ) {
+  constructor(title: string, { agents, steps }: Script) {
     this.lab = new Lab(`lkh-${title}`);
-    this.names = [...first, STRAY];
+    this.first = agents;
+    this.names = [...new Set([...agents, ...steps.flatMap(({ acts }) => acts).flatMap((act) => act.agents)])];
     this.security = new Security({
       product: "consul",
       folder: this.lab.folder,

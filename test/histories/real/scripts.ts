@@ -53,6 +53,11 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
     ...THREE,
     steps: [step("crash", [THIRD], 0), wait(FORCED_OUT_S), wait(SETTLED_S), step("start", [THIRD], 45)],
   },
+  "follower-returns-early": {
+    ...THREE,
+    asked: [SECOND, THIRD],
+    steps: [step("crash", [THIRD], FORCED_OUT_S), step("start", [THIRD], 45), wait(SETTLED_S)],
+  },
   "follower-leaves": { ...THREE, steps: [step("leave", [THIRD], 30), step("start", [THIRD], 45)] },
   "leader-freezes": { ...THREE, steps: [step("freeze", [LEADER]), step("thaw", [LEADER])] },
   "quorum-lost": {

@@ -1,4 +1,4 @@
-/** A child process whose output is kept. It doesn't outlive the tests. */
+/** A child process whose output is kept. It is killed when this process exits. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
