@@ -44,6 +44,8 @@ const projects = [
     include: [LONG, ...SHORTENED],
     exclude: NOT_UNIT,
     env: { LK_LONG: "1" },
+    // Many of them wait for a command's timers.
+    maxWorkers: 3,
   },
   // Real agents mostly wait for each other, so more files than cores can run at a time.
   { name: "netns", include: ["test/netns/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },

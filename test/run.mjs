@@ -37,6 +37,7 @@ const COMMANDS = {
   vscode: "node test/support/vscode/install.mjs",
   build: "node esbuild.mjs --notices",
   check: "node test/buildScripts/check.mjs code",
+  imports: "node test/buildScripts/check.mjs imports",
   components: "node test/buildScripts/check.mjs components",
   ...Object.fromEntries(PROJECTS.map((name) => [name, vitestCommand(name)])),
   ...(isFull && Object.fromEntries(shards.map((name) => [name, vitestCommand(name, SHARDS[name])]))),
@@ -55,11 +56,11 @@ const [isBuilt] = await Promise.all([
   run("agents"),
   run("vscode"),
 ]);
-if (isBuilt && isFull) await runInTurn("check", "components", ...PROJECTS, ...shards);
+if (isBuilt && isFull) await runInTurn("check", "imports", "components", ...PROJECTS, ...shards);
 else if (isBuilt) {
   // What computes runs beside what waits for agents.
   await Promise.all([
-    runInTurn("check", "components"),
+    runInTurn("check", "imports", "components"),
     runInTurn("unit", "long"),
     runInTurn("smoke", "netns", "interop"),
   ]);
@@ -70,8 +71,10 @@ process.exitCode = printSummary([...chosen]);
 
 function suite() {
   if (flags.shard !== undefined) return [flags.shard];
-  if (isFull) return ["check", "components", ...shards];
-  return flags.real ? ["components", "long", "netns", "interop", "e2e"] : ["check", "unit", "smoke"];
+  if (isFull) return ["check", "imports", "components", ...shards];
+  return flags.real
+    ? ["imports", "components", "long", "netns", "interop", "e2e"]
+    : ["check", "unit", "smoke"];
 }
 
 function refuseUnknown(kind, name, known) {

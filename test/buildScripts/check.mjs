@@ -2,7 +2,7 @@
  * `npm run check`: types, linters, format, layer rules and unused code, two at a time. Every
  * check runs even if another fails.
  *
- *   npm run check [code | components]
+ *   npm run check [code | imports | components]
  */
 import { spawn } from "node:child_process";
 import { delimiter } from "node:path";
@@ -11,12 +11,8 @@ const COMPILER = "node node_modules/typescript-native/bin/tsc -b";
 /** The slowest first, so that both cores are busy to the end. */
 const GROUPS = {
   components: ["npm run --silent eslint", "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings"],
-  code: [
-    "oxlint",
-    "depcruise engine extension webview --config .dependency-cruiser.mjs",
-    "knip",
-    "oxfmt --check",
-  ],
+  imports: ["depcruise engine extension webview --config .dependency-cruiser.mjs", "knip"],
+  code: ["oxlint", "oxfmt --check"],
 };
 
 const waiting = GROUPS[process.argv[2]] ?? Object.values(GROUPS).flat();

@@ -9,7 +9,7 @@ import { constants, getPriority, setPriority } from "node:os";
 export const RESULTS = "out/results";
 const PROGRESS_EVERY_MS = 30_000;
 /** These wait for no timer, so the tests get the processor first. */
-const LOW_PRIORITY = ["check", "components"];
+const LOW_PRIORITY = ["check", "imports", "components"];
 
 const running = new Set();
 setInterval(() => say(`running ${[...running].map(progressOf).join(", ")}`), PROGRESS_EVERY_MS).unref();

@@ -13,7 +13,6 @@ import { setReadme } from "../../../../engine/remediate/runbook/ruleSet.ts";
 import { droppedBy, type Packet, type Policy } from "../../../../engine/remediate/firewall/policy.ts";
 import { roster, member, mergedRoster, policyOf, someRoster, someIp } from "./rosters.ts";
 import { iptablesJudge, nftablesJudge, printedBy, type Judge } from "./readRules.ts";
-import { isLongRun, runsOf } from "../../../support/longRun.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-rules-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -81,7 +80,7 @@ describe("what a kernel makes of the rules is what the policy says", () => {
           }
         },
       ),
-      { numRuns: runsOf(150) },
+      { numRuns: 150 },
     );
   }
 
@@ -396,7 +395,7 @@ describe("the formats' own parsers", () => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   });
 
-  it.runIf(isLongRun && has(tools.shellcheck))("shellcheck finds nothing in any script", () => {
+  it.runIf(has(tools.shellcheck))("shellcheck finds nothing in any script", () => {
     for (const format of FIREWALL_FORMATS) {
       for (const { name, text, languageId } of format.render(policy)) {
         if (languageId !== "shellscript") continue;

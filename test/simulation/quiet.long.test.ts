@@ -9,7 +9,7 @@ import { handleGuestEvent } from "../../engine/observe/client/guest/guestEvents.
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
-import { itInLongRun, seedsOf } from "../support/longRun.ts";
+import { seedsOf } from "../support/longRun.ts";
 
 const HOUR_MS = 3_600_000;
 /** Other clients leave. With more crashes, a third of them could fail in ten minutes, which is an outage. */
@@ -75,7 +75,7 @@ function datacenter(dc: string, net: string, clients: number): FakeMember[] {
   return [...servers, ...Array.from({ length: clients }, (_, index) => client(index + 1, dc, net))];
 }
 
-itInLongRun("raises nothing in one quiet hour", () => {
+it("raises nothing in one quiet hour", () => {
   const watched = new Watched(datacenter("dc1", "10.1", 40), 1, 5_000);
   watched.run(HOUR_MS);
   expect(watched.observer.viewBuilder.get("reporters").length).toBeGreaterThan(30);
@@ -84,7 +84,7 @@ itInLongRun("raises nothing in one quiet hour", () => {
   expect(watched.observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound")).toEqual([]);
 });
 
-itInLongRun.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
+it.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
   const random = new SeededRandom(seed);
   const watched = new Watched(datacenter("dc1", "10.1", 30), seed, 5_000);
   let next = 100;
