@@ -2,6 +2,7 @@
 import { clockText } from "../engine/view/formatting.ts";
 import type { IncidentEvent } from "../engine/view/incidents/incident.ts";
 import { isOutage, symptomOf } from "../engine/view/incidents/symptom.ts";
+import { hasNature } from "../engine/view/problemKinds.ts";
 import { isCompared, placesOf } from "../engine/view/report/places.ts";
 import type { Problem } from "../engine/view/report/report.ts";
 import { showSamePool } from "../engine/view/sameCluster.ts";
@@ -12,8 +13,8 @@ export function interruptionFor(event: IncidentEvent): "merge" | "nearMerge" | "
   if (event.kind !== "opened" && event.kind !== "worsened") return undefined;
 
   const { problem, incident } = event;
-  if (problem.finding?.kind === "reusedAddress") return "nearMerge";
-  if (problem.kind !== "merge") return isOutage(symptomOf(problem)) ? "outage" : undefined;
+  if (problem.kind === "reusedAddress") return "nearMerge";
+  if (!hasNature(problem, "merge")) return isOutage(symptomOf(problem)) ? "outage" : undefined;
 
   // The first notification is still on screen when a merge becomes certain.
   return incident.symptoms.filter(({ harms }) => harms.length > 0).length === 1 ? "merge" : undefined;

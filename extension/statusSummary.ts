@@ -9,7 +9,8 @@ import {
   type PoolStatus,
 } from "../engine/index.ts";
 import { byCertainty } from "../engine/view/poolStatus.ts";
-import { toneOf, type Tone } from "../engine/view/report/report.ts";
+import { hasNature, isKind, PROBLEMS } from "../engine/view/problemKinds.ts";
+import { isOrWasMerge, toneOf, type Tone } from "../engine/view/report/report.ts";
 import { datacentersIn } from "../engine/view/subject.ts";
 import { t, textOf } from "../webview/l10n.ts";
 
@@ -22,8 +23,7 @@ export interface BarSummary {
 
 /** Such as `merged: dc1+dc2`, `no answer: dc1 LAN`, `web-3 failed`, or `dc1 LAN: 12 alive`. */
 export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean): BarSummary {
-  const isShown = ({ kind }: BriefProblem): boolean =>
-    areMergesShown || (kind !== "merge" && kind !== "pastMerge");
+  const isShown = (problem: BriefProblem): boolean => areMergesShown || !isOrWasMerge(problem);
   const troubled = pools
     .flatMap((pool) =>
       pool.problems
@@ -46,7 +46,7 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   }
 
   const { kind, tone, certainty, subject } = worst.problem;
-  const alike = troubled.filter(({ problem }) => problem.kind === kind && problem.tone === tone);
+  const alike = troubled.filter(({ problem }) => isAlike(problem, worst.problem));
   const names = distinctSeries(alike.map(({ pool }) => pool.name));
   const labels = distinctSeries(alike.map(({ problem }) => textOf(problem.label)));
 
@@ -66,28 +66,37 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
       ...labelsOf("outage").slice(0, 1),
     ].join(" · ");
   };
-  const texts: Partial<Record<BriefProblem["kind"], () => string>> = {
-    merge: mergeText,
-    silent: () => t`no answer: ${names}`,
-    split: () => `${labels}: ${names}`,
-    problem: () => (tone === "outage" ? downText() : labels),
-    election: downText,
-    offWan: downText,
-    serverCrashed: downText,
-    serverLeft: downText,
-    failed: downText,
-    suspect: downText,
-    waiting: () => t`asking ${names} …`,
-  };
+  const textFor = (problem: BriefProblem): string => {
+    if (hasNature(problem, "merge")) return mergeText();
+    if (kind === "silent") return t`no answer: ${names}`;
+    if (kind === "waiting") return t`asking ${names} …`;
+    if (isKind(problem, "disagreement", "peersApart")) return `${labels}: ${names}`;
+    if (tone === "outage" || isKind(problem, ...DOWN)) return downText();
 
-  const withPlace = pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
-  // A link's label has its place already, and more wouldn't fit into a narrow window.
-  const text = texts[kind]?.() ?? (subject.kind === "link" ? labels : withPlace);
+    // These labels have their place already, and more wouldn't fit into a narrow window.
+    if (isSure(problem) || subject.kind === "link") return labels;
+    return pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
+  };
+  const text = textFor(worst.problem);
 
   const isCalm = pools.every((pool) => pool.isCalm || pool.problems.length === 0);
   const { problems, id: poolId } = worst.pool;
   const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));
   return { text, tone: isCalm ? "known" : shownTone, poolId };
+}
+
+const DOWN = ["election", "offWan", "serverCrashed", "serverLeft", "failed", "leftovers", "suspect"] as const;
+
+function isSure({ kind, tone }: BriefProblem): boolean {
+  return (
+    tone === "trouble" &&
+    hasNature({ kind }, "absence", "fault") &&
+    !isKind({ kind }, "unsteady", "pastMerge")
+  );
+}
+
+function isAlike(a: BriefProblem, b: BriefProblem): boolean {
+  return a.tone === b.tone && (a.tone === "merge" || PROBLEMS[a.kind].released === PROBLEMS[b.kind].released);
 }
 
 /** No sum for several pools, because a server is a member of two. */

@@ -32,8 +32,7 @@ export function leftoversLine(
   isListRead: boolean,
   { leaveAll }: Hints,
 ): Message {
-  const count = problems.find(({ kind, subkind }) => subkind === "leftovers" && kind === "failed")?.names
-    .length;
+  const count = problems.find(({ kind }) => kind === "leftovers")?.names.length;
   if (count === undefined) return "";
 
   const mayRemove = isListRead && leaveAll !== undefined && !problems.some(({ check }) => check === "merges");
@@ -49,7 +48,7 @@ export function acceptedLine(accepted: readonly Accepted[]): Message {
 
 function acceptedText({ condition, state, datacenter, problems }: Accepted): Message {
   if (condition.kind === "leftovers") {
-    const count = problems.find(({ kind }) => kind === "failed")?.names.length ?? 0;
+    const count = problems.find(({ kind }) => kind === "leftovers")?.names.length ?? 0;
     return state === "exceeded"
       ? msg`up to ${condition.max}{1 leftover|# leftovers}, but there are more`
       : msg`up to ${condition.max}{1 leftover|# leftovers} (${count} now)`;

@@ -1,9 +1,10 @@
 /** Makes one problem of those that two sources report with the same kind and subject. */
 import { CERTAINTIES, forbidsCut, hasTwoSides, isMerge } from "../view/findingKinds.ts";
+import { hasNature, isDoubt } from "../view/problemKinds.ts";
 import { isCompared } from "../view/report/places.ts";
 import { areOneCut, whereIs } from "../view/subject.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
-import { kindOf, type Reason } from "./reason.ts";
+import type { Reason } from "./reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
 
 /** Keeps the account that says more, or else the first. `joinStates` does this for the states of members. */
@@ -29,15 +30,14 @@ function repeats(reason: Reason, known: Reason, cluster: WholeCluster | undefine
   if (reason.kind === "question") return known.kind === "question" && isSameQuestion(reason, known);
 
   // Names tell more than certainty does, as long as their finding is at least likely.
-  const isNamedBetter =
-    reason.names?.length === 0 && Boolean(known.names?.length) && known.kind === "problem";
+  const isNamedBetter = reason.names?.length === 0 && Boolean(known.names?.length) && !isDoubt(known);
   return isSameProblem(reason, known) && (isNamedBetter || !isSurer(reason, known));
 }
 
 /** Whether both have one kind, and the subject of `known` includes that of `reason`. */
 export function isSameProblem(reason: Reason, known: Reason): boolean {
   const { subject, names = [] } = reason;
-  if (kindOf(reason) !== kindOf(known) || subject === undefined || known.subject === undefined) return false;
+  if (reason.kind !== known.kind || subject === undefined || known.subject === undefined) return false;
 
   // That sfo is cut off includes that fra doesn't reach it.
   if (subject.kind === "link") return areOneCut(subject, known.subject);
@@ -75,11 +75,11 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
     pool?.info.poolType === "lan" &&
     hasTwoSides(first) &&
     (hasTwoSides(finding) || finding.kind === "federation");
-  const isAlarm = known.kind === "merge" && first.certainty !== "possible";
+  const isAlarm = hasNature(known, "merge") && first.certainty !== "possible";
   if (isEchoInWan && isAlarm && (forbidsCut(first) || !forbidsCut(finding))) return true;
 
   const isKnownOnlyInWan = view.info.poolType === "lan" && pool?.info.poolType === "wan";
-  const isKnownAsPast = known.kind === "pastMerge" && reason.kind === "merge";
+  const isKnownAsPast = known.kind === "pastMerge" && hasNature(reason, "merge");
   return finding.kind === first.kind && !isSurer(reason, known) && !isKnownOnlyInWan && !isKnownAsPast;
 }
 

@@ -1,6 +1,7 @@
 /** Gathers what one look has shown, and joins pings with what the watched pools show. */
 import { joinMessages, msg, type Message } from "../base/message.ts";
 import { clockText } from "../view/formatting.ts";
+import { hasNature, isDoubt } from "../view/problemKinds.ts";
 import type { EarlierPings, Examined } from "../view/report/inputs.ts";
 import { namesIn, type Seen } from "../view/seen.ts";
 import { distinctDatacenters } from "../view/subject.ts";
@@ -19,8 +20,11 @@ export function gatherExamined({ findings, seen, gaps }: Examined): Gathered {
 
 /** Joins a check's pings with the other sources. They replace the guest's view of the same pool, which is older. */
 export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
-  const isReplaced = ({ kind, pool }: Reason): boolean =>
-    pool === own && own.info.attach !== "api" && kind !== "merge" && kind !== "offWan";
+  const isReplaced = (reason: Reason): boolean =>
+    reason.pool === own &&
+    own.info.attach !== "api" &&
+    !hasNature(reason, "merge") &&
+    reason.kind !== "offWan";
   return {
     reasons: [
       ...pinged.reasons.map((reason): Reason => ({ ...reason, pool: own, isPinged: true })),
@@ -42,8 +46,8 @@ export function withLinks({ reasons, seen }: Gathered, links: Examined | undefin
   });
 
   // Of two accounts that are equally sure, the first is kept. Pings know a possible cut better, and lists a complete one.
-  const possible = cuts.filter(({ kind }) => kind === "doubt");
-  const complete = cuts.filter(({ kind }) => kind !== "doubt");
+  const possible = cuts.filter(isDoubt);
+  const complete = cuts.filter((cut) => !isDoubt(cut));
   return {
     reasons: [...possible, ...reasons, ...complete, ...links.gaps],
     seen: { ...seen, links: links.seen.links },
@@ -84,7 +88,7 @@ export function withEarlierPings(
   });
 
   const doubts = found.map(({ check, status, subject, label, sentence }): Reason => ({
-    kind: "doubt",
+    kind: "earlierCheck",
     tone: status === "error" ? "trouble" : "doubt",
     subject,
     label: msg`${label} (at ${clockText(atMs)})`,

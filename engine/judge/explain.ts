@@ -1,13 +1,14 @@
 /** Applies the table in `explanations.ts`. It records each effect's cause, and removes nothing. */
 import { groupBy } from "../base/collections.ts";
+import type { ProblemKind } from "../view/problemKinds.ts";
 import { EXPLANATIONS } from "./explanations.ts";
-import { kindOf, type Reason } from "./reason.ts";
+import type { Reason } from "./reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
 
 export function explain(reasons: readonly Reason[]): Reason[] {
-  const byKind = groupBy(reasons, kindOf);
+  const byKind = groupBy(reasons, ({ kind }) => kind);
   const explained = new Map<Reason, Reason>();
-  const unexplained = (kinds: readonly string[]): Reason[] =>
+  const unexplained = (kinds: readonly ProblemKind[]): Reason[] =>
     kinds.flatMap((kind) => byKind.get(kind) ?? []).filter((reason) => !explained.has(reason));
 
   for (const row of EXPLANATIONS) {

@@ -1,12 +1,12 @@
 /** The one table of which problem explains which. `explain.ts` applies it. */
 import { MERGE_KINDS, type MergeKind } from "../view/findingKinds.ts";
-import type { ReasonKind } from "./reason.ts";
+import type { ProblemKind } from "../view/problemKinds.ts";
 import type { Shared } from "./sharedSubjects.ts";
 
 export interface Explanation {
-  readonly causes: readonly ReasonKind[];
+  readonly causes: readonly ProblemKind[];
   /** A merge is never an effect. */
-  readonly effects: readonly Exclude<ReasonKind, MergeKind | "merge" | "pastMerge">[];
+  readonly effects: readonly Exclude<ProblemKind, MergeKind | "pastMerge">[];
   /** What the subjects of the two must have in common. */
   readonly share: Shared;
   /** By default, a finding explains nothing while it is only possible. */
@@ -15,6 +15,7 @@ export interface Explanation {
   readonly keepsRow?: true;
 }
 
+const MERGES = [...MERGE_KINDS, "pastMerge", "newFederation"] as const;
 const LEADERLESS = ["quorumLost", "noLeader"] as const;
 const WRITES_FAIL = ["leaderUnreachable", "commitsStalled", "repeatedElections"] as const;
 const OUTAGES = [...LEADERLESS, ...WRITES_FAIL, "datacenterCut"] as const;
@@ -61,20 +62,24 @@ export const EXPLANATIONS: readonly Explanation[] = [
     effects: ["split", "disagreement", "cutOff", "notJoined", "networkDown", "clientsDown"],
     share: "datacenter",
   },
-  { causes: ["peerMissing"], effects: ["vanished", "failed", "unheard", "unreached", "gap"], share: "peers" },
+  {
+    causes: ["peerMissing", "peerReplaced"],
+    effects: ["vanished", "failed", "unheard", "unreached", "gap"],
+    share: "peers",
+  },
   { causes: ["failed"], effects: ["peerMissing"], share: "members" },
   { causes: ["split", "notJoined", "cutOff"], effects: ["strayInstance", "alone"], share: "datacenter" },
   { causes: ["peersApart", "split"], effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
   {
     causes: ["ringUnusable", "strayInstance"],
-    effects: ["peerMissing", "vanished"],
+    effects: ["peerMissing", "peerReplaced", "vanished"],
     share: "datacenter",
     keepsRow: true,
   },
 
   // An unhealthy member accuses healthy ones.
   {
-    causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGE_KINDS, "split", "disagreement", "peersApart"],
+    causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGES, "split", "disagreement", "peersApart"],
     effects: ["unsteady"],
     share: "pool",
   },
@@ -103,7 +108,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
       ...OUTAGES,
       ...SERVERS_GONE,
       ...KEPT_OUT,
-      ...MERGE_KINDS,
+      ...MERGES,
       "split",
       "splitRaft",
       "notJoined",
@@ -121,7 +126,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "members",
   },
   {
-    causes: [...OUTAGES, ...MERGE_KINDS, "split", "splitRaft", "notJoined"],
+    causes: [...OUTAGES, ...MERGES, "split", "splitRaft", "notJoined"],
     effects: ["serverUnready"],
     share: "datacenter",
   },
@@ -134,7 +139,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   { causes: ["forwardingFails"], effects: ["datacenterCut"], share: "link" },
 
   // A merge answers the question whether two groups are one pool.
-  { causes: MERGE_KINDS, effects: ["question"], share: "datacenter", evenIfPossible: true },
+  { causes: MERGES, effects: ["question"], share: "datacenter", evenIfPossible: true },
 
   // A datacenter that is down gives no list, and loses its clients. A dead server's API doesn't answer.
   {

@@ -3,6 +3,7 @@ import { worstMark, type Mark } from "../base/document.ts";
 import { listed, msg, term, type Message } from "../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../base/products.ts";
 import { titleOf, type FindingKind } from "../view/findingKinds.ts";
+import { isKind, isLeftovers } from "../view/problemKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { isCompared } from "../view/report/places.ts";
 import { checkTitle, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
@@ -91,8 +92,7 @@ export function headlineOf(
   }
 
   // Leftovers mark the Members row, but what couldn't be read comes first.
-  if (problems.some(({ subkind }) => subkind === "leftovers"))
-    return { ...withoutTrouble(problems, rows, seen), status };
+  if (problems.some(isLeftovers)) return { ...withoutTrouble(problems, rows, seen), status };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
@@ -106,10 +106,10 @@ function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): M
   if (name === undefined || other !== undefined || seen.clusters.length + seen.remote.length < 2)
     return undefined;
 
-  const { kind, finding, subject, status } = first;
+  const { subject, status } = first;
   const places = subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
   const follows =
-    ["suspect", "failed", "offWan", "wanUnreachable"].includes(finding?.kind ?? kind) &&
+    isKind(first, "suspect", "failed", "leftovers", "offWan", "wanUnreachable", "datacenterCut") &&
     places.every((place) => place === name);
   return follows || status === "unchecked"
     ? msg`Can't tell whether ${name} is healthy: it doesn't answer`
@@ -231,8 +231,8 @@ function withAllElse(headline: Message, rows: readonly CheckRow[], seen: Seen): 
     : msg`${headline}; all else is healthy`;
 }
 
-function question({ finding, status }: Problem, place: Message, sides: readonly string[]): Message {
-  if (finding?.kind === "federation") return msg`Is the federation of ${place} intended?`;
+function question({ kind, status }: Problem, place: Message, sides: readonly string[]): Message {
+  if (kind === "federation" || kind === "newFederation") return msg`Is the federation of ${place} intended?`;
   if (status === "error") return msg`Has another cluster joined ${place}? Raft's data may be at risk`;
   return sides.length < 2
     ? msg`Do all members of ${place} belong in one pool?`
@@ -285,13 +285,13 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
 
   if (kind === "serverLeft" && count > 1) return msg`Several servers of ${place} have just left`;
 
-  if ((kind === "failed" || kind === "suspect") && count > 0) {
+  if (isKind(problem, "failed", "leftovers", "suspect") && count > 0) {
     const down = check === "wan" ? who : membersOf(names, place, seen);
-    return kind === "failed"
+    return kind !== "suspect"
       ? msg`${down} ${count}{has|have} failed`
       : msg`${down} ${count}{is|are} suspected`;
   }
-  if (kind === "split" && problem.subkind !== "peersApart") return splitIn(place);
+  if (kind === "disagreement") return splitIn(place);
   if (kind !== "gap" || check === "wan" || seen.hasLogs) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`

@@ -3,8 +3,8 @@ import { msg, series, type Message } from "../base/message.ts";
 import { titleOf } from "../view/findingKinds.ts";
 import { mergedSides } from "../view/poolFacts.ts";
 import { mergeLabel, NAMED_MAX } from "../view/poolStatus.ts";
-import type { ProblemKind } from "../view/report/parts.ts";
-import type { Problem } from "../view/report/report.ts";
+import type { ProblemKind } from "../view/problemKinds.ts";
+import { isOrWasMerge, type Problem } from "../view/report/report.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { memberDatacenter, type PoolView } from "../view/view.ts";
 
@@ -13,12 +13,13 @@ type Unlabeled = Omit<Problem, "label">;
 const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> = {
   waiting: () => msg`no answer yet`,
   silent: () => msg`no answer`,
-  split: () => msg`split in two`,
+  disagreement: () => msg`split in two`,
   question: () => msg`one pool or two?`,
   incomplete: () => msg`members may be missing`,
   offWan: (who) => msg`${who} out of reach over the WAN`,
   serverCrashed: (who) => msg`${who} failed`,
   failed: (who) => msg`${who} failed`,
+  leftovers: (who) => msg`${who} failed`,
   suspect: (who) => msg`${who} suspect`,
   serverLeft: (who) => msg`${who} just left`,
   returned: (who) => msg`${who} came back`,
@@ -29,9 +30,9 @@ export function labelOf(problem: Unlabeled): Message {
   const { kind, finding, live, names } = problem;
   if (finding === undefined) return LABELS[kind]?.(series(names, NAMED_MAX)) ?? msg`not fully checked`;
 
-  if (kind === "merge" || kind === "pastMerge") {
+  if (isOrWasMerge(problem)) {
     const others = live === undefined ? [] : otherSides(live.view);
-    return mergeLabel(kind === "merge" ? finding.certainty : undefined, others.join(", "));
+    return mergeLabel(kind === "pastMerge" ? undefined : finding.certainty, others.join(", "));
   }
 
   const label = findingLabel(finding.kind, problem);

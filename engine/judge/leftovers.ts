@@ -6,15 +6,14 @@
 import { listed, msg } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
 import { isWave, NEWS_MS } from "../view/background.ts";
+import { hasNature, isDoubt, isKind, PROBLEMS } from "../view/problemKinds.ts";
+import { isOrWasMerge } from "../view/report/report.ts";
 import { roleOf } from "../view/role.ts";
 import { isKnownClient } from "../view/seen.ts";
 import { fullName } from "../view/subject.ts";
 import { idsWith, stateCode } from "../view/view.ts";
-import { fullNamesIn, homeOf, kindOf, type Gathered, type Named, type Reason } from "./reason.ts";
+import { fullNamesIn, homeOf, type Gathered, type Named, type Reason } from "./reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
-
-/** The findings that only count failed members. */
-const COUNTS = ["clientsDown", "networkDown"];
 
 export function withLeftovers(gathered: Gathered, inWaves: readonly string[]): Gathered {
   const { reasons, seen } = gathered;
@@ -26,16 +25,17 @@ export function withLeftovers(gathered: Gathered, inWaves: readonly string[]): G
   // A count of clients that we never saw fail is about leftovers, unless an earlier watch saw them fail.
   const undated = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
   const isUndatedCount = (reason: Reason): boolean =>
-    COUNTS.includes(kindOf(reason)) && fullNamesIn(reason, home).every((name) => undated.has(name));
+    isKind(reason, "clientsDown", "networkDown") &&
+    fullNamesIn(reason, home).every((name) => undated.has(name));
   const sorted = reasons.map((reason): Reason => {
     if (!isUndatedCount(reason)) return reason;
-    return inheritedWave(reason, new Set(inWaves), home) ?? { ...reason, subkind: "leftovers" };
+    return inheritedWave(reason, new Set(inWaves), home) ?? asLeftovers(reason);
   });
 
   // Any other finding that names a client knows more about it.
   const named = new Set(
     sorted.flatMap((reason) =>
-      reason.finding === undefined || reason.subkind === "leftovers" ? [] : fullNamesIn(reason, home),
+      reason.finding === undefined || reason.kind === "manyLeftovers" ? [] : fullNamesIn(reason, home),
     ),
   );
   const leftovers = new Set(old.map(keyOf).filter((name) => !named.has(name)));
@@ -44,18 +44,22 @@ export function withLeftovers(gathered: Gathered, inWaves: readonly string[]): G
 
   return {
     reasons: sorted.map((reason) =>
-      reason.kind === "failed" && isLeftover(reason.member) ? { ...reason, subkind: "leftovers" } : reason,
+      reason.kind === "failed" && isLeftover(reason.member) ? { ...reason, kind: "leftovers" } : reason,
     ),
     seen: { ...seen, down: seen.down.map((member) => ({ ...member, isLeftover: isLeftover(member) })) },
   };
 }
 
+/** The count keeps its row and its status. */
+function asLeftovers(count: Reason): Reason {
+  const effect = { check: PROBLEMS[count.kind].check, status: isDoubt(count) ? "warning" : "error" } as const;
+  return { ...count, kind: "manyLeftovers", effect };
+}
+
 /** Leaves out the datacenters that are merged or split, where failed members may be running on the other side. */
 function oldFailedClients({ reasons, seen }: Gathered): Named[] {
   if (!hasWanPool(seen.kind)) return [];
-  const divisions = reasons.filter(
-    (reason) => ["merge", "pastMerge", "split"].includes(reason.kind) || kindOf(reason) === "split",
-  );
+  const divisions = reasons.filter((reason) => isOrWasMerge(reason) || hasNature(reason, "split"));
 
   return reasons
     .filter(
@@ -68,11 +72,11 @@ function oldFailedClients({ reasons, seen }: Gathered): Named[] {
 
 /** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */
 function inheritedWave(count: Reason, inWaves: ReadonlySet<string>, home: string): Reason | undefined {
-  const { live, subject, finding } = count;
+  const { kind, live, subject } = count;
   const keys = fullNamesIn(count, home);
   const names = (count.names ?? []).filter((_, at) => inWaves.has(keys[at] ?? ""));
   if (names.length === 0) return undefined;
-  if (finding?.kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return count;
+  if (kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return count;
 
   const { view } = live;
   const running = idsWith(view, view.columns.state, stateCode("alive")).filter(

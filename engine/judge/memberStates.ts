@@ -12,16 +12,17 @@ import {
   returnedIds,
   seenForMs,
 } from "../view/poolFacts.ts";
-import type { ProblemKind } from "../view/report/parts.ts";
+import { isListedFailed, type ProblemKind } from "../view/problemKinds.ts";
 import { roleOf, rpcAddressOf } from "../view/role.ts";
 import type { Seen } from "../view/seen.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import { idsWith, shownName, stateCode, stateOf, type MemberId, type MemberState } from "../view/view.ts";
 import { stateAt, type ClusterPool, type Place, type WholeCluster } from "../view/wholeCluster.ts";
-import { kindOf, type Named, type Reason } from "./reason.ts";
+import type { Named, Reason } from "./reason.ts";
 
 const STATES = {
   failed: (who, count) => msg`${who} ${count}{has|have} failed.`,
+  leftovers: (who, count) => msg`${who} ${count}{has|have} failed.`,
   suspect: (who, count) => msg`${who} ${count}{is|are} suspected.`,
   offWan: (who, count) => msg`${who} ${count}{runs, but is|run, but are} out of reach over the WAN.`,
   serverCrashed: (who, count) =>
@@ -84,7 +85,7 @@ export function joinStates(reasons: readonly Reason[]): Reason[] {
   const groups = groupBy(reasons, (reason) =>
     reason.member === undefined
       ? reason
-      : `${kindOf(reason)} ${reason.effect?.status} ${causes.indexOf(reason.explainedBy)}`,
+      : `${reason.kind} ${reason.effect?.status} ${causes.indexOf(reason.explainedBy)}`,
   );
 
   return [...groups.values()].flatMap((alike): Reason[] => {
@@ -120,7 +121,7 @@ function aboutMembers(kind: StateKind, members: readonly Named[]): Reason {
     names,
     isOfClients,
     subject: { kind: "members", names, datacenters },
-    ...(kind === "failed" && failedForMs > 0 && { failedForMs }),
+    ...(isListedFailed({ kind }) && failedForMs > 0 && { failedForMs }),
   };
 }
 

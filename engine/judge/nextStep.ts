@@ -2,6 +2,7 @@
 import { listed, msg, type Message } from "../base/message.ts";
 import { hasForceLeave, PRODUCTS } from "../base/products.ts";
 import { isMerge } from "../view/findingKinds.ts";
+import { isKind, isListedFailed } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
 import { checkTitle, type Problem } from "../view/report/report.ts";
@@ -36,10 +37,10 @@ export function nextStep(
 
   const isCleanUp =
     isListRead &&
-    problems.every(({ kind, status }) => kind === "failed" || kind === "suspect" || status === "unchecked");
+    problems.every((each) => isKind(each, "failed", "leftovers", "suspect") || each.status === "unchecked");
   return [
     ...step,
-    ...(first.kind === "failed"
+    ...(isListedFailed(first)
       ? aboutFailed(first, seen, isCleanUp, commands)
       : withoutFinding(first, seen, commands)),
   ];
@@ -78,9 +79,9 @@ function withoutFinding(
   if (step !== undefined) return [];
   if (status === "unchecked")
     return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, seen)} row names, and check again.` }];
-  if (kind === "split" && !hasForceLeave(seen.kind))
+  if (kind === "disagreement" && !hasForceLeave(seen.kind))
     return [{ text: msg`Check routes and firewalls between the two sides.` }];
-  if (kind === "split")
+  if (kind === "disagreement")
     return [
       {
         text: msg`Check routes and firewalls between the two sides. Don't force-leave the failed members: they are running.`,

@@ -1,8 +1,8 @@
 /** Which problem comes first, and so gets the headline and the step. Nothing else ranks. */
 import { MARKS } from "../base/document.ts";
 import { CERTAINTIES } from "../view/kindRow.ts";
-import { PROBLEM_KINDS } from "../view/report/parts.ts";
-import type { Problem } from "../view/report/report.ts";
+import { hasNature, isDoubt, isLeftovers, PROBLEMS } from "../view/problemKinds.ts";
+import { isOrWasMerge, type Problem } from "../view/report/report.ts";
 import type { Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { homeOf, isAbout, isMergeInDoubt, type Reason } from "./reason.ts";
@@ -45,14 +45,14 @@ export function inOrder(rated: readonly Rated[], seen: Seen): Problem[] {
 }
 
 /** A few leftovers come even after what couldn't be read, since that may be how an outage begins. */
-function rankOfStatus({ status, subkind }: Problem): number {
-  return subkind === "leftovers" && status !== "error" ? MARKS.length : MARKS.indexOf(status);
+function rankOfStatus(problem: Problem): number {
+  return isLeftovers(problem) && problem.status !== "error" ? MARKS.length : MARKS.indexOf(problem.status);
 }
 
 function tierOf({ reason, problem }: Rated, seen: Seen): (typeof TIERS)[number] {
-  const { kind, subkind, tone, check, status, subject } = problem;
-  if (kind === "merge" || isMergeInDoubt(problem)) return "merge";
-  if (subkind === "leftovers") return "leftovers";
+  const { tone, check, status, subject } = problem;
+  if (hasNature(problem, "merge") || isMergeInDoubt(problem)) return "merge";
+  if (isLeftovers(problem)) return "leftovers";
 
   const isAtHome = datacentersIn(subject).length === 0 || isAbout(problem, homeOf(seen));
   if (reason.whollyFailed !== undefined && !datacentersIn(subject).includes(homeOf(seen)))
@@ -70,21 +70,30 @@ function tierOf({ reason, problem }: Rated, seen: Seen): (typeof TIERS)[number] 
  */
 function rankedWithItsOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
   const places = datacentersIn(problem.subject);
-  const isItsOutage = ({ tone, live, subject, subkind }: Problem): boolean =>
+  const isItsOutage = ({ tone, live, subject, kind }: Problem): boolean =>
     tone === "outage" &&
     live?.view === problem.live?.view &&
     subject.kind !== "link" &&
-    subkind !== "datacenterCut" &&
+    kind !== "datacenterCut" &&
     (places.length === 0 || datacentersIn(subject).every((name) => places.includes(name)));
-  return problem.kind === "problem" && all.slice(at + 1).some(isItsOutage)
+  return isSureFinding(problem) && all.slice(at + 1).some(isItsOutage)
     ? { ...problem, tone: "outage" }
     : problem;
 }
 
-/** A missing server or leader comes before any client, and packet loss before the suspicions that it may cause. */
-function rankOfKind({ kind, finding }: Problem): number {
-  if (kind === "doubt" && finding?.kind === "packetLoss") return PROBLEM_KINDS.indexOf("failed");
-  return PROBLEM_KINDS.indexOf(kind === "serverLeft" || kind === "election" ? "serverCrashed" : kind);
+function isSureFinding(problem: Problem): boolean {
+  return problem.finding !== undefined && !isDoubt(problem) && !isOrWasMerge(problem);
+}
+
+/** The ranks of the rows that name none. */
+const USUAL_RANKS = { merge: 0, sure: 2, loss: 6, doubt: 9 } as const;
+
+function rankOfKind(problem: Problem): number {
+  if (hasNature(problem, "merge")) return USUAL_RANKS.merge;
+  if (!isDoubt(problem)) return PROBLEMS[problem.kind].rank ?? USUAL_RANKS.sure;
+
+  // Packet loss comes before the suspicions that it may cause.
+  return problem.kind === "packetLoss" ? USUAL_RANKS.loss : USUAL_RANKS.doubt;
 }
 
 function doubtOf({ finding }: Problem): number {

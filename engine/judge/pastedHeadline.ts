@@ -32,7 +32,7 @@ export function withPastedHeadline(report: Report, pasted: Pasted): Report {
 
 /** Names the log in which the problem was found. Undefined if the lists show it. */
 function besideList({ kind, status, sentence, finding }: Problem): Message | undefined {
-  if (finding?.loggedIn !== undefined && finding.kind === "loggedError")
+  if (finding?.loggedIn !== undefined && kind === "loggedError")
     return msg`${finding.loggedIn}: ${finding.sentence}`;
   if (finding?.loggedIn !== undefined && !isMerge(finding))
     return msg`${finding.loggedIn}: ${titleOf(finding.kind)} (${CERTAINTY_TEXTS[finding.certainty]})`;

@@ -46,18 +46,15 @@ function peeringsByDatacenter({ servers }: Seen): Map<string, readonly Peering[]
   return new Map(servers.flatMap(({ cluster, peerings }) => (peerings ? [[cluster, peerings]] : [])));
 }
 
-/** A peering connects anew after each election, so that alone is only a warning. */
 function notConnected(datacenter: string, { name, state }: Peering): Reason {
   const isFailing = state === "failing";
   return {
-    kind: isFailing ? "problem" : "doubt",
-    subkind: "peering",
+    kind: isFailing ? "peeringFails" : "peeringConnects",
     subject: { kind: "link", between: [datacenter, name] },
     sentence: isFailing
       ? msg`The peering of ${datacenter} with ${name} is failing.`
       : msg`The peering of ${datacenter} with ${name} isn't connected yet.`,
     label: isFailing ? msg`peering with ${name} failing` : msg`peering with ${name} not connected`,
-    effect: { check: "wan", status: isFailing ? "error" : "warning" },
     step: [
       {
         text: msg`Check that ${name} has a leader, then the gRPC port or mesh gateways between the clusters. The leaders' logs say why. For details:`,

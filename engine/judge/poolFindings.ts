@@ -2,8 +2,9 @@
 import { PRODUCTS } from "../base/products.ts";
 import { NEWS_MS } from "../view/background.ts";
 import { ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
-import { countsServers, isAboutHealth, isMerge, kindRow } from "../view/findingKinds.ts";
+import { countsServers, isAboutHealth, isMerge } from "../view/findingKinds.ts";
 import { isByGossip, isIncomplete, isOver, mergedSides, seenForMs } from "../view/poolFacts.ts";
+import { hasNature, isProblemKind } from "../view/problemKinds.ts";
 import { isCompared } from "../view/report/places.ts";
 import { isApiOf } from "../view/sameCluster.ts";
 import { distinctDatacenters, urlPlaceholder, type Subject } from "../view/subject.ts";
@@ -32,7 +33,7 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   const isElsewhere = readsOwnRaft && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
   const source = urlPlaceholder(datacenter);
   const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
-  const whollyFailed = reason.subkind === "datacenterCut" ? whenWhollyFailed(live, cluster) : undefined;
+  const whollyFailed = reason.kind === "datacenterCut" ? whenWhollyFailed(live, cluster) : undefined;
   return { ...reason, step, subject, names, live, pool: view, whollyFailed };
 }
 
@@ -57,9 +58,13 @@ function recordedSubject({ view, finding }: PoolFinding, names: readonly string[
     return { kind: "sides", datacenters: distinctDatacenters([...homes, ...mergedSides(view)]) };
 
   const datacenters = distinctDatacenters(homes);
-  return kindRow(finding.kind)?.isOutage
+  return isOfDatacenter(finding.kind)
     ? { kind: "datacenter", name: datacenters[0] ?? "" }
     : { kind: "members", names, datacenters };
+}
+
+function isOfDatacenter(kind: string): boolean {
+  return kind === "wanUnreachable" || (isProblemKind(kind) && hasNature({ kind }, "outage", "cut"));
 }
 
 /** For a WAN pool's count of a datacenter's servers, that datacenter's own pool, if its list is current and whole. */

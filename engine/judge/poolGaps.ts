@@ -76,9 +76,8 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
 /** A client that lists no server, not even a failed one, and says itself that it knows none. */
 function withoutServers(view: PoolView): Reason {
   return {
-    kind: "problem",
+    kind: "noServer",
     sentence: msg`This client has joined no server.`,
-    effect: { check: "servers", status: "error" },
     step: [
       {
         text: msg`Check that its \`retry_join\` leads to running servers, and that their \`datacenter\` is ${ownDatacenter(view)} too. Its log says why a join fails.`,

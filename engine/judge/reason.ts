@@ -1,7 +1,7 @@
 /** A problem before it is rated: what a finding, a member's state or a gap says, and about what. */
-import { isMerge, kindRow, type FindingKind } from "../view/findingKinds.ts";
+import { isMerge } from "../view/findingKinds.ts";
+import { isProblemKind, type ProblemKind } from "../view/problemKinds.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
-import type { ProblemKind, Subkind } from "../view/report/parts.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { DownMember, Seen } from "../view/seen.ts";
 import { datacentersIn, fullName, whereIs } from "../view/subject.ts";
@@ -32,13 +32,6 @@ export interface Reason
   readonly keepsRow?: boolean;
 }
 
-export type ReasonKind = Subkind | FindingKind | ProblemKind;
-
-/** The most specific kind of a reason. A recording of a later release may have one that is no `ReasonKind`. */
-export function kindOf({ kind, subkind, finding }: Pick<Reason, "kind" | "subkind" | "finding">): string {
-  return subkind ?? finding?.kind ?? kind;
-}
-
 /** All that a report is made from. */
 export interface Gathered {
   readonly reasons: readonly Reason[];
@@ -48,11 +41,8 @@ export interface Gathered {
 /** `isPast`: it is a merge whose other side is gone. */
 export function ofFinding(finding: PlainFinding, isPast = false): Reason {
   const { sentence, subject, brief, members, firstStep } = finding;
-  const isDatacenterCut = finding.kind === "wanUnreachable" && subject?.kind !== "members";
-  const kind = weigh(finding);
   return {
-    kind: kind === "merge" && isPast ? "pastMerge" : kind,
-    ...(isDatacenterCut && { subkind: "datacenterCut" }),
+    kind: kindFor(finding, isPast),
     sentence,
     ...(subject && { subject }),
     finding,
@@ -61,10 +51,11 @@ export function ofFinding(finding: PlainFinding, isPast = false): Reason {
   };
 }
 
-function weigh({ kind, certainty }: PlainFinding): ProblemKind {
-  const { severity = "trouble", severityIfPossible = severity } = kindRow(kind) ?? {};
-  if (certainty === "possible") return severityIfPossible === "merge" ? "merge" : "doubt";
-  return ({ merge: "merge", trouble: "problem", information: "doubt" } as const)[severity];
+function kindFor({ kind, certainty, subject }: PlainFinding, isPast: boolean): ProblemKind {
+  if (!isProblemKind(kind)) return "unknownFinding";
+  if (kind === "wanUnreachable" && subject?.kind !== "members") return "datacenterCut";
+  if (kind === "federation" && certainty === "possible") return "newFederation";
+  return isPast && isMerge({ kind }) ? "pastMerge" : kind;
 }
 
 /** A member as a sentence names it. `cluster` is its datacenter. */

@@ -27,11 +27,11 @@ function toOpenPorts({ kind, finding, step }: Problem, { openPorts }: Hints): St
   ];
 }
 
-function toRetire({ subkind, finding, names }: Problem, seen: Seen): Step {
+function toRetire({ kind, finding, names }: Problem, seen: Seen): Step {
   const forceLeave = PRODUCTS[seen.kind].commands?.forceLeave;
   const servers = failedNames(finding);
   const datacenter = servers[0]?.split(".").at(-1);
-  if (subkind !== "datacenterCut" || forceLeave === undefined || datacenter === undefined) return [];
+  if (kind !== "datacenterCut" || forceLeave === undefined || datacenter === undefined) return [];
 
   const { running = 0, leader = "" } = leadershipOf(datacenter, seen);
   const home = seen.home ?? seen.clusters;

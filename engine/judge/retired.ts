@@ -3,12 +3,13 @@
  * nor a shared address. Only its own pool reads Raft, but the WAN pool lists it too.
  */
 import { raftProductOf } from "../base/products.ts";
+import { isKind } from "../view/problemKinds.ts";
 import type { Seen } from "../view/seen.ts";
 import type { RebuiltServer } from "../view/servers.ts";
 import { fullName } from "../view/subject.ts";
-import { fullNamesIn, homeOf, kindOf, type Gathered, type Reason } from "./reason.ts";
+import { fullNamesIn, homeOf, type Gathered, type Reason } from "./reason.ts";
 
-const SIGNS_OF_OLD_NAME = ["failed", "renamed", "sharedAddress"];
+const SIGNS_OF_OLD_NAME = ["failed", "renamed", "sharedAddress"] as const;
 
 export interface Retired extends RebuiltServer {
   readonly cluster: string;
@@ -24,7 +25,7 @@ export function retiredIn({ reasons, seen }: Gathered): Retired[] {
   const successors = all.map(({ successor, cluster }) => fullName(successor, cluster));
 
   const isSignOf = (old: string, reason: Reason): boolean => {
-    const names = SIGNS_OF_OLD_NAME.includes(kindOf(reason)) ? fullNamesIn(reason, homeOf(seen)) : [];
+    const names = isKind(reason, ...SIGNS_OF_OLD_NAME) ? fullNamesIn(reason, homeOf(seen)) : [];
     return names.includes(old) && names.every((name) => byName.has(name) || successors.includes(name));
   };
   return [...byName]

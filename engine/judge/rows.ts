@@ -3,9 +3,10 @@ import { worstMark } from "../base/document.ts";
 import { listed, msg, type Message } from "../base/message.ts";
 import { hasRaft, hasWanPool } from "../base/products.ts";
 import { CLI } from "../view/commandWords.ts";
+import { hasNature, isKind } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { CHECKS, type Check, type Effect } from "../view/report/parts.ts";
-import { hasProblem, type CheckRow, type Problem } from "../view/report/report.ts";
+import { hasMerge, hasProblem, type CheckRow, type Problem } from "../view/report/report.ts";
 import { ownServers, type Seen } from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { FACTS, notChecked, type Facts } from "./facts.ts";
@@ -50,7 +51,7 @@ function appliesTo(check: Check, { kind, remote, rings }: Seen): boolean {
 /** A missing leader is only a warning while an election may be under way. Without a quorum, none can succeed. */
 function cannotElect(problems: readonly Problem[], seen: Seen): boolean {
   const withoutQuorum = problems
-    .filter(({ finding, status }) => finding?.kind === "quorumLost" && status === "error")
+    .filter(({ kind, status }) => kind === "quorumLost" && status === "error")
     .flatMap(({ subject }) => datacentersIn(subject));
   return ownServers(seen).some(({ leader, cluster }) => leader === "" && withoutQuorum.includes(cluster));
 }
@@ -62,15 +63,17 @@ export function hidesMembers({ check, status }: Effect): boolean {
 /** Lowers a row that looks fine, if a merge or an incomplete list makes its facts unreliable. */
 function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]): Facts | undefined {
   const isOfRaft = check === "servers" || check === "leader";
-  const isMerged = problems.some(({ kind }) => kind === "merge");
+  const isMerged = hasMerge({ problems });
 
-  if (isOfRaft && (isMerged || problems.some(({ finding }) => finding?.kind === "splitRaft")))
+  if (isOfRaft && (isMerged || hasProblem({ problems }, "splitRaft")))
     return { status: "warning", facts: msg`${facts}; each side may see this differently` };
   if ((check === "merges" || check === "servers") && problems.some(hidesMembers))
     return notChecked(msg`this needs the whole member list`);
   if (check === "rings" && isMerged) return notChecked(msg`open the ring pages of both sides`);
   return undefined;
 }
+
+const DOWN = ["failed", "leftovers", "suspect"] as const;
 
 function rowOf(
   check: Check,
@@ -80,14 +83,12 @@ function rowOf(
 ): CheckRow {
   const status = worstMark([own, ...problems].map((each) => each.status));
   // The members' own facts name those that are down.
-  const down = new Set(
-    problems.flatMap(({ kind, names }) => (kind === "failed" || kind === "suspect" ? names : [])),
-  );
-  const isCounted = ({ kind, names }: Problem): boolean =>
+  const down = new Set(problems.flatMap((each) => (isKind(each, ...DOWN) ? each.names : [])));
+  const isCounted = (problem: Problem): boolean =>
     check === "members" &&
-    ["failed", "suspect", "unsteady"].includes(kind) &&
-    names.length > 0 &&
-    names.every((name) => down.has(name));
+    isKind(problem, ...DOWN, "unsteady") &&
+    problem.names.length > 0 &&
+    problem.names.every((name) => down.has(name));
   const [first, ...others] = problems.filter((problem) => !isCounted(problem));
   if (first === undefined)
     return { check, status, facts: own.facts, ownFacts: own.facts, moreErrors: [], problems };
@@ -108,7 +109,7 @@ function rowOf(
 
 function sentenceOf({ kind, sentence, finding }: Problem): Message {
   // The sentence of a merge only counts the newcomers.
-  const names = kind === "merge" ? (finding?.brief?.names ?? []) : [];
+  const names = hasNature({ kind }, "merge") ? (finding?.brief?.names ?? []) : [];
   const text = names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
 
   if (finding === undefined || finding.certainty === "certain") return text;

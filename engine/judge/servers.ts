@@ -3,7 +3,7 @@ import { joinMessages, msg, type Message } from "../base/message.ts";
 import { leadershipOf } from "../view/seen.ts";
 import { noLeaderSentence, type Leadership, type UnreadyServer } from "../view/servers.ts";
 import { distinctDatacenters } from "../view/subject.ts";
-import { kindOf, type Gathered, type Reason } from "./reason.ts";
+import type { Gathered, Reason } from "./reason.ts";
 import { leaderStatus } from "./severity.ts";
 
 /** `home` are the datacenters through which requests are sent. */
@@ -48,8 +48,7 @@ function tooFewServers(servers: Leadership, { seen, reasons }: Gathered): Reason
   const place = placeOf(servers);
   return [
     {
-      kind: "doubt",
-      subkind: "fewServers",
+      kind: "fewServers",
       subject: { kind: "datacenter", name: cluster },
       sentence: msg`Only ${running} of the ${size} servers of ${place} ${running}{runs|run}.`,
       label: msg`too few servers in ${place}`,
@@ -68,8 +67,7 @@ const UNREADY: Readonly<Record<UnreadyServer["why"], (name: string, place: Messa
 function unreadyServers(servers: Leadership): Reason[] {
   const { cluster, unready = [] } = servers;
   return unready.map(({ name, why }) => ({
-    kind: "doubt",
-    subkind: "serverUnready",
+    kind: "serverUnready",
     subject: { kind: "members", names: [name], datacenters: distinctDatacenters([cluster]) },
     names: [name],
     sentence: UNREADY[why](name, placeOf(servers)),
@@ -88,7 +86,7 @@ function failedRequest(servers: Leadership, reasons: readonly Reason[], home: re
   const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
   // The source itself reports a request at home that the agent has refused.
   const isRefused =
-    home.includes(cluster) && reasons.some((each) => kindOf(each) === "gap" && each.effect?.check === check);
+    home.includes(cluster) && reasons.some((each) => each.kind === "gap" && each.effect?.check === check);
   if (failure === undefined || isRefused) return [];
 
   const place = placeOf(servers);
@@ -98,8 +96,7 @@ function failedRequest(servers: Leadership, reasons: readonly Reason[], home: re
       : msg`The health of the servers of ${place} wasn't read.`;
   return [
     {
-      kind: "gap",
-      subkind: "requestFailed",
+      kind: "requestFailed",
       subject: { kind: "datacenter", name: cluster },
       route: [...home, cluster],
       sentence: joinMessages([what, failure]),

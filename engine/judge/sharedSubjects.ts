@@ -1,5 +1,6 @@
 /** What a cause and its effect can have in common. Each row of `explanations.ts` names one of these tests. */
 import { ownDatacenter } from "../view/datacenters.ts";
+import { isDoubt } from "../view/problemKinds.ts";
 import { areOneCut, whereIs, withoutDatacenter } from "../view/subject.ts";
 import { memberName } from "../view/view.ts";
 import type { Reason } from "./reason.ts";
@@ -81,8 +82,8 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
     return cut.whollyFailed !== "earlier" && accusers.every(isBehind);
 
   // A link that may be cut doesn't explain why a third datacenter has lost the server too.
-  const { subject, kind } = cut;
+  const { subject } = cut;
   return (
-    kind !== "doubt" || subject?.kind !== "link" || accusers.every((name) => subject.between.includes(name))
+    !isDoubt(cut) || subject?.kind !== "link" || accusers.every((name) => subject.between.includes(name))
   );
 }

@@ -1,5 +1,6 @@
 /** Which of a cluster's reasons concern one of its pools. JSON and the metrics have an answer for each pool. */
 import { isMerge } from "../view/findingKinds.ts";
+import { hasNature, isKind, isPeering } from "../view/problemKinds.ts";
 import { isApiOf } from "../view/sameCluster.ts";
 import { shownName, type PoolView } from "../view/view.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
@@ -11,7 +12,7 @@ import { isSilent, seenIn } from "./seenInPools.ts";
 export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
   const own = reasons.filter((reason) => concerns(reason, pool.view, cluster));
   return {
-    reasons: isSilent(pool) ? [silence(pool), ...own.filter(({ kind }) => kind === "merge")] : own,
+    reasons: isSilent(pool) ? [silence(pool), ...own.filter((reason) => hasNature(reason, "merge"))] : own,
     seen: seenIn(pool.view),
   };
 }
@@ -27,9 +28,8 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   }
 
   const isWan = view.info.poolType === "wan";
-  if (kind === "offWan" || finding?.kind === "wanUnreachable") return isWan;
-  if (reason.subkind === "peering")
-    return seenIn(view).servers.some(({ peerings }) => peerings !== undefined);
+  if (isKind(reason, "offWan", "wanUnreachable", "datacenterCut")) return isWan;
+  if (isPeering(reason)) return seenIn(view).servers.some(({ peerings }) => peerings !== undefined);
 
   // A pool has what an API says about the leaders of all datacenters, and a LAN pool all about its own.
   const { clusters, servers } = seenIn(view);

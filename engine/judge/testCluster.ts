@@ -19,13 +19,11 @@ export function forTestCluster(report: Report, cluster: TestClusterInfo): Report
   if (first === undefined) return report;
 
   const stepFor = (problem: Problem, usual: Step): Step => {
-    const { check, status, finding, kind, subkind } = problem;
+    const { check, status, kind } = problem;
     const isAboutAccess = status === "unchecked" && kind !== "silent";
-    if (check === "merges" || subkind === "serverUnready" || isAboutAccess) return usual;
+    if (check === "merges" || kind === "serverUnready" || isAboutAccess) return usual;
 
-    return stepInTestCluster(cluster, { ...problem, kind: finding?.kind ?? kind }).map((part) =>
-      withSource(part, {}),
-    );
+    return stepInTestCluster(cluster, problem).map((part) => withSource(part, {}));
   };
 
   return {

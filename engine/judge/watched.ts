@@ -39,8 +39,7 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   const sentence = msg`The pool is split in two: both sides run, but don't reach each other.`;
   return [
     {
-      kind: "split",
-      subkind: "disagreement",
+      kind: "disagreement",
       sentence,
       subject: { kind: "sides", datacenters: distinctDatacenters(ends) },
       pool: view,

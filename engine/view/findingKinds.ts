@@ -1,5 +1,5 @@
 /**
- * The kinds of finding, one row each: title, row of the report, severity, and what to do first. A detector
+ * The kinds of finding, one row each: title, nature, row of the report, and what to do first. A detector
  * reports a kind and its `Facts`. `diagnose/steps/firstStep.ts` looks up the step, and `steps.ts` beside it
  * has its words.
  */
@@ -16,8 +16,9 @@ const RAFT_AT_RISK = [
   { raft: "split", step: "saveRaft" },
 ] as const;
 
-const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
-const WRITES_FAIL = { ...HEALTH, check: "leader", isOutage: true, endsAtOnce: true } as const;
+const HEALTH = { nature: "fault", isAboutHealth: true } as const;
+const ABSENCE = { ...HEALTH, nature: "absence" } as const;
+const WRITES_FAIL = { ...HEALTH, check: "leader", nature: "outage", endsAtOnce: true } as const;
 const BROKEN_PATH = {
   ...WRITES_FAIL,
   when: [{ fault: "tls", step: "checkRpcCertificates" }],
@@ -40,7 +41,7 @@ export const KINDS = {
   pools: {
     title: msg`Merged pools`,
     check: "merges",
-    severity: "merge",
+    nature: "merge",
     runbook: {
       title: msg`merged pools, Raft separate`,
       detail: msg`Two pools have become one. Each side still has its own Raft cluster.`,
@@ -63,7 +64,7 @@ export const KINDS = {
   raft: {
     title: msg`Merged pools, with Raft merged or at risk`,
     check: "merges",
-    severity: "merge",
+    nature: "merge",
     forbidsCut: true,
     runbook: {
       title: msg`merged pools and Raft`,
@@ -75,9 +76,7 @@ export const KINDS = {
   federation: {
     title: msg`Federation`,
     check: "merges",
-    severity: "merge",
-    // Most new federations are intended, and an alarm that never ends gets turned off.
-    severityIfPossible: "information",
+    nature: "merge",
     runbook: {
       title: msg`unwanted federation`,
       detail: msg`Datacenters that should be separate have joined over the WAN pool.`,
@@ -88,7 +87,7 @@ export const KINDS = {
   "lan-wan": {
     title: msg`LAN and WAN pools merged`,
     check: "merges",
-    severity: "merge",
+    nature: "merge",
     forbidsCut: true,
     runbook: {
       title: msg`LAN and WAN pools of one datacenter merged`,
@@ -103,7 +102,7 @@ export const KINDS = {
   "one-sided": {
     title: msg`One-sided merge`,
     check: "merges",
-    severity: "merge",
+    nature: "merge",
     runbook: { title: msg`one-sided merge`, detail: msg`Some members list the other side, but most don't.` },
     when: [
       { program: "ring", step: "readRings" },
@@ -114,7 +113,7 @@ export const KINDS = {
   bridge: {
     title: msg`A member that doesn't belong here`,
     check: "merges",
-    severity: "merge",
+    nature: "merge",
     runbook: { title: msg`bridging agent`, detail: msg`One agent is in both pools.` },
     step: "stopBridge",
   },
@@ -122,7 +121,7 @@ export const KINDS = {
   nameConflict: {
     title: msg`One name, two agents`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     when: [
       { program: "ring", step: "renameInRing" },
       { program: "alertmanager", step: "renameInRing" },
@@ -133,26 +132,26 @@ export const KINDS = {
   moved: {
     title: msg`Restarted at a new address`,
     check: "members",
-    severity: "information",
+    nature: "hint",
     step: "awaitMove",
   },
   deadNameReturns: {
     title: msg`A removed name comes back`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     step: "askKeepers",
   },
   splitRaft: {
     title: msg`One cluster, several Raft clusters`,
     check: "servers",
-    severity: "trouble",
+    nature: "fault",
     when: [{ program: "nomad", step: "keepOneNomadRaft" }],
     step: "keepOneRaft",
   },
   foreignJoin: {
     title: msg`A refused join or connection`,
     check: "merges",
-    severity: "trouble",
+    nature: "fault",
     when: [
       { mayBe: "scraper", step: "findSender" },
       { mayBe: "otherKey", step: "compareKeys" },
@@ -164,70 +163,70 @@ export const KINDS = {
   sharedAddress: {
     title: msg`An address that can't be right`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     step: "ownAddress",
   },
   rpcAddress: {
     title: msg`Unreachable RPC address`,
     check: "servers",
-    severity: "trouble",
+    nature: "fault",
     step: "advertiseRpc",
   },
-  renamed: { title: msg`An old name is left`, check: "members", severity: "trouble", step: "removeOldName" },
+  renamed: { title: msg`An old name is left`, check: "members", nature: "fault", step: "removeOldName" },
   reusedAddress: {
     title: msg`A pod address was reused`,
     check: "merges",
-    severity: "trouble",
+    nature: "fault",
     when: [{ program: "consul", step: "forgetAddress" }],
     step: "compareLabels",
   },
   raftStranger: {
     title: msg`A Raft peer that isn't a member`,
     check: "servers",
-    severity: "trouble",
+    nature: "fault",
     step: "askRaftPeer",
   },
   mixedPeerIds: {
     title: msg`Mixed Raft protocols`,
     check: "servers",
-    severity: "information",
+    nature: "hint",
     step: "compareRaftProtocols",
   },
   differentData: {
     title: msg`Servers with different data`,
     check: "servers",
-    severity: "trouble",
+    nature: "fault",
     step: "saveEachServer",
   },
   sharedNodeId: {
     title: msg`One node ID, two agents`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     step: "renewNodeId",
   },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
     check: "merges",
-    severity: "trouble",
+    nature: "fault",
     step: "correctSelector",
   },
   wrongEndpoints: {
     title: msg`A Service doesn't match the pods`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     step: "correctSelector",
   },
   strayInstance: {
     title: msg`Unhealthy instances in a ring`,
     check: "rings",
-    severity: "trouble",
+    nature: "absence",
     when: [START_PODS],
     step: "forgetInstances",
   },
   goneInstance: {
     title: msg`Ring instances without a pod`,
     check: "rings",
-    severity: "trouble",
+    nature: "fault",
     step: "startOrForget",
   },
 
@@ -235,7 +234,7 @@ export const KINDS = {
     ...HEALTH,
     title: msg`Quorum lost`,
     check: "servers",
-    isOutage: true,
+    nature: "outage",
     countsServers: true,
     endsAtOnce: true,
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
@@ -245,7 +244,7 @@ export const KINDS = {
     ...HEALTH,
     title: msg`No leader`,
     check: "leader",
-    isOutage: true,
+    nature: "outage",
     countsServers: true,
     endsAtOnce: true,
     when: [
@@ -259,7 +258,7 @@ export const KINDS = {
     step: "readPeers",
   },
   leaderUnreachable: { ...BROKEN_PATH, title: msg`Leader not reached` },
-  forwardingFails: { ...BROKEN_PATH, title: msg`Forwarding fails`, check: "wan" },
+  forwardingFails: { ...BROKEN_PATH, title: msg`Forwarding fails`, nature: "cut", check: "wan" },
   commitsStalled: { ...WRITES_FAIL, title: msg`Writes stalled`, step: "freeFollowers" },
   repeatedElections: { ...WRITES_FAIL, title: msg`Repeated elections`, step: "steadyServers" },
   notFollowing: {
@@ -270,7 +269,7 @@ export const KINDS = {
     step: "reachFollower",
   },
   serversDown: {
-    ...HEALTH,
+    ...ABSENCE,
     title: msg`Server down`,
     check: "servers",
     countsServers: true,
@@ -278,9 +277,15 @@ export const KINDS = {
     when: [{ scope: "datacenter", step: "compareWithLan" }, ...MISSING_SERVERS],
     step: "startUnlessRecovered",
   },
-  networkDown: { ...HEALTH, title: msg`Network down`, check: "network", endsAtOnce: true, step: "checkZone" },
+  networkDown: {
+    ...ABSENCE,
+    title: msg`Network down`,
+    check: "network",
+    endsAtOnce: true,
+    step: "checkZone",
+  },
   clientsDown: {
-    ...HEALTH,
+    ...ABSENCE,
     title: msg`Clients down`,
     check: "members",
     endsAtOnce: true,
@@ -290,14 +295,14 @@ export const KINDS = {
     ...HEALTH,
     title: msg`Updates not stored`,
     check: "members",
-    severity: "information",
+    nature: "hint",
     endsAtOnce: true,
     when: [{ scope: "datacenter", step: "tryWrite" }],
     step: "reachServers",
   },
-  cutOff: { ...HEALTH, title: msg`Cut off`, check: "network", step: "reconnectMember" },
-  crashLoop: { ...HEALTH, title: msg`Crash loop`, check: "members", step: "readLastLog" },
-  vanished: { ...HEALTH, title: msg`Member gone`, check: "members", endsAtOnce: true, step: "startAgain" },
+  cutOff: { ...ABSENCE, title: msg`Cut off`, check: "network", step: "reconnectMember" },
+  crashLoop: { ...ABSENCE, title: msg`Crash loop`, check: "members", step: "readLastLog" },
+  vanished: { ...ABSENCE, title: msg`Member gone`, check: "members", endsAtOnce: true, step: "startAgain" },
   missingKey: {
     ...HEALTH,
     title: msg`Gossip key missing`,
@@ -306,17 +311,16 @@ export const KINDS = {
     step: "giveKey",
   },
   unreachableAddress: {
-    ...HEALTH,
+    ...ABSENCE,
     title: msg`Unreachable address`,
     check: "network",
     when: [{ scope: "host", step: "advertiseHost" }],
     step: "correctAddress",
   },
   wanUnreachable: {
-    ...HEALTH,
+    ...ABSENCE,
     title: msg`Unreachable over the WAN`,
     check: "wan",
-    isOutage: true,
     when: [
       { scope: "datacenter", step: "checkRoute" },
       { scope: "paths", step: "checkWanLink" },
@@ -324,7 +328,7 @@ export const KINDS = {
     ],
     step: "openWanPort",
   },
-  split: { ...HEALTH, title: msg`Split pool`, check: "network", step: "reconnectSides" },
+  split: { ...HEALTH, title: msg`Split pool`, nature: "split", check: "network", step: "reconnectSides" },
   notJoined: { ...HEALTH, title: msg`Pools not joined`, check: "members", step: "joinSides" },
   viewsDiffer: { ...HEALTH, title: msg`Views differ`, check: "members", step: "compareViews" },
   slowMember: { ...HEALTH, title: msg`Slow member`, check: "members", step: "checkLoad" },
@@ -349,94 +353,102 @@ export const KINDS = {
   tcpBlocked: { ...HEALTH, title: msg`TCP blocked`, check: "network", step: "openTcp" },
   largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped`, check: "network", step: "checkMtu" },
   linkCut: { ...HEALTH, title: msg`Broken link`, check: "network", step: "checkLink" },
-  flapping: { ...HEALTH, title: msg`Flapping`, check: "members", step: "readUptime" },
+  flapping: { ...ABSENCE, title: msg`Flapping`, check: "members", step: "readUptime" },
   thisMachine: {
     ...HEALTH,
     title: msg`Unreachable from this machine`,
     check: "network",
-    severity: "information",
+    nature: "hint",
     step: "checkThisMachine",
   },
-  alone: { title: msg`No peers`, check: "members", severity: "information", step: "findPeers" },
-  silent: { title: msg`No member answers`, check: "members", severity: "trouble", step: "checkAgents" },
+  alone: { title: msg`No peers`, check: "members", nature: "hint", step: "findPeers" },
+  /** No member answers any more, so all else is out of date. No detector finds it, but alarms have it as their finding. */
+  silent: {
+    title: msg`No member answers`,
+    nature: "gap",
+    check: "members",
+    status: "unchecked",
+    rank: 0,
+    released: "silent",
+    step: "checkAgents",
+  },
 
-  podStuck: { title: msg`Pod down`, check: "members", severity: "trouble", step: "describePod" },
+  podStuck: { title: msg`Pod down`, check: "members", nature: "fault", step: "describePod" },
   unresolvedName: {
     title: msg`Unresolved name`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [{ platform: "kubernetes", step: "checkService" }],
     step: "checkName",
   },
   resolverDown: {
     title: msg`No DNS`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [{ platform: "kubernetes", step: "checkClusterDns" }],
     step: "checkResolver",
   },
   boundToLoopback: {
     title: msg`Bound to loopback`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     step: "bindAddress",
   },
-  wrongPort: { title: msg`Wrong port`, check: "network", severity: "trouble", step: "correctPort" },
+  wrongPort: { title: msg`Wrong port`, check: "network", nature: "fault", step: "correctPort" },
   otherNetwork: {
     title: msg`Advertised in another network`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [{ platform: "kubernetes", program: "consul", step: "exposePorts" }],
     step: "ownAddress",
   },
   cutOffHost: {
     title: msg`Hosts not reached`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [FIND_PODS],
     step: "testPort",
   },
   noAnswer: {
     title: msg`No answer`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [FIND_PODS],
     step: "testPort",
   },
   nothingListens: {
     title: msg`Connection refused`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [FIND_PODS, { isEffect: true, step: "testPort" }],
     step: "correctJoin",
   },
-  certificate: { title: msg`TLS fails`, check: "network", severity: "trouble", step: "checkCertificate" },
+  certificate: { title: msg`TLS fails`, check: "network", nature: "fault", step: "checkCertificate" },
   loggedError: {
     title: msg`The agent reports an error`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     when: [{ isEffect: true, step: "checkLive" }],
     step: "readLogLine",
   },
   connectionCut: {
     title: msg`Connections cut`,
     check: "network",
-    severity: "trouble",
+    nature: "fault",
     when: [{ hasOwnError: true, step: "fixOwnError" }],
     step: "readOtherLog",
   },
   joinFailed: {
     title: msg`Not joined`,
     check: "members",
-    severity: "trouble",
+    nature: "fault",
     when: [CHECK_LIVE, { isEffect: true, step: "readMembers" }],
     step: "startConsul",
   },
   ringUnusable: {
     title: msg`Ring unusable`,
     check: "rings",
-    isOutage: true,
-    severity: "trouble",
+    nature: "outage",
     when: [
       START_PODS,
       { isOfRing: true, step: "forgetInstances" },
@@ -447,14 +459,14 @@ export const KINDS = {
   noPath: {
     title: msg`Destination not reached`,
     check: "wan",
-    severity: "trouble",
+    nature: "fault",
     when: [CHECK_LIVE],
     step: "findCaller",
   },
   apiUnreachable: {
     title: msg`API not reached`,
     check: "members",
-    severity: "information",
+    nature: "hint",
     when: [
       { isCut: true, step: "checkApiLimit" },
       { program: "nomad", port: 8500, step: "startConsul" },
@@ -470,7 +482,7 @@ type StepsOf<Row> = Row extends KindRow<infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
 /** These names are public: they appear in JSON output, mapped by `toPublicStep`. */
 export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
-export type MergeKind = KindsWith<{ severity: "merge" }>[FindingKind];
+export type MergeKind = KindsWith<{ nature: "merge" }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
 
 /** A recording of a later release may have kinds without a row. */
@@ -483,7 +495,7 @@ export const MERGE_KINDS = EACH_KIND.filter(isMerge).map(({ kind }) => kind);
 export function isMerge<Found extends { readonly kind: string }>(
   finding: Found,
 ): finding is Found & { readonly kind: MergeKind } {
-  return ROWS.get(finding.kind)?.severity === "merge";
+  return ROWS.get(finding.kind)?.nature === "merge";
 }
 
 export function isAboutHealth<Found extends { readonly kind: string }>(
@@ -506,7 +518,7 @@ export function forbidsCut({ kind }: { readonly kind: string }): boolean {
 }
 
 export function isOnlyInformation({ kind }: { readonly kind: string }): boolean {
-  return ROWS.get(kind)?.severity === "information";
+  return ROWS.get(kind)?.nature === "hint";
 }
 
 export function titleOf(kind: string): Message {

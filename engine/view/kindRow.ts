@@ -1,14 +1,41 @@
-/** What a row of `findingKinds.ts` can say, and the facts by which it chooses a first step. */
+/** What a row of `problemKinds.ts` or `findingKinds.ts` can say, and the facts by which it chooses a first step. */
+import type { Mark } from "../base/document.ts";
 import type { Sentence } from "../base/message.ts";
 import type { ProductId } from "../base/products.ts";
-import type { Check } from "./report/parts.ts";
+import type { Check, ReleasedKind } from "./report/parts.ts";
 import type { PathFault } from "./servers.ts";
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
 export type Certainty = (typeof CERTAINTIES)[number];
 
-export type Severity = "merge" | "trouble" | "information";
+/** What a problem is. Code that treats several kinds alike asks for this, and keeps no list of them. */
+export type Nature =
+  | "merge" //    two pools are one
+  | "question" // they may be, and only their owners know
+  | "split" //    members of one pool run, but don't reach each other
+  | "cut" //      datacenters don't reach each other
+  | "outage" //   a datacenter or a ring has stopped serving
+  | "absence" //  members are missing, for good or on and off; a user can accept that
+  | "fault" //    anything else that is wrong
+  | "hint" //     it may be intended, or isn't about the cluster, so it is never an error
+  | "gap"; //     we haven't read something
+
+export interface ProblemRow {
+  readonly nature: Nature;
+  /** Its row in the report. */
+  readonly check: Check;
+  /** By default it is an error, unless its finding is in doubt. */
+  readonly status?: Mark;
+  /** Among problems that are otherwise equal, a lower rank comes first. `judge/order.ts` has the defaults. */
+  readonly rank?: number;
+  /** Its kind in JSON. That of a finding depends on its certainty. */
+  readonly released?: ReleasedKind;
+  /** Its kind in stored incidents, if that differs from the name in JSON. */
+  readonly stored?: "leftovers" | "peering";
+  /** Alarms need a kind of finding. This one stands in, if it has none. */
+  readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown";
+}
 
 /** All that a first step may depend on. */
 export interface Facts {
@@ -67,19 +94,12 @@ export interface Facts {
     | undefined;
 }
 
-export interface KindRow<Step extends string = string> {
+export interface KindRow<Step extends string = string> extends ProblemRow {
   readonly title: Sentence;
-  /** Its row in the report. */
-  readonly check: Check;
-  readonly severity: Severity;
-  /** A whole datacenter or ring has stopped serving, if the finding is at least likely. */
-  readonly isOutage?: true;
   /** It counts a datacenter's running servers, and names the missing ones. */
   readonly countsServers?: true;
   /** It rests on a count, so a watch needn't wait to see whether it comes back. */
   readonly endsAtOnce?: true;
-  /** Overrides `severity` while the finding's certainty is `possible`. */
-  readonly severityIfPossible?: Severity;
   /** Only for merges: the title of the runbook, and what helps a user to choose it. */
   readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
   /** Firewall rules or a force-leave make this merge worse. */

@@ -7,8 +7,17 @@ import { CERTAINTIES } from "./kindRow.ts";
 import type { MeantPool } from "./meant.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs } from "./poolFacts.ts";
+import { hasNature } from "./problemKinds.ts";
 import type { EarlierPings, Gap } from "./report/inputs.ts";
-import { hasProblem, overallTone, TONES, type Problem, type Report, type Tone } from "./report/report.ts";
+import {
+  hasMerge,
+  hasProblem,
+  overallTone,
+  TONES,
+  type Problem,
+  type Report,
+  type Tone,
+} from "./report/report.ts";
 import { countStates, isTest, type FindingRow, type PoolInfo } from "./view.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 
@@ -138,7 +147,7 @@ export function worstText({ problems }: PoolStatus): string {
 
 /** Whether the pool needs attention even while the user is looking at another one. */
 export function needsAttention(status: PoolStatus): boolean {
-  return status.tone === "outage" || hasProblem(status, "merge", "silent", "unheard");
+  return status.tone === "outage" || hasMerge(status) || hasProblem(status, "silent", "unheard");
 }
 
 export function tabTitle(status: PoolStatus): string {
@@ -153,7 +162,9 @@ export function byTone(a: { readonly tone: Tone }, b: { readonly tone: Tone }): 
 /** Puts a certain merge before a likely one. */
 export function byCertainty(a: BriefProblem | undefined, b: BriefProblem | undefined): number {
   const doubtOf = (problem: BriefProblem | undefined): number =>
-    problem?.kind === "merge" ? CERTAINTIES.indexOf(problem.certainty ?? "certain") : 0;
+    problem !== undefined && hasNature(problem, "merge")
+      ? CERTAINTIES.indexOf(problem.certainty ?? "certain")
+      : 0;
   return doubtOf(a) - doubtOf(b);
 }
 

@@ -4,6 +4,9 @@
  */
 import { MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 import type { CensusView } from "./census.ts";
+import { isDoubt, isProblemKind, PROBLEMS, type ProblemKind } from "./problemKinds.ts";
+import type { ReleasedKind } from "./report/parts.ts";
+import type { Problem } from "./report/report.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -66,6 +69,40 @@ export function fromPublicKind(kind: string): string;
 export function fromPublicKind(kind: string): string {
   if (kind === ONE_POOL) return "pools";
   return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
+}
+
+type Named = Pick<Problem, "kind" | "finding">;
+
+/** The `kind` of a reason in JSON. */
+export function releasedKind(problem: Named): ReleasedKind {
+  const { nature, released } = PROBLEMS[problem.kind];
+  if (released !== undefined) return released;
+  if (nature === "merge") return "merge";
+  return isDoubt(problem) ? "doubt" : "problem";
+}
+
+/** Its name among the `reasons` of an assessment. */
+export function releasedName(problem: Named): string {
+  return toPublicKind(problem.finding?.kind ?? releasedKind(problem));
+}
+
+/** What an incident calls the kind of a symptom. It is stored so, and alerts carry it from one release to the next. */
+export type StoredKind = ProblemKind | ReleasedKind | "peering";
+
+export function storedKind(problem: Named): StoredKind {
+  const { stored } = PROBLEMS[problem.kind];
+  const found = problem.finding?.kind ?? "";
+  return stored ?? (isProblemKind(found) ? found : releasedKind(problem));
+}
+
+/** A later release may have stored a kind that this one lacks. It is only compared, and stored again as it is. */
+export function fromStoredKind(text: string): StoredKind {
+  return text as StoredKind;
+}
+
+/** The kind of finding that an alarm has for a problem without one. */
+export function alarmKind(problem: Named & Pick<Problem, "status">): string {
+  return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedKind(problem));
 }
 
 export function censusJson({ by, groups, question }: CensusView): object {

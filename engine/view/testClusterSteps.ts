@@ -25,6 +25,8 @@ const ABOUT_STOPPED = [
   "serverLeft",
   "clientsDown",
   "failed",
+  "leftovers",
+  "manyLeftovers",
   "suspect",
 ];
 

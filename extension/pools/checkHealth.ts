@@ -3,7 +3,7 @@ import { namedId, byTone, memberRow, missingRanges, type MemberRow } from "../..
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PageBlock, PingResult } from "../../engine/view/checkResult.ts";
 import { listed } from "../../engine/view/formatting.ts";
-import { hasProblem, shareOf, toneOf } from "../../engine/view/report/report.ts";
+import { hasMerge, hasProblem, shareOf, toneOf } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { showResult } from "../documents.ts";
@@ -115,7 +115,8 @@ function needsGossip({ id, name }: KnownPool): NeedsFirst {
 function isMeantAsOnePool({ id }: KnownPool, cluster: ObservedCluster | undefined): boolean {
   const pool = cluster?.whole?.pools.find(({ view }) => view.info.id === id);
   if (cluster === undefined || pool === undefined) return false;
-  return pool.meant.length > 0 && !hasProblem(shareOf(cluster.report, pool.view), "merge", "question");
+  const share = shareOf(cluster.report, pool.view);
+  return pool.meant.length > 0 && !hasMerge(share) && !hasProblem(share, "question");
 }
 
 /** The members whose addresses are known, including failed ones that gossip has forgotten. */

@@ -75,8 +75,8 @@ export function missingRows(whole: WholeCluster, report: Report): TreeRow[] {
   }));
 }
 
-export function isAboutMerge({ kind, finding }: Problem): boolean {
-  return kind === "merge" || kind === "pastMerge" || (finding !== undefined && isMerge(finding));
+export function isAboutMerge({ finding }: Problem): boolean {
+  return finding !== undefined && isMerge(finding);
 }
 
 /** The number in the badge: members that need attention, and findings and errors that name none. */

@@ -19,6 +19,7 @@ import { datacentersOf, type Datacenter } from "../../engine/view/clusterDatacen
 import { clientsText, datacenterTexts, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
 import { titleOf } from "../../engine/view/findingKinds.ts";
 import { isRaftOnly } from "../../engine/view/poolFacts.ts";
+import { isKind } from "../../engine/view/problemKinds.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
 import { markCounts, marksAt, memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { isCompared, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
@@ -179,8 +180,7 @@ function datacenterRow(
   const { name, view } = datacenter;
   const problems = problemsAt(report, name, view);
   const news = problems.filter(({ tone }) => tone !== "known");
-  const isOpen =
-    isOnly || hasProblem({ problems: news }, "problem", "failed", "serverCrashed", "serverLeft", "offWan");
+  const isOpen = isOnly || news.some(isWorthOpening);
   const isForeign = foreignDatacenters(view).has(name);
 
   const countMarks = (ids: readonly number[]): string[] =>
@@ -208,6 +208,12 @@ function datacenterRow(
     expansion: isOpen ? "expanded" : "collapsed",
     below: () => serversAndClients(whole, report, datacenter, row),
   };
+}
+
+/** A suspicion passes too soon for that, and a merge has a row of its own. */
+function isWorthOpening(problem: Problem): boolean {
+  if (problem.status === "error") return problem.check !== "merges";
+  return isKind(problem, "failed", "serverCrashed", "serverLeft", "offWan", "peerMissing");
 }
 
 function countsAt(whole: WholeCluster, report: Report, rows: readonly number[]): string[] {

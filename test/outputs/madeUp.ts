@@ -25,7 +25,7 @@ export function allClear(clusters: readonly string[]): Report {
 export function outageIn(name: string, clusters: readonly string[]): Report {
   const words = `${name} is on fire`;
   const problem: Problem = {
-    kind: "problem",
+    kind: "noLeader",
     subject: { kind: "datacenter", name },
     check: "leader",
     status: "error",

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** Steers a test cluster: causes trouble in it, opens its tools, moves its time, and shows a scenario's step. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-  import { hasProblem } from "../../engine/view/report/report.ts";
+  import { hasMerge } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -24,7 +24,7 @@
   const mergeObstacle = $derived.by(() => {
     if (isReal) return "";
     if (dashboard.pool.view?.info.poolType === "wan") return t`Open a LAN pool to merge it.`;
-    if (status !== undefined && hasProblem(status, "merge")) return t`The pools are merged.`;
+    if (status !== undefined && hasMerge(status)) return t`The pools are merged.`;
     return isPaused ? t`Resume time to merge the pools.` : "";
   });
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The quiet lines below the picture: retired servers, the leftovers, and what is accepted. */
   import { conditionText } from "../../engine/view/background.ts";
+  import { isLeftovers } from "../../engine/view/problemKinds.ts";
   import type { Report } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -11,7 +12,7 @@
   let { report }: { report: Report } = $props();
 
   const { problems, accepted, backgroundLines } = $derived(report);
-  const leftovers = $derived(problems.find(({ subkind }) => subkind === "leftovers"));
+  const leftovers = $derived(problems.find(isLeftovers));
 </script>
 
 {#if backgroundLines.retired !== "" || leftovers !== undefined || accepted.length > 0}

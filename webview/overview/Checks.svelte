@@ -43,9 +43,7 @@
 
   /** Its first answer may be on the way. */
   function isAddedAlready(action: CheckAction): boolean {
-    const isWayAwaited = report.problems.some(
-      ({ subkind, check }) => subkind === "awaited" && check !== "wan",
-    );
+    const isWayAwaited = report.problems.some(({ kind, check }) => kind === "awaited" && check !== "wan");
     return isWayAwaited && (action === "addApi" || action === "addGossip");
   }
 </script>

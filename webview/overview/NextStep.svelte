@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The report's one step, with its commands or buttons. */
   import { isMerge } from "../../engine/view/findingKinds.ts";
+  import { isLeftovers } from "../../engine/view/problemKinds.ts";
   import type { Report } from "../../engine/view/report/report.ts";
   import { datacentersIn } from "../../engine/view/subject.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
@@ -57,7 +58,7 @@
       {/if}
     {/each}
   {/if}
-  {#if dashboard.pool.isLive && worst?.subkind !== "leftovers" && step.some(({ offersForceLeave }) => offersForceLeave)}
+  {#if dashboard.pool.isLive && worst?.kind !== "leftovers" && step.some(({ offersForceLeave }) => offersForceLeave)}
     <p>
       {t`For clients that are gone for good:`}
       <Button
@@ -78,7 +79,7 @@
     </p>
   {/if}
   {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
-  {#if worst?.toAccept !== undefined && worst.subkind !== "leftovers"}<p>
+  {#if worst?.toAccept !== undefined && !isLeftovers(worst)}<p>
       <AcceptButton problem={worst} />
     </p>{/if}
 </section>

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** The lines below the step: the other errors. If the headline is about what may be over, any other trouble gets a line too. */
+  import { isLeftovers } from "../../engine/view/problemKinds.ts";
   import type { Report } from "../../engine/view/report/report.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
@@ -16,8 +17,8 @@
     report.problems
       .slice(1)
       .filter(
-        ({ status, subkind, tone }) =>
-          subkind !== "leftovers" && (status === "error" || (mayBeOver && tone === "trouble")),
+        ({ status, kind, tone }) =>
+          !isLeftovers({ kind }) && (status === "error" || (mayBeOver && tone === "trouble")),
       ),
   );
 </script>

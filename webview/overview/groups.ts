@@ -1,6 +1,7 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
 import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
+import { hasNature } from "../../engine/view/problemKinds.ts";
 import { shareOf, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { isObserver } from "../../engine/view/role.ts";
 import { sidesIn, type ShownSide } from "../../engine/view/sides.ts";
@@ -60,8 +61,8 @@ function isReported({ by }: ShownSide, view: PoolView, report: Report): boolean 
 }
 
 export function splitsIn(report: Report, view: PoolView): Problem[] {
-  return shareOf(report, view).problems.filter(({ kind, finding }) =>
-    ["split", "notJoined"].includes(finding?.kind ?? kind),
+  return shareOf(report, view).problems.filter(
+    (problem) => hasNature(problem, "split") || problem.kind === "notJoined",
   );
 }
 

@@ -100,7 +100,7 @@ function splitLink(from: Group, to: Group, report: Report): Described {
     from,
     to,
     kind: TONE_KINDS[toneOf(splits)],
-    ...(worst?.finding?.kind === "notJoined"
+    ...(worst?.kind === "notJoined"
       ? { label: t`not joined`, detail: t`neither lists the other` }
       : { label: t`split`, detail: t`each lists the other as failed` }),
     problems: splits,

@@ -2,6 +2,7 @@
   /** All observed pools on one page, the worst first, each with a button to the next step. Readable from afar. */
   import { statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import { durationText, wholeText } from "../../engine/view/formatting.ts";
+  import { isKind } from "../../engine/view/problemKinds.ts";
   import Button from "../controls/Button.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -55,7 +56,7 @@
                 <span aria-hidden="true">{TONE_SIGNS[pool.tone]}</span>
                 {statusText(pool) || t`no problems seen`}
               </span>
-              {#if worst?.certainty !== undefined || worst?.kind === "question" || worst?.kind === "gap"}<span
+              {#if worst?.certainty !== undefined || (worst !== undefined && isKind(worst, "question", "gap", "awaited", "unreached", "requestFailed"))}<span
                   class="quiet sentence"
                 >
                   {textOf(worst.sentence)}

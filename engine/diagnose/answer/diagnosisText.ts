@@ -21,13 +21,8 @@ import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { CensusView } from "../../view/census.ts";
 import { findingTitle } from "../../view/formatting.ts";
-import {
-  explainedBlocks,
-  hasProblem,
-  reportDocument,
-  type Problem,
-  type Report,
-} from "../../view/report/report.ts";
+import { hasNature } from "../../view/problemKinds.ts";
+import { explainedBlocks, reportDocument, type Problem, type Report } from "../../view/report/report.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "../model/checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -275,6 +270,11 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
   return askWithLanes(lanes, texts).command;
 }
 
+/** More than a member's state, or a gap. */
+function isAnswer(problem: Problem): boolean {
+  return problem.finding !== undefined || problem.kind === "joinsAtStart" || hasNature(problem, "hint");
+}
+
 /** The answers to the open question, the runbook for a merge, or what would close the gaps. */
 function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const { report, findings, sides, hasReadableList, gaps } = diagnosis;
@@ -307,7 +307,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const asks = open.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
-  if (hasProblem(report, "merge", "problem", "doubt") || ask === undefined) return [];
+  if (report.problems.some(isAnswer) || ask === undefined) return [];
 
   const { where } = ask;
   const lead =

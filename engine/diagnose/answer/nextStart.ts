@@ -47,7 +47,7 @@ export function nextStart(
     "",
     ...files.flatMap(describe),
   ];
-  const kind = verdict === "problem" ? "problem" : "gap";
+  const kind = verdict === "problem" ? "joinsAtStart" : "gap";
   return { verdict, lines, reasons: verdict === "apart" ? [] : [{ kind, sentence: lines[0] ?? "" }] };
 }
 

@@ -6,8 +6,8 @@ import { hostOf, isRingView } from "../../view/ring.ts";
 import { fullName, whereIs, withoutDatacenter } from "../../view/subject.ts";
 import { shownName, stateOf, type PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
-import { homeOf, kindOf, type Gathered } from "../reason.ts";
-import { CUTS } from "./acceptable.ts";
+import { homeOf, type Gathered } from "../reason.ts";
+import { isSignOfCut } from "./acceptable.ts";
 
 export interface Listed {
   readonly name: string;
@@ -60,7 +60,7 @@ export function memberCalled(name: string, listed: readonly Listed[]): Listed | 
 
 export function datacentersOf({ reasons, seen }: Gathered): string[] {
   const cutOff = reasons.flatMap((reason) =>
-    CUTS.includes(kindOf(reason)) && reason.subject ? whereIs(reason.subject) : [],
+    isSignOfCut(reason) && reason.subject ? whereIs(reason.subject) : [],
   );
   return [...seen.clusters, ...seen.remote, ...cutOff];
 }

@@ -1,8 +1,8 @@
 /** What is left to report once the accepted conditions are set aside. */
 import type { Seen } from "../../view/seen.ts";
 import { fullName } from "../../view/subject.ts";
-import { fullNamesIn, homeOf, isAbout, kindOf, type Gathered, type Reason } from "../reason.ts";
-import { CUTS } from "./acceptable.ts";
+import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../reason.ts";
+import { isSignOfCut } from "./acceptable.ts";
 import type { SetAside } from "./setAside.ts";
 
 /** The reasons that weren't set aside. A check's note about failed members goes with the last of them. */
@@ -32,7 +32,7 @@ export function withoutAccepted(seen: Seen, accepted: readonly SetAside[]): Seen
   );
   const isShown = (name: string): boolean => !accepted.some(({ datacenter }) => datacenter === name);
 
-  const cuts = reasons.filter((reason) => CUTS.includes(kindOf(reason)));
+  const cuts = reasons.filter(isSignOfCut);
   const isBehindCut = (name: string): boolean =>
     name !== home && cuts.some(({ route }) => route?.at(-1) === name);
   const servers = seen.servers
@@ -67,7 +67,7 @@ function withoutCutLinks({ links, clusters, remote }: Seen, cuts: readonly Reaso
   if (links === undefined) return undefined;
 
   const count = cuts
-    .filter(({ subkind, whollyFailed }) => subkind === "datacenterCut" && whollyFailed === undefined)
+    .filter(({ kind, whollyFailed }) => kind === "datacenterCut" && whollyFailed === undefined)
     .reduce(
       (sum, { subject }) => sum + (subject?.kind === "link" ? 1 : clusters.length + remote.length - 1),
       0,

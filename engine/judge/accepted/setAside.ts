@@ -1,13 +1,14 @@
 /** Sets aside the reasons that the user has accepted, and says of each condition whether it still applies. */
 import type { Condition } from "../../view/background.ts";
 import { isMerge } from "../../view/findingKinds.ts";
+import { isDoubt, isLeftovers, isPeering } from "../../view/problemKinds.ts";
 import type { Accepted } from "../../view/report/report.ts";
 import { leadershipOf } from "../../view/seen.ts";
 import { whereIs } from "../../view/subject.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { peeringsIn } from "../peerings.ts";
-import { fullNamesIn, homeOf, kindOf, type Gathered, type Reason } from "../reason.ts";
-import { CUTS, isAbsence } from "./acceptable.ts";
+import { fullNamesIn, homeOf, type Gathered, type Reason } from "../reason.ts";
+import { isSignOfCut, isAbsence } from "./acceptable.ts";
 import { datacentersOf, listedMembers, memberCalled, type Listed } from "./names.ts";
 
 export interface SetAside extends Pick<Accepted, "condition" | "state" | "datacenter"> {
@@ -43,7 +44,7 @@ type Outcome = Omit<SetAside, "condition">;
 
 /** More leftovers than accepted are a warning again. They are an error only if those of unknown age are too many. */
 function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, seen }: Gathered): Outcome {
-  const all = reasons.filter(({ subkind }) => subkind === "leftovers");
+  const all = reasons.filter(isLeftovers);
   const countIn = (some: readonly Reason[]): number =>
     new Set(some.flatMap((reason) => fullNamesIn(reason, homeOf(seen))).filter((name) => !members.has(name)))
       .size;
@@ -57,7 +58,7 @@ function ofLink(between: readonly string[], gathered: Gathered): Outcome {
   const { seen } = gathered;
   const reasons = gathered.reasons.filter((reason) => {
     const ends = reason.subject?.kind === "link" ? reason.subject.between : (reason.route ?? []);
-    return CUTS.includes(kindOf(reason)) && between.every((end) => ends.includes(end));
+    return isSignOfCut(reason) && between.every((end) => ends.includes(end));
   });
 
   // A datacenter that is known only through this link is out of sight.
@@ -81,13 +82,13 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
   // If all other datacenters are gone, home looks cut off.
   const isHomeAlone = datacentersOf(gathered).every((each) => each === home || accepted.includes(each));
   const isCut = (reason: Reason): boolean =>
-    CUTS.includes(kindOf(reason)) &&
+    isSignOfCut(reason) &&
     (isAt(name, reason) || (isHomeAlone && reason.finding !== undefined && isAt(home, reason)));
 
   const isRead = seen.lists?.some((list) => list.poolType === "lan" && list.datacenter === name) === true;
   const { running = 0, leader } = leadershipOf(name, seen);
   const isUnreachable = reasons.some(
-    (reason) => isCut(reason) && reason.subkind === "datacenterCut" && reason.kind === "problem",
+    (reason) => isCut(reason) && reason.kind === "datacenterCut" && !isDoubt(reason),
   );
   const isGone = !isRead && (isUnreachable || (running === 0 && leader === undefined));
 
@@ -106,8 +107,7 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
 
 function ofPeering(name: string, gathered: Gathered): Outcome {
   const reasons = gathered.reasons.filter(
-    ({ subkind, subject }) =>
-      subkind === "peering" && subject?.kind === "link" && subject.between[1] === name,
+    ({ kind, subject }) => isPeering({ kind }) && subject?.kind === "link" && subject.between[1] === name,
   );
   return { state: reasons.length > 0 ? "applies" : "back", reasons };
 }

@@ -8,7 +8,7 @@ import { hostOf, productIn } from "../../view/ring.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { MemberRow, PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
-import { kindOf, type Reason } from "../reason.ts";
+import type { Reason } from "../reason.ts";
 import { aliasesOf, allRows, currentLists, hasJustChanged, runsIn } from "./lists.ts";
 
 export function peersApart(cluster: WholeCluster): Reason[] {
@@ -29,8 +29,7 @@ export function peersApart(cluster: WholeCluster): Reason[] {
   const areAll = apart.length === peers.length;
   return [
     {
-      kind: "split",
-      subkind: "peersApart",
+      kind: "peersApart",
       subject: { kind: "sides", datacenters: [] },
       aliases: aliasesOf(views.flatMap((view) => runningPeers(view))),
       sentence: areAll
@@ -48,8 +47,8 @@ export function peersApart(cluster: WholeCluster): Reason[] {
  * itself, and their own step would restart or forget instances that run.
  */
 export function withSplitAsCause(reason: Reason): Reason {
-  const { subkind, label, step } = reason.explainedBy ?? {};
-  if (kindOf(reason) !== "ringUnusable" || subkind !== "peersApart" || label === undefined) return reason;
+  const { kind, label, step } = reason.explainedBy ?? {};
+  if (reason.kind !== "ringUnusable" || kind !== "peersApart" || label === undefined) return reason;
   return { ...reason, label, step };
 }
 

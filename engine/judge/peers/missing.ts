@@ -83,8 +83,7 @@ function missing({ host, port, source, rows, answeredAtMs }: Missing, lists: Lis
   const { name = address, datacenter = "" } = (isRemembered ? rows.at(-1) : undefined) ?? {};
 
   return {
-    kind: "problem",
-    subkind: "peerMissing",
+    kind: "peerMissing",
     subject: { kind: "members", names: [name], datacenters: distinctDatacenters([datacenter]) },
     names: [name],
     aliases: [source, ...(isRemembered ? [] : aliasesOf(rows))],
@@ -98,8 +97,7 @@ function missing({ host, port, source, rows, answeredAtMs }: Missing, lists: Lis
 
 function replaced(source: string, host: string, { ip }: MemberRow): Reason {
   return {
-    kind: "doubt",
-    subkind: "peerMissing",
+    kind: "peerReplaced",
     aliases: [source],
     sentence: msg`${ip} has taken the place of ${host}.`,
     label: msg`${host} replaced`,

@@ -42,21 +42,20 @@ function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {
   const { pool } = source;
   const name = nameOf(pool);
   const gap = {
-    kind: "gap",
     subject: { kind: "source", address: pool.name, datacenter: pool.datacenter ?? "" },
     effect: { check: rowOf(source, cluster), status: "unchecked" },
   } as const;
 
   if (source.state === "awaited") {
     const sentence = msg`${name} hasn't answered yet.`;
-    return { ...gap, subkind: "awaited", sentence, step: [{ text: sentence }] };
+    return { ...gap, kind: "awaited", sentence, step: [{ text: sentence }] };
   }
 
   const { problem } = source;
   const advice = problem === undefined ? "" : adviceWithFlags(problem);
   return {
     ...gap,
-    subkind: "unreached",
+    kind: "unreached",
     ...(problem && isTransient(problem) && { named: { host: pool.host, port: pool.port } }),
     sentence: problem === undefined ? msg`${name} isn't read.` : msg`${name} isn't read: ${problem.message}`,
     label: msg`no answer from ${isWanAlong(pool) ? msg`the WAN pool` : name}`,

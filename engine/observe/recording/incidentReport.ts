@@ -64,7 +64,7 @@ export class IncidentReport implements UpdateSink {
     const { atMs } = view;
 
     const merges = mergesIn(makeReport({ cluster: new WholeCluster({ view }) }));
-    const lasting = merges.filter(({ kind }) => kind === "merge").map(({ live }) => live?.finding);
+    const lasting = merges.filter(({ kind }) => kind !== "pastMerge").map(({ live }) => live?.finding);
     const merge = view.findings.find((each) => lasting.includes(each));
     const finding = merge ?? merges[0]?.live?.finding;
     const alive = finding === undefined ? 0 : countAlive(view, finding);

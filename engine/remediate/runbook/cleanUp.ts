@@ -116,10 +116,10 @@ function chosenRows(whole: WholeCluster, chosen: readonly ChosenMember[]): Membe
 /** The findings that know more about a member than that it has failed, such as a wave of failures or a crash loop. */
 function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Map<MemberId, Problem> {
   const troubles = [...explained, ...problems].filter(
-    ({ finding, subkind }) =>
+    ({ kind, finding }) =>
       finding !== undefined &&
-      subkind !== "leftovers" &&
-      (isAboutHealth(finding) || finding.kind === "nameConflict"),
+      kind !== "manyLeftovers" &&
+      (isAboutHealth(finding) || kind === "nameConflict"),
   );
   return new Map(
     troubles.flatMap((problem) => rowsNamedBy(problem, whole).map((row) => [row, problem] as const)),

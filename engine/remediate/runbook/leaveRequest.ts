@@ -4,7 +4,7 @@ import { makeReport } from "../../judge/makeReport.ts";
 import { isGone } from "../../view/memberStates.ts";
 import { opposingReporters } from "../../view/poolFacts.ts";
 import { forceLeaveObstacle } from "../../view/remediation.ts";
-import { hasProblem } from "../../view/report/report.ts";
+import { suspectedMerge } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/view.ts";
 import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
 import type { ReportedList, Roster } from "../firewall/roster.ts";
@@ -84,7 +84,6 @@ export function mayHaveSides(pool: ObservedPool): boolean {
   const { view } = pool;
   const { problems, notes } = makeReport({ cluster: new WholeCluster(pool) });
   return (
-    hasProblem({ problems: [...problems, ...notes] }, "merge", "pastMerge", "question") ||
-    opposingReporters(view, view.atMs) !== undefined
+    suspectedMerge({ problems, notes }) !== undefined || opposingReporters(view, view.atMs) !== undefined
   );
 }

@@ -10,6 +10,7 @@
  * Unlike an incident, it begins at once, also for a warning, and never notifies. `shownReport.ts` applies it.
  */
 import type { Message } from "../../base/message.ts";
+import { hasNature, isLeftovers } from "../problemKinds.ts";
 import { linkMark } from "../report/linkMarks.ts";
 import { placesOf } from "../report/places.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
@@ -118,7 +119,7 @@ function keptLead(before: Lead, report: Report, nowMs: number): Lead | undefined
 /** The report alone speaks about a problem that it still has, about what is accepted, and about merges. */
 function mayBeKept(lead: Lead, { problems, explained, accepted }: Report): boolean {
   const isItself = (problem: Problem): boolean =>
-    kindOf(problem) === kindOf(lead.problem) && isOneTrouble(symptomOf(lead.problem), symptomOf(problem));
+    problem.kind === lead.problem.kind && isOneTrouble(symptomOf(lead.problem), symptomOf(problem));
   const isAsBad = (problem: Problem): boolean => weightOf(problem) >= weightOf(lead.problem);
 
   return (
@@ -139,14 +140,11 @@ function readAgain(lead: Lead, report: Report, nowMs: number): Lead {
 
 /** After a repair, the links of a datacenter come back one by one, and requests pass sooner than pings. */
 function isRestOfCut({ problem: cut }: Lead, problem: Problem): boolean {
-  if (!isCut(cut) || !isCut(problem) || !areOneCut(cut.subject, problem.subject)) return false;
+  if (!hasNature(cut, "cut") || !hasNature(problem, "cut") || !areOneCut(cut.subject, problem.subject))
+    return false;
 
   const isNarrower = cut.subject.kind === "datacenter" && problem.subject.kind === "link";
   return isNarrower ? weightOf(problem) <= weightOf(cut) : weightOf(problem) < weightOf(cut);
-}
-
-function isCut(problem: Problem): boolean {
-  return ["wanUnreachable", "forwardingFails"].includes(kindOf(problem));
 }
 
 /** Whether the problem is only what a repair leaves behind, while lists and findings catch up. */
@@ -156,8 +154,8 @@ export function isTrace(lead: Lead, problem: Problem, nowMs: number): boolean {
   if (nowMs - lead.goodSinceMs >= (problem.status === "error" ? WAIT_MS.aftermath : TRACES_MS)) return false;
 
   const isNear = arePlacedAlike(symptomOf(lead.problem), symptomOf(problem));
-  const wasCut = isCut(lead.problem);
-  const kind = problem.subkind ?? kindOf(problem);
+  const wasCut = hasNature(lead.problem, "cut");
+  const { kind } = problem;
   if (["returned", "unsteady", "serverUnready"].includes(kind)) return isNear || wasCut;
 
   // The WAN pool is slow to take servers back, and after a cut, each side has accused the other.
@@ -176,12 +174,8 @@ export function isPartOf(lead: Lead, problem: Problem): boolean {
   return isOneTrouble(symptomOf(lead.problem), symptomOf(problem));
 }
 
-function kindOf({ kind, finding }: Problem): string {
-  return finding?.kind ?? kind;
-}
-
-function isTrouble({ status, subkind }: Problem): boolean {
-  return status !== "unchecked" && subkind !== "leftovers";
+function isTrouble({ status, kind }: Problem): boolean {
+  return status !== "unchecked" && !isLeftovers({ kind });
 }
 
 function weightOf({ tone, status, finding, kind }: Problem): number {

@@ -1,6 +1,6 @@
 /** Whether a symptom is over. That it is missing from a report proves nothing: what showed it must have been read again. */
-import { kindRow } from "../findingKinds.ts";
 import { lastAnswerMs, RETURNED_WITHIN_MS } from "../poolFacts.ts";
+import { hasNature, isKind, isLeftovers, isPeering, PROBLEMS } from "../problemKinds.ts";
 import type { Check } from "../report/parts.ts";
 import { placesOf } from "../report/places.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
@@ -46,13 +46,13 @@ const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
 
 /** What must be read again to end the problem: all that bears on it, and is being read while it shows. */
 export function readingsBehind(
-  { finding, subkind, check, subject, status, live }: Problem,
+  { kind, finding, check, subject, status, live }: Problem,
   { seen }: Report,
 ): Reading[] {
   if (status === "unchecked" && subject.kind === "source") return [];
-  if (subkind === "peering") return [["peerings", ""]];
+  if (isPeering({ kind })) return [["peerings", ""]];
 
-  const facts = [...NEEDED[kindRow(finding?.kind ?? "")?.check ?? check], live?.view.info.poolType];
+  const facts = [...NEEDED[finding === undefined ? check : PROBLEMS[kind].check], live?.view.info.poolType];
   const places = placesOf(subject);
   return readingsIn(seen).filter(
     ([fact, place]) =>
@@ -102,18 +102,18 @@ export function steadySinceMs(problem: Problem | undefined): number | undefined 
 
 /** The symptom itself, or a weaker sign of it: the merge is still possible, or the slow member has now failed. */
 function keepsOpen(problem: Problem, symptom: Symptom): boolean {
-  if (problem.subkind === "leftovers" && problem.status !== "error") return false;
+  if (isLeftovers(problem) && problem.status !== "error") return false;
 
   const other = symptomOf(problem);
   if (isSame(symptom, other)) return true;
-  if (problem.kind === "merge") return isOneTrouble(symptom, other);
+  if (hasNature(problem, "merge")) return isOneTrouble(symptom, other);
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
   // A request to the leader has just failed.
   if (problem.status === "unchecked")
     return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
   if (problem.kind === "question") return symptom.topic === "merge";
-  if (["returned", "unsteady"].includes(problem.kind) || !isOneTrouble(symptom, other)) return false;
+  if (isKind(problem, "returned", "unsteady") || !isOneTrouble(symptom, other)) return false;
 
   // The clients of a wave stay listed for days after they were replaced.
   if (isWaveKind(symptom.kind)) return false;

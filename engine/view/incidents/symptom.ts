@@ -1,7 +1,9 @@
 /** What an incident remembers of a problem, and how two of those relate. It is plain data, so it can be stored. */
-import { forbidsCut, isAboutHealth, kindRow } from "../findingKinds.ts";
+import { forbidsCut, isAboutHealth } from "../findingKinds.ts";
+import { hasNature, isProblemKind, PROBLEMS } from "../problemKinds.ts";
+import { storedKind, type StoredKind } from "../publicNames.ts";
 import { placesOf } from "../report/places.ts";
-import type { Problem } from "../report/report.ts";
+import { isOrWasMerge, type Problem } from "../report/report.ts";
 import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../subject.ts";
 
 /**
@@ -13,8 +15,7 @@ export type Topic = (typeof TOPICS)[number];
 
 export interface Symptom {
   readonly topic: Topic;
-  /** The kind of its finding, or else of its problem. */
-  readonly kind: string;
+  readonly kind: StoredKind;
   readonly subject: Subject;
   /** The members that it names, without the `.datacenter` of a WAN pool. */
   readonly names: readonly string[];
@@ -25,12 +26,10 @@ export interface Symptom {
 const NAMES_MAX = 20;
 /** A restarted watch knows a wave only by these names. */
 const WAVE_NAMES_MAX = 5_000;
-const CUTS = ["wanUnreachable", "forwardingFails", "offWan", "split"];
 
 export function symptomOf(problem: Problem): Symptom {
-  const { subject, subkind } = problem;
-  const kind =
-    subkind === "leftovers" || subkind === "peering" ? subkind : (problem.finding?.kind ?? problem.kind);
+  const { subject } = problem;
+  const kind = storedKind(problem);
   const names = problem.names
     .slice(0, isWaveKind(kind) ? WAVE_NAMES_MAX : NAMES_MAX)
     .map((name) => withoutDatacenter(name, placesOf(subject)));
@@ -45,37 +44,41 @@ export function symptomOf(problem: Problem): Symptom {
 }
 
 /** Whether symptoms of this kind are about many members that failed together. */
-export function isWaveKind(kind: string): boolean {
+export function isWaveKind(kind: StoredKind): boolean {
   return kind === "clientsDown" || kind === "networkDown";
 }
 
-export function isPossibleCut({ finding, subject, status }: Problem): boolean {
-  return finding?.kind === "wanUnreachable" && subject.kind !== "members" && status === "warning";
+export function isPossibleCut({ kind, status }: Problem): boolean {
+  return kind === "datacenterCut" && status === "warning";
 }
 
 function topicOf(problem: Problem): Topic {
-  const { kind, finding, status, check } = problem;
-  if (kind === "merge" || kind === "pastMerge") return "merge";
+  const { status, check } = problem;
+  if (isOrWasMerge(problem)) return "merge";
   // Requests that a datacenter's servers keep failing are often the start of its outage.
   if (status === "unchecked") return problem.subject.kind === "datacenter" ? "servers" : "blind";
   if (check === "merges") return "nearMerge";
 
   const isService = stopsWrites(problem) || costsServers(problem);
-  return isService || CUTS.includes(finding?.kind ?? kind) ? "servers" : "members";
+  return isService || hasNature(problem, "split") || isOfWan(storedKind(problem)) ? "servers" : "members";
 }
 
-function stopsWrites({ kind, finding, tone }: Problem): boolean {
-  return tone === "outage" || kind === "election" || kindRow(finding?.kind ?? "")?.isOutage === true;
+function stopsWrites(problem: Problem): boolean {
+  return problem.tone === "outage" || hasNature(problem, "outage");
 }
 
-function costsServers({ finding }: Problem): boolean {
-  return finding !== undefined && isAboutHealth(finding) && kindRow(finding.kind)?.check === "servers";
+function isOfWan(kind: StoredKind): boolean {
+  return isProblemKind(kind) && PROBLEMS[kind].check === "wan";
 }
 
-function harmsOf(problem: Problem, { topic, kind, subject, names }: Symptom): string[] {
+function costsServers({ kind }: Problem): boolean {
+  return isAboutHealth({ kind }) && PROBLEMS[kind].check === "servers";
+}
+
+function harmsOf(problem: Problem, { topic, subject, names }: Symptom): string[] {
   if (topic === "merge") return harmsOfMerge(problem);
   if (topic === "blind") return unreadParts(problem);
-  if (CUTS.includes(kind)) return problem.tone === "outage" ? ["cut"] : [];
+  if (hasNature(problem, "cut", "split")) return problem.tone === "outage" ? ["cut"] : [];
 
   const place = placesOf(subject).join();
   const servers = costsServers(problem) ? names.map((name) => `server/${place}/${name}`) : [];
@@ -131,8 +134,7 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
   if (known.topic === "merge") return isOneMerge(known, next);
 
-  const areCuts = CUTS.includes(known.kind) && CUTS.includes(next.kind);
-  if (areCuts && areOneCut(known.subject, next.subject)) return true;
+  if (isOfWan(known.kind) && isOfWan(next.kind) && areOneCut(known.subject, next.subject)) return true;
   if ((known.subject.kind === "link" && next.subject.kind === "link") || !arePlacedAlike(known, next))
     return false;
 

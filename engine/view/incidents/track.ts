@@ -8,6 +8,7 @@
  *     ams is read as good        ended
  */
 import type { Background, Condition } from "../background.ts";
+import { hasNature } from "../problemKinds.ts";
 import type { Check } from "../report/parts.ts";
 import type { Problem, Report } from "../report/report.ts";
 import { fullName, whereIs } from "../subject.ts";
@@ -160,18 +161,18 @@ export function inherit(tracking: Tracking, incidents: readonly Incident[]): Tra
 
 /** Every error does, any merge that is at least likely, and a source or another datacenter that doesn't answer. */
 export function opensIncident(
-  { kind, subkind, status, check, finding }: Problem,
+  { kind, status, check, finding }: Problem,
   rowsRead: readonly Check[] = [],
 ): boolean {
   if (status === "unchecked")
     return (
       kind === "silent" ||
       kind === "unheard" ||
-      subkind === "unreached" ||
-      (subkind === "requestFailed" && check === "wan") ||
+      kind === "unreached" ||
+      (kind === "requestFailed" && check === "wan") ||
       (kind !== "waiting" && rowsRead.includes(check))
     );
-  return status === "error" || (kind === "merge" && finding?.certainty !== "possible");
+  return status === "error" || (hasNature({ kind }, "merge") && finding?.certainty !== "possible");
 }
 
 function withRowsRead(known: readonly Check[], { rows }: Report): Check[] {
@@ -243,9 +244,9 @@ function clientsIn({ kind, names }: Symptom): number | undefined {
   return isWaveKind(kind) ? names.length : undefined;
 }
 
-function failureOf({ status, subkind, cause }: Problem): string | undefined {
+function failureOf({ status, kind, cause }: Problem): string | undefined {
   if (status !== "unchecked") return undefined;
-  return subkind === "unreached" ? subkind : (cause?.kind ?? "");
+  return kind === "unreached" ? kind : (cause?.kind ?? "");
 }
 
 function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {

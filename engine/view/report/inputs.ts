@@ -1,11 +1,12 @@
 /** What a source hands to `makeReport`. None of it is ranked yet. */
 import type { Message } from "../../base/message.ts";
 import type { Background } from "../background.ts";
+import type { ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";
 import type { FindingRow, NamedHost, PoolProblem } from "../view.ts";
 import type { WholeCluster } from "../wholeCluster.ts";
-import type { Effect, ProblemKind, Step, Subkind } from "./parts.ts";
+import type { Effect, Step } from "./parts.ts";
 import type { TestClusterInfo } from "../testClusterInfo.ts";
 
 /** A finding with its members by name. */
@@ -20,7 +21,6 @@ export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
 /** What rules out an all-clear without a finding: mostly something that wasn't read, or a question to the user. */
 export interface Gap {
   readonly kind: ProblemKind;
-  readonly subkind?: Subkind | undefined;
   readonly sentence: Message;
   /** A few words for it, if its kind has none. */
   readonly label?: Message;

@@ -1,5 +1,6 @@
 /** What the report says about the link between two datacenters. A link is good only if something was seen to cross it. */
 import { t } from "../../base/message.ts";
+import { hasNature } from "../problemKinds.ts";
 import { leadershipOf, type Seen } from "../seen.ts";
 import { placesOf } from "./places.ts";
 import { hasProblem, toneOf, type Problem, type Report, type Tone } from "./report.ts";
@@ -15,9 +16,6 @@ export interface LinkMark {
   readonly proofs: readonly ("pings" | "requests" | "gossip")[];
 }
 
-/** The findings about a datacenter that concern all its links. */
-const ON_LINKS = ["wanUnreachable", "forwardingFails", "packetLoss"];
-
 export function linkMark(report: Report, ends: Ends): LinkMark {
   const problems = report.problems.filter((each) => isOnLink(each, ends));
   if (problems.length > 0) return { tone: toneOf(problems), word: wordFor(problems), problems, proofs: [] };
@@ -32,9 +30,10 @@ export function linkMark(report: Report, ends: Ends): LinkMark {
 }
 
 /** Whether the problem lies between two datacenters, rather than within one of them. */
-function isOnLink({ subject, finding, check }: Problem, ends: Ends): boolean {
+function isOnLink(problem: Problem, ends: Ends): boolean {
+  const { kind, subject, check } = problem;
   if (subject.kind === "datacenter")
-    return ON_LINKS.includes(finding?.kind ?? "") && ends.includes(subject.name);
+    return (hasNature(problem, "cut") || kind === "packetLoss") && ends.includes(subject.name);
   return (
     subject.kind !== "members" && check !== "merges" && ends.every((end) => placesOf(subject).includes(end))
   );
@@ -43,7 +42,7 @@ function isOnLink({ subject, finding, check }: Problem, ends: Ends): boolean {
 function wordFor(problems: readonly Problem[]): string {
   const worst = problems.find(({ tone }) => tone !== "recovering");
   if (worst === undefined) return t`recovering`;
-  if (worst.finding?.kind === "packetLoss") return t`packet loss`;
+  if (worst.kind === "packetLoss") return t`packet loss`;
   return worst.status === "error" ? t`broken` : t`broken?`;
 }
 

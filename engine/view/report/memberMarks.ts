@@ -6,6 +6,7 @@ import { countsServers, hasTwoSides, titleOf } from "../findingKinds.ts";
 import { wholeText } from "../formatting.ts";
 import { isDown, STATE_NAMES } from "../memberStates.ts";
 import { hasCrashed, opposingReporters } from "../poolFacts.ts";
+import { isKind } from "../problemKinds.ts";
 import { hostOf } from "../ring.ts";
 import { whereIs } from "../subject.ts";
 import { shownName, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view.ts";
@@ -36,9 +37,9 @@ export interface MemberMarks {
 }
 
 /** The members of these findings run, whatever the lists say at the moment. */
-const RUNNING = ["cutOff", "flapping", "slowMember"];
+const RUNNING = ["cutOff", "flapping", "slowMember"] as const;
 /** These name a whole side, or all servers of a datacenter. A link or a box shows them. */
-const OF_GROUPS = ["split", "notJoined", "federation", "noLeader"];
+const OF_GROUPS = ["split", "notJoined", "federation", "newFederation", "noLeader"] as const;
 
 const ALIVE = stateCode("alive");
 
@@ -108,8 +109,7 @@ function ofAlive(problems: readonly Problem[]): MemberMark | undefined {
 function ofDown(state: MemberState, problems: readonly Problem[]): MemberMark {
   const current = problems.filter(({ tone }) => tone !== "recovering");
   const cause = current.find(
-    ({ kind, finding }) =>
-      RUNNING.includes(finding?.kind ?? "") || (kind === "unsteady" && state === "suspect"),
+    (each) => isKind(each, ...RUNNING) || (each.kind === "unsteady" && state === "suspect"),
   );
 
   if (cause !== undefined) return { look: "warned", word: warningWord(cause) };
@@ -145,12 +145,12 @@ function problemsByRow(problems: readonly Problem[], whole: WholeCluster): Map<M
   return byRow;
 }
 
-function isOfWan({ kind, finding, subject }: Problem): boolean {
-  return kind === "offWan" || finding?.kind === "wanUnreachable" || subject.kind === "link";
+function isOfWan(problem: Problem): boolean {
+  return isKind(problem, "offWan", "wanUnreachable", "datacenterCut") || problem.subject.kind === "link";
 }
 
-function isOfGroup({ finding }: Problem): boolean {
-  return finding !== undefined && (hasTwoSides(finding) || OF_GROUPS.includes(finding.kind));
+function isOfGroup(problem: Problem): boolean {
+  return isKind(problem, ...OF_GROUPS) || (problem.finding !== undefined && hasTwoSides(problem.finding));
 }
 
 function warningWord({ kind, finding, label }: Problem): string {
@@ -180,7 +180,7 @@ export function forgottenPeers(
   problems = report.problems,
 ): ForgottenPeer[] {
   const missing = problems
-    .filter(({ subkind, finding }) => subkind === "peerMissing" || finding?.kind === "vanished")
+    .filter((problem) => isKind(problem, "peerMissing", "vanished"))
     .filter(({ tone }) => tone !== "recovering" && tone !== "known");
   if (missing.length === 0) return [];
 

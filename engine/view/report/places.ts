@@ -30,8 +30,8 @@ function acceptedAt({ accepted }: Report, datacenter: string): Problem[] {
 
 /** A LAN pool that hasn't answered belongs to its own datacenter, whichever pool has led to it. */
 function unreadAt(report: Report, datacenter: string, view: PoolView): Problem[] {
-  const isOfOtherPool = ({ subkind, subject }: Problem): boolean =>
-    (subkind === "awaited" || subkind === "unreached") && whereIs(subject).length > 0;
+  const isOfOtherPool = ({ kind, subject }: Problem): boolean =>
+    (kind === "awaited" || kind === "unreached") && whereIs(subject).length > 0;
   return [
     ...unreadIn(report, view).filter((each) => !isOfOtherPool(each)),
     ...report.problems.filter((each) => isOfOtherPool(each) && whereIs(each.subject).includes(datacenter)),

@@ -4,9 +4,10 @@
  */
 import { t, type Message } from "../../base/message.ts";
 import { isOnlyInformation } from "../findingKinds.ts";
-import { toPublicKind } from "../publicNames.ts";
-import { PROBLEM_KINDS, type ProblemKind } from "./parts.ts";
-import { hasProblem, mergesIn, type CheckRow, type Problem, type Report } from "./report.ts";
+import { isKind } from "../problemKinds.ts";
+import { releasedKind, releasedName } from "../publicNames.ts";
+import { RELEASED_KINDS, type ReleasedKind } from "./parts.ts";
+import { hasMerge, hasProblem, mergesIn, type CheckRow, type Problem, type Report } from "./report.ts";
 import { uncheckedBy } from "./unchecked.ts";
 
 /** The worst first. `unknown` is "can't tell". */
@@ -14,7 +15,7 @@ export const OUTCOMES = ["merged", "trouble", "unknown", "well"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
 export function outcomeOf(report: Report): Outcome {
-  if (hasProblem(report, "merge")) return "merged";
+  if (hasMerge(report)) return "merged";
 
   // A server that has just left may be restarting.
   const isTrouble = report.problems.some(
@@ -67,24 +68,26 @@ export function toAssessment(report: Report): Assessment {
 
 /** The two fields of `observe` and `replay`. */
 export function verdictJson(report: Report): object {
-  const reasons = reasonsOf(report).map(({ kind, sentence }) => ({ kind, sentence }));
+  const reasons = reasonsOf(report).map((each) => ({ kind: releasedKind(each), sentence: each.sentence }));
   return { verdict: { outcome: outcomeOf(report), reasons }, assessment: toAssessment(report) };
 }
 
 function reasonsOf({ problems, notes }: Report): Problem[] {
   return [...problems, ...notes].sort(
-    (a, b) => PROBLEM_KINDS.indexOf(a.kind) - PROBLEM_KINDS.indexOf(b.kind),
+    (a, b) => RELEASED_KINDS.indexOf(releasedKind(a)) - RELEASED_KINDS.indexOf(releasedKind(b)),
   );
 }
 
 function kindsOf(problems: readonly Problem[]): string[] {
-  return [...new Set(problems.map(({ kind, finding }) => toPublicKind(finding?.kind ?? kind)))];
+  return [...new Set(problems.map(releasedName))];
 }
 
 /** The `gaps` of `check-pool`: all that is neither a finding nor a member's state. */
 export function gapsIn(report: Report): Problem[] {
-  const known: readonly ProblemKind[] = ["split", "problem", "offWan", "serverCrashed", "failed", "suspect"];
-  return reasonsOf(report).filter(({ kind, finding }) => finding === undefined && !known.includes(kind));
+  const known: readonly ReleasedKind[] = ["split", "problem", "offWan", "serverCrashed", "failed", "suspect"];
+  return reasonsOf(report).filter(
+    (each) => each.finding === undefined && !known.includes(releasedKind(each)),
+  );
 }
 
 export const CHECK_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
@@ -96,7 +99,7 @@ export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): Ch
   if (status === "error" || status === failOn) return "problem";
   if (failOn !== undefined) return isRead && !hasProblem(report, "election") ? "healthy" : "unknown";
 
-  if (hasProblem(report, "merge")) return "problem";
+  if (hasMerge(report)) return "problem";
   return outcomeOf(report) === "well" ? "healthy" : "unknown";
 }
 
@@ -116,7 +119,7 @@ export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "me
 
 /** Whether the WAN pool was asked for, and has never answered. */
 export function isWanUnreached({ problems }: Report): boolean {
-  return problems.some(({ subkind, check }) => subkind === "unreached" && check === "wan");
+  return problems.some(({ kind, check }) => kind === "unreached" && check === "wan");
 }
 
 export const DIAGNOSE_CODES = { apart: 0, mix: 1, problem: 1, unknown: 2 } as const;
@@ -126,11 +129,11 @@ export type DiagnoseVerdict = keyof typeof DIAGNOSE_CODES;
 export function toDiagnoseVerdict(report: Report): DiagnoseVerdict {
   const reasons = reasonsOf(report);
   const found = reasons.filter(({ finding }) => finding && !finding.isByLooks && !isOnlyInformation(finding));
-  if (found.some(({ kind }) => kind === "merge")) return "mix";
+  if (hasMerge({ problems: found })) return "mix";
   const hasError = reasons.some(({ status, finding }) => status === "error" && !finding?.isByLooks);
   if (found.length > 0 || hasError) return "problem";
 
-  const isMemberDown = ({ kind, names }: Problem): boolean =>
-    (kind === "failed" || kind === "suspect") && names.length > 0;
+  const isMemberDown = (problem: Problem): boolean =>
+    isKind(problem, "failed", "leftovers", "suspect") && problem.names.length > 0;
   return reasons.every(isMemberDown) ? "apart" : "unknown";
 }

@@ -20,12 +20,13 @@ import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Condition } from "../background.ts";
 import { isMerge } from "../findingKinds.ts";
+import { hasNature, type ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
 import type { PoolProblem, PoolView } from "../view.ts";
 import type { PoolFinding } from "../wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
-import type { Check, Effect, ProblemKind, Step, Subkind } from "./parts.ts";
+import type { Check, Effect, Step } from "./parts.ts";
 
 export interface Report {
   /** It can be `ok` while the WAN or the network weren't checked. */
@@ -74,7 +75,6 @@ export type Tone = (typeof TONES)[number];
 
 export interface Problem extends Effect {
   readonly kind: ProblemKind;
-  readonly subkind?: Subkind | undefined;
   readonly subject: Subject;
   readonly tone: Tone;
   /** A few words, such as `Quorum lost in ams` or `web-7 failed`. */
@@ -87,6 +87,7 @@ export interface Problem extends Effect {
   readonly failedForMs?: number;
   /** Why a source gives no answer. */
   readonly cause?: PoolProblem | undefined;
+  /** Its evidence, if a detector has found it. */
   readonly finding?: PlainFinding;
   /** The same finding in the pool that shows it, if that is watched. Buttons and alarms need it. */
   readonly live?: PoolFinding;
@@ -155,9 +156,18 @@ export function hasProblem(
   return problems.some(({ kind }) => kinds.includes(kind));
 }
 
+/** Whether pools are merged right now. */
+export function hasMerge({ problems }: { readonly problems: readonly Pick<Problem, "kind">[] }): boolean {
+  return problems.some((problem) => hasNature(problem, "merge"));
+}
+
+export function isOrWasMerge(problem: Pick<Problem, "kind">): boolean {
+  return hasNature(problem, "merge") || problem.kind === "pastMerge";
+}
+
 /** The merges, also those that are over but have left members behind. */
 export function mergesIn({ problems, notes }: Report): Problem[] {
-  return [...problems, ...notes].filter(({ kind }) => kind === "merge" || kind === "pastMerge");
+  return [...problems, ...notes].filter(isOrWasMerge);
 }
 
 /** Any sign that the cluster has another one's members: a merge, what it left behind, a doubt, or an open question. */
@@ -167,14 +177,12 @@ export function suspectedMerge({
 }: Pick<Report, "problems"> & Partial<Report>): Problem | undefined {
   return (
     problems.find(({ finding }) => finding !== undefined && isMerge(finding)) ??
-    [...problems, ...notes].find(
-      ({ kind }) => kind === "merge" || kind === "pastMerge" || kind === "question",
-    )
+    [...problems, ...notes].find((problem) => isOrWasMerge(problem) || problem.kind === "question")
   );
 }
 
 export function suspectedSplit({ problems }: Pick<Report, "problems">): Problem | undefined {
-  return problems.find(({ kind, finding }) => (finding?.kind ?? kind) === "split");
+  return problems.find((problem) => hasNature(problem, "split"));
 }
 
 export function problemsIn({ problems }: Report, datacenter: string): Problem[] {

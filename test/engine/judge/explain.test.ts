@@ -38,7 +38,7 @@ it("still asks about one datacenter's groups while another datacenter has merged
   const census = { by: [], groups: [], question: { id: "q", sentence: "", sides: ["a", "b"], caution: "" } };
   const west = withFinding(poolOf("lan", { west: "west-s1 west-s2" }), "raft", /s2/);
   const { problems } = reportOn({ ...poolOf("lan", { east: "east-s1" }), census }, west);
-  expect(problems.map(({ kind }) => kind)).toEqual(["merge", "question"]);
+  expect(problems.map(({ kind }) => kind)).toEqual(["raft", "question"]);
 });
 
 it.each([

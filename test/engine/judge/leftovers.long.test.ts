@@ -7,7 +7,7 @@ const WAVE = named("web", 1, 12);
 const WAVE_PAGE = "opened: Clients down: web-1, web-2 and 10 more";
 
 function leftoversIn({ report }: LivedIn): readonly string[] {
-  return report.problems.at(-1)?.subkind === "leftovers" ? (report.problems.at(-1)?.names ?? []) : [];
+  return report.problems.at(-1)?.kind === "leftovers" ? (report.problems.at(-1)?.names ?? []) : [];
 }
 
 it("a failed client is news for ten minutes, and then a leftover", () => {

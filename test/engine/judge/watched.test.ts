@@ -194,7 +194,7 @@ it("asks no longer whether groups are one pool, once another pool shows their me
   const kinds = [EAST, withFinding(EAST, "raft", /s2/)].map((lan) =>
     reportOn(lan, wan).problems.map(({ kind }) => kind),
   );
-  expect(kinds).toEqual([["question"], ["merge"]]);
+  expect(kinds).toEqual([["question"], ["raft"]]);
 });
 
 it.each([

@@ -36,7 +36,7 @@ it("says with which datacenter a pool is merged, and how certain that is", () =>
 
 it("takes a federation that began while it was watched for no merge, since it may be wanted", () => {
   const federated = statusOf(found({ kind: "federation", certainty: "possible" }));
-  expect(federated).toMatchObject({ tone: "doubt", problems: [{ kind: "doubt" }] });
+  expect(federated).toMatchObject({ tone: "doubt", problems: [{ kind: "newFederation" }] });
 });
 
 it("says that a merge is over when only failed members of the other side are left", () => {

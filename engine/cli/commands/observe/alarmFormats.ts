@@ -1,11 +1,10 @@
 /** The body of an alarm, for each kind of receiver. */
 import { jsonText } from "../../../base/json.ts";
 import { msg } from "../../../base/message.ts";
-import { isMerge, type FindingKind } from "../../../view/findingKinds.ts";
+import { isMerge } from "../../../view/findingKinds.ts";
 import type { Incident } from "../../../view/incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
-import { fromPublicKind } from "../../../view/publicNames.ts";
-import type { ProblemKind, Subkind } from "../../../view/report/parts.ts";
+import { alarmKind, fromPublicKind } from "../../../view/publicNames.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
@@ -100,21 +99,12 @@ export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFindi
   return { alertname, severity: "critical", cluster, pool, finding: id };
 }
 
-/** The released kinds of finding that stand for the problems without one. */
-const STAND_INS: Readonly<Partial<Record<ProblemKind | Subkind, FindingKind>>> = {
-  election: "noLeader",
-  offWan: "wanUnreachable",
-  peering: "wanUnreachable",
-  failed: "clientsDown",
-};
-
 /** Receivers and scripts expect a finding with every alarm. */
 export function alarmFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
-  const { live, status, subject, names } = problem;
+  const { live, subject, names } = problem;
   if (live !== undefined) return namedFinding(live.view, live.finding);
 
-  const standIn = (problem.subkind && STAND_INS[problem.subkind]) ?? STAND_INS[problem.kind];
-  const kind = status === "unchecked" ? "silent" : (standIn ?? problem.kind);
+  const kind = alarmKind(problem);
   return {
     id: kind === "silent" ? kind : [kind, ...placesOf(subject)].join("/"),
     kind,

@@ -5,6 +5,7 @@ import { subject } from "../../../observe/recording/lineSchemas.ts";
 import type { Incident } from "../../../view/incidents/incident.ts";
 import { FACTS } from "../../../view/incidents/recovery.ts";
 import { TOPICS } from "../../../view/incidents/symptom.ts";
+import { fromStoredKind } from "../../../view/publicNames.ts";
 import { ALERT_NAMES, type Alarm } from "./alarmFormats.ts";
 import type { Owner } from "./clusterIdentity.ts";
 
@@ -17,7 +18,7 @@ const texts = v.array(v.string());
 
 const symptom = v.object({
   topic: v.picklist(TOPICS),
-  kind: v.string(),
+  kind: v.pipe(v.string(), v.transform(fromStoredKind)),
   subject,
   names: texts,
   harms: texts,

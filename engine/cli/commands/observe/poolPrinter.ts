@@ -22,6 +22,7 @@ import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
 import {
   explainedBlocks,
   findingsIn,
+  hasMerge,
   hasProblem,
   reportDocument,
   shareOf,
@@ -287,7 +288,10 @@ export function printFirst(shown: ShownPool, options: PrintOptions): void {
   const compared = pools[0]?.compared ?? [];
   const findings = findingsIn(report).filter(({ id }) => !compared.some((each) => each.id === id));
   const document = [table, ...groups, ...(isVerbose ? findingParts(findings) : [])];
-  const plan = isAlone && hasProblem(report, "merge", "pastMerge", "question") ? "" : planCommand(own, shown);
+  const plan =
+    isAlone && (hasMerge(report) || hasProblem(report, "pastMerge", "question"))
+      ? ""
+      : planCommand(own, shown);
   print(`${toTerminal(document, terminalOf(streams().stdout))}${plan}`.trimEnd());
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
 

@@ -45,9 +45,7 @@ function watch() {
       sessions.splice(0, 3, ...lists.split(" ").flatMap((list, n) => sources[n]?.(nowMs, list, dns) ?? []));
 
     const problems = clusters.clusters().flatMap(({ readings }) => makeReport(readings).problems);
-    return problems.map(({ status, subkind, finding, kind, names }) =>
-      [status, subkind ?? finding?.kind ?? kind, ...names].join(" "),
-    );
+    return problems.map(({ status, kind, names }) => [status, kind, ...names].join(" "));
   };
 }
 
@@ -64,7 +62,7 @@ describe("with all URLs", () => {
     const read = watch();
     read("123 123 123", 10);
     read("12 12 -", 90);
-    expect(read("124 124 -", 10)).toEqual(["warning peerMissing"]);
+    expect(read("124 124 -", 10)).toEqual(["warning peerReplaced"]);
   });
 
   it("a cut is one problem, and its repair is no merge", () => {

@@ -42,7 +42,7 @@ const HEALTH_KINDS = FINDING_KINDS.map((kind) => ({ kind }))
   .filter(isAboutHealth)
   .map(({ kind }) => kind);
 
-it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].severity === "trouble" && !ONLY_IN_CHECKS.includes(kind)))(
+it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].nature !== "hint" && !ONLY_IN_CHECKS.includes(kind)))(
   "an alert fires on %s",
   (kind) =>
     expect(groups.flatMap(({ rules }) => rules.map(({ alert, expr }) => alert && expr)).join()).toMatch(
