@@ -1,5 +1,5 @@
 /** The one table of which problem explains which. `explain.ts` applies it. */
-import { MERGE_KINDS, type MergeKind } from "../view/findingKinds.ts";
+import { HEALTH_KINDS, MERGE_KINDS, type MergeKind } from "../view/findingKinds.ts";
 import type { ProblemKind } from "../view/problemKinds.ts";
 import type { Shared } from "./sharedSubjects.ts";
 
@@ -11,11 +11,12 @@ export interface Explanation {
   readonly share: Shared;
   /** By default, a finding explains nothing while it is only possible. */
   readonly evenIfPossible?: true;
-  /** The effect still marks its row, but opens no incident. By default, only `--verbose` shows it. */
+  /** The effect still marks its row. It opens an incident only beside a merge. By default, only `--verbose` shows it. */
   readonly keepsRow?: true;
 }
 
-const MERGES = [...MERGE_KINDS, "pastMerge", "newFederation"] as const;
+const WERE_MERGED = [...MERGE_KINDS, "pastMerge"] as const;
+const MERGES = [...WERE_MERGED, "newFederation"] as const;
 const LEADERLESS = ["quorumLost", "noLeader"] as const;
 const WRITES_FAIL = ["leaderUnreachable", "commitsStalled", "repeatedElections"] as const;
 const OUTAGES = [...LEADERLESS, ...WRITES_FAIL, "datacenterCut"] as const;
@@ -34,9 +35,73 @@ const LOST_PINGS = [
   "nameConflict",
   "wanUnreachable",
 ] as const;
+const COUNTS_OF_SERVERS = ["quorumLost", "serversDown"] as const;
+const OUT_OF_REACH = [
+  "cutOff",
+  "networkDown",
+  "clientsDown",
+  "missingKey",
+  "wanUnreachable",
+  "datacenterCut",
+] as const;
+/** A member isn't who or where the others expect. */
+const IDENTITIES = [
+  "nameConflict",
+  "moved",
+  "splitRaft",
+  "foreignJoin",
+  "sharedAddress",
+  "renamed",
+  "sharedNodeId",
+  "strayInstance",
+] as const;
+const IN_LISTS = [...IDENTITIES, "rpcAddress", "raftStranger", "goneInstance", "ringUnusable"] as const;
+const FAILED_CALLS = [
+  "cutOffHost",
+  "noAnswer",
+  "nothingListens",
+  "connectionCut",
+  "joinFailed",
+  "noPath",
+  "loggedError",
+] as const;
 
 /** The rows apply in this order. A problem that one row has explained is no cause in later rows. */
 export const EXPLANATIONS: readonly Explanation[] = [
+  // What the members and their lists show explains the failed calls in a log.
+  {
+    causes: [...MERGE_KINDS, ...HEALTH_KINDS, "datacenterCut", ...IN_LISTS],
+    effects: FAILED_CALLS,
+    share: "failedCall",
+    evenIfPossible: true,
+  },
+  {
+    causes: [...MERGE_KINDS, ...IDENTITIES, "missingKey"],
+    effects: ["loggedError"],
+    share: "loggedError",
+    evenIfPossible: true,
+  },
+
+  // Strangers are refused here and there, and turn up in Raft.
+  {
+    causes: WERE_MERGED,
+    effects: ["foreignJoin", "raftStranger"],
+    share: "datacenter",
+    evenIfPossible: true,
+  },
+
+  // A runbook cuts the sides apart on purpose, and gives them different keys.
+  {
+    causes: WERE_MERGED,
+    effects: ["split", "notJoined", "viewsDiffer"],
+    share: "datacenter",
+    evenIfPossible: true,
+  },
+  { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
+  { causes: WERE_MERGED, effects: COUNTS_OF_SERVERS, share: "otherSide", evenIfPossible: true },
+  // These merges name only some members of a side.
+  { causes: ["raft", "lan-wan", "federation"], effects: OUT_OF_REACH, share: "datacenter" },
+
   // sfo is cut off. The others miss its servers, and it accuses all of theirs.
   {
     causes: ["datacenterCut"],
@@ -99,10 +164,35 @@ export const EXPLANATIONS: readonly Explanation[] = [
   { causes: [...KEPT_OUT, "networkDown"], effects: ["serversDown", "flapping"], share: "membersInPool" },
   { causes: ["split"], effects: ["serversDown", "networkDown", "clientsDown"], share: "pool" },
 
+  // The members that one side lists as failed run on the other.
+  {
+    causes: ["split", "notJoined"],
+    effects: [...COUNTS_OF_SERVERS, "networkDown", "clientsDown"],
+    share: "lists",
+  },
+  { causes: ["notJoined"], effects: ["viewsDiffer"], share: "lists", evenIfPossible: true },
+  {
+    causes: ["splitRaft"],
+    effects: ["notJoined", "repeatedElections"],
+    share: "lists",
+    evenIfPossible: true,
+  },
+
   // Without a quorum there is no leader, and without a leader no write.
   { causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" },
   { causes: OUTAGES, effects: ["election"], share: "datacenter", evenIfPossible: true },
+  {
+    causes: LEADERLESS,
+    effects: [...WRITES_FAIL, "raftStranger", "mixedPeerIds"],
+    share: "lists",
+    evenIfPossible: true,
+  },
   { causes: LEADERLESS, effects: WRITES_FAIL, share: "datacenter", keepsRow: true },
+  {
+    causes: ["repeatedElections", "commitsStalled"],
+    effects: ["commitsStalled", "leaderUnreachable", "notFollowing"],
+    share: "lists",
+  },
   {
     causes: [
       ...OUTAGES,
@@ -150,4 +240,13 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: ["serversDown"], effects: ["unheard"], share: "members", keepsRow: true },
   { causes: LEADERLESS, effects: ["clientsDown", "networkDown"], share: "datacenter", keepsRow: true },
+
+  // Servers of two clusters go by one name, so a count of them may mislead, and the usual repair may cost data.
+  {
+    causes: ["raft", "lan-wan", "splitRaft"],
+    effects: [...COUNTS_OF_SERVERS, "noLeader", ...WRITES_FAIL, "notFollowing"],
+    share: "datacenter",
+    keepsRow: true,
+  },
+  { causes: WERE_MERGED, effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
 ];

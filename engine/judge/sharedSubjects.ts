@@ -17,6 +17,8 @@ export const SHARED = {
       : names.length > 0 && names.every((name) => aliases.includes(name)),
   /** Both were seen in the same gossip pool, by whichever source. */
   pool: sharePool,
+  /** Both rest on the lists of one source, and are in one datacenter. Pasted text is one source. */
+  lists: (cause, effect) => cause.pool === effect.pool && shareDatacenter(cause, effect),
   datacenterInPool: (cause, effect) => shareDatacenter(cause, effect) && sharePool(cause, effect),
   membersInPool: (cause, effect) => shareMembers(cause, effect) && sharePool(cause, effect),
   /** Both are about one link, or one of them is about a datacenter at its end. */
@@ -27,6 +29,13 @@ export const SHARED = {
   accusation: isAccusedAcross,
   /** The effect rests on the member list of one API, and the cause names that API's agent. */
   askedAgent: isAboutAskedAgent,
+  /** The effect is a failed call in a log of the cause's datacenter. The cause is more than such a call. */
+  failedCall: (cause, effect) =>
+    effect.finding?.isEffect === true && cause.finding?.isEffect !== true && shareDatacenter(cause, effect),
+  /** The effect is an error in a log of the cause's datacenter, and not about that agent's own host. */
+  loggedError: (cause, effect) => effect.finding?.isLocal !== true && shareDatacenter(cause, effect),
+  /** The effect counts the servers that a merge has brought along. This pool can't know how they are at home. */
+  otherSide: isOfOtherSide,
   /** The effect is a source of ours that reads the cause's datacenter. */
   source: (cause, effect) =>
     effect.subject?.kind === "source" &&
@@ -58,6 +67,13 @@ function shareMembers(cause: Reason, effect: Reason): boolean {
 function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
   if (one === undefined || other === undefined || one.info.poolType !== other.info.poolType) return false;
   return one === other || one.info.poolType === "wan" || ownDatacenter(one) === ownDatacenter(other);
+}
+
+/** Their side is gone as a whole, or only some of its servers have ever been listed here. */
+function isOfOtherSide(merge: Reason, count: Reason): boolean {
+  const { names = [], failed = [], hasServers = false } = merge.finding?.brief ?? {};
+  if (count.names?.length === 0) return hasServers && shareDatacenter(merge, count);
+  return (merge.kind === "pastMerge" || failed.length === names.length) && shareMembers(merge, count);
 }
 
 function isAboutAskedAgent(cause: Reason, effect: Reason): boolean {

@@ -492,6 +492,8 @@ export const FINDING_KINDS = [...ROWS.keys()];
 const EACH_KIND = FINDING_KINDS.map((kind) => ({ kind }));
 export const MERGE_KINDS = EACH_KIND.filter(isMerge).map(({ kind }) => kind);
 
+export const HEALTH_KINDS = EACH_KIND.filter(isAboutHealth).map(({ kind }) => kind);
+
 export function isMerge<Found extends { readonly kind: string }>(
   finding: Found,
 ): finding is Found & { readonly kind: MergeKind } {

@@ -10,6 +10,8 @@ export interface Fault {
   readonly name: string;
   /** It happens in one cluster for each of these numbers of datacenters. */
   readonly sizes: readonly number[];
+  /** The members of the victim that it strikes. */
+  readonly strikes: readonly string[];
   readonly inject: (cluster: Cluster, victim: string) => void;
   /** What the readings show in the end, with the victim's LAN pool and without it. */
   readonly inside: Truth["shows"];
@@ -21,12 +23,14 @@ export const FAULTS: readonly Fault[] = [
   {
     name: "no fault",
     sizes: [1, 3],
+    strikes: [],
     inject: () => undefined,
     inside: "nothing wrong",
     outside: "nothing wrong",
   },
   {
     name: "client killed",
+    strikes: ["client-2"],
     sizes: [1, 3],
     inject: (cluster, victim) => kill(cluster, `${victim}-client-2`),
     inside: "failed client",
@@ -34,6 +38,7 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: "server killed",
+    strikes: ["server-3"],
     sizes: [1, 3],
     inject: (cluster, victim) => kill(cluster, `${victim}-server-3`),
     inside: "trouble",
@@ -41,6 +46,7 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: "quorum lost",
+    strikes: ["server-2", "server-3"],
     sizes: [1, 2, 3],
     inject: (cluster, victim) => kill(cluster, `${victim}-server-2`, `${victim}-server-3`),
     inside: "outage",
@@ -48,6 +54,7 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: "cut off",
+    strikes: ["server-1", "server-2", "server-3"],
     sizes: [2, 3, 5],
     inject: (cluster, victim) => cutOff(cluster, [victim]),
     inside: "trouble",
@@ -56,15 +63,24 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: "server off the WAN",
+    strikes: ["server-3"],
     sizes: [2, 3],
     inject: (cluster, victim) => takeOffWan(cluster, `${victim}-server-3`),
     inside: "trouble",
     outside: "trouble",
     wan: "degraded",
   },
-  { name: "merged", sizes: [1, 3], inject: merge, inside: "merge", outside: "nothing wrong" },
+  {
+    name: "merged",
+    strikes: ["client-1"],
+    sizes: [1, 3],
+    inject: merge,
+    inside: "merge",
+    outside: "nothing wrong",
+  },
   {
     name: "merged and cut off",
+    strikes: ["client-1", "server-1", "server-2", "server-3"],
     sizes: [4],
     inject: (cluster, victim) => {
       merge(cluster, victim);
@@ -76,6 +92,7 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: "merged and quorum lost",
+    strikes: ["client-1", "server-2", "server-3"],
     sizes: [2],
     inject: (cluster, victim) => {
       merge(cluster, victim);

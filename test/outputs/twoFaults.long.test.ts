@@ -1,4 +1,4 @@
-/** One trouble never hides another. Each cluster is simulated with one fault, and again with a second one elsewhere. */
+/** One trouble never hides another. Each cluster is simulated with one fault, and again with a second one on other members. */
 import { describe, expect, it } from "vitest";
 import { MARKS } from "../../engine/base/document.ts";
 import { textOf } from "../../engine/base/message.ts";
@@ -29,6 +29,20 @@ const PAIRS = SINGLE.flatMap((one, at) =>
     .filter((other) => other !== one || (one.inside !== "merge" && one.wan !== "cut"))
     .flatMap((other) => Array.from({ length: DRAWS }, () => drawPair(one, other))),
 );
+/** Nobody reads the members of a datacenter that is cut off. */
+const WITHIN = SINGLE.filter(({ wan }) => wan !== "cut");
+const NEIGHBOURS = WITHIN.flatMap((one, at) =>
+  WITHIN.slice(at)
+    .filter((other) => !other.strikes.some((member) => one.strikes.includes(member)))
+    .flatMap((other) => Array.from({ length: DRAWS }, () => drawNeighbours(one, other))),
+);
+
+/** Both faults in one datacenter. */
+function drawNeighbours(one: Fault, other: Fault): { name: string; faults: PlacedFault[] } {
+  const { victim } = drawPlace(one);
+  const faults = [one, other].map((fault) => ({ fault, victim }));
+  return { name: nameOf(faults), faults };
+}
 
 function drawPair(one: Fault, other: Fault): { name: string; faults: PlacedFault[] } {
   const first = drawPlace(one);
@@ -57,17 +71,16 @@ function readingsAfter(...faults: PlacedFault[]): ReadonlyMap<string, Readings> 
 
 /** Whether `other` says what `problem` does: the same kind, in the same places, about the same members. */
 function covers(other: Problem, problem: Problem): boolean {
-  const kindOf = ({ finding, kind }: Problem): string => finding?.kind ?? kind;
   const namesIn = ({ names }: Problem): string[] => names.map((name) => withoutDatacenter(name, DATACENTERS));
   return (
-    kindOf(other) === kindOf(problem) &&
+    other.kind === problem.kind &&
     MARKS.indexOf(other.status) <= MARKS.indexOf(problem.status) &&
     placesOf(problem.subject).every((place) => placesOf(other.subject).includes(place)) &&
     namesIn(problem).every((name) => namesIn(other).includes(name))
   );
 }
 
-/** What `alone` shows, and `both` doesn't. No row of the table lets these faults explain one in another datacenter. */
+/** What `alone` shows, and `both` doesn't. No row of the table lets one of these faults explain another. */
 function lossesBetween(alone: Report, both: Report): string[] {
   const removed = alone.problems.filter((problem) => !both.problems.some((other) => covers(other, problem)));
   const improved = alone.rows.filter(({ check, status }) =>
@@ -79,16 +92,23 @@ function lossesBetween(alone: Report, both: Report): string[] {
   ];
 }
 
-/** The places that the report pages about. "" stands for a source of ours. */
-function pagedPlaces(report: Report): string[] {
+function paged(report: Report): Problem[] {
   return new Playback()
     .see(report, 60)
-    .flatMap((event) => (event.kind === "opened" || event.kind === "worsened" ? event.problem.subject : []))
-    .flatMap((subject) => (subject.kind === "source" ? "" : placesOf(subject)));
+    .flatMap((event) => (event.kind === "opened" || event.kind === "worsened" ? event.problem : []));
+}
+
+/** "" stands for a source of ours. */
+function pagedPlaces(report: Report): string[] {
+  return paged(report).flatMap(({ subject }) => (subject.kind === "source" ? "" : placesOf(subject)));
+}
+
+function pagedKinds(report: Report): string[] {
+  return paged(report).map(({ kind }) => kind);
 }
 
 describe("a second fault removes no problem, improves no mark, and takes no page", () => {
-  it.each(PAIRS)("$name", async ({ faults }) => {
+  it.each([...PAIRS, ...NEIGHBOURS])("$name", async ({ faults }) => {
     for (const [way, readings] of readingsAfter(...faults)) {
       const both = makeReport(await readFederation(readings));
       const said = `by ${way}: ${both.problems.map(({ sentence }) => textOf(sentence)).join(" | ")}`;
@@ -97,6 +117,8 @@ describe("a second fault removes no problem, improves no mark, and takes no page
         const alone = makeReport(await readFederation(readingsAfter(fault).get(way) ?? expect.fail(way)));
         expect.soft(lossesBetween(alone, both), said).toEqual([]);
         expect.soft(pagedPlaces(both), said).toEqual(expect.arrayContaining(pagedPlaces(alone)));
+        if (faults[0]?.victim === faults[1]?.victim)
+          expect.soft(pagedKinds(both), said).toEqual(expect.arrayContaining(pagedKinds(alone)));
       }
     }
   });

@@ -42,7 +42,7 @@ export interface Diagnosis {
   /** What was proved about the members that run. It may hold although others are down. */
   readonly allClear: Message | undefined;
   readonly program: ProductId;
-  /** In the order in which to act on them. */
+  /** In the order in which to act on them. It lacks those that the report has as effects of others. */
   readonly findings: readonly Finding[];
   /** Undefined unless an agent's data folder was given. */
   readonly nextStart: NextStart | undefined;
@@ -110,7 +110,7 @@ export function diagnoseRead(
     gaps,
     nextStart: start,
     program: pools.program,
-    findings,
+    findings: findings.filter(({ id }) => !report.explained.some(({ finding }) => finding?.id === id)),
     censuses,
     sides,
     hasReadableList: lists.length > 0 && lists.every(({ coverage }) => coverage.unread.length === 0),

@@ -88,6 +88,7 @@ function toWarning(
     severity: end === undefined ? severity : "notice",
     shows,
     isFailure: error !== undefined && group.failure !== undefined,
+    isLocal: reason?.isLocal === true,
     level: group.first.level,
     product: group.first.product,
     isOfConsul: match?.of.saidBy === "Consul",

@@ -42,6 +42,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "peers-json-form",
+    isLocal: true,
     words: /failed to parse peers\.json: json: cannot unmarshal string/,
     example:
       "recovery failed to parse peers.json: json: cannot unmarshal string into Go value of type raft.configEntry",
@@ -52,6 +53,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "offline-too-long",
+    isLocal: true,
     words:
       /refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max \((?<age>[^)]+)\)/,
     example:
@@ -370,6 +372,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "token-unknown",
+    isLocal: true,
     words: /ACL not found/,
     example: "ACL not found",
     isPassing: true,
@@ -379,6 +382,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "token-not-allowed",
+    isLocal: true,
     words: /Permission denied/,
     example: "Permission denied",
     isPassing: true,
@@ -419,6 +423,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "disk-full",
+    isLocal: true,
     words: /no space left on device|read-only file system/,
     example: "write /opt/serf/snapshot: no space left on device",
     means: "The disk is full or can't be written to.",
@@ -427,6 +432,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "port-taken",
+    isLocal: true,
     words: /address already in use/,
     example: "listen udp 10.1.0.3:8301: bind: address already in use",
     means: "This port is already in use, often by a second agent of the same or another product.",
@@ -444,6 +450,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "no-interface",
+    isLocal: true,
     words: /route ip\+net: no such network interface|no (?:useable )?address found for (?:interfaces )?\[/i,
     example: "no useable address found for interfaces [eth0 en0]",
     means:
@@ -453,6 +460,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "no-private-address",
+    isLocal: true,
     words: /(?<problem>no private IP(?:v4)?(?: address)? found|multiple private IP(?:s|v4 addresses) found)/i,
     example:
       "Failed to get final advertise address: no private IP address found, and explicit IP not provided",

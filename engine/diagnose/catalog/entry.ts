@@ -129,6 +129,8 @@ export interface Cause extends Explanation {
   readonly fails?: FailureError;
   /** The cause may be transient: a short outage or a client's mistake. Other causes last until someone acts. */
   readonly isPassing?: true;
+  /** It is about the agent's own host, files or token, so no trouble of its pool explains it. */
+  readonly isLocal?: true;
 }
 
 export const NOT_JOINED = () => ({ error: "notJoined" }) as const;

@@ -134,6 +134,8 @@ export interface LoggedWarning extends RepeatedLine {
   readonly member: string;
   /** It was also read as a `Failure`, which knows both ends of the call. */
   readonly isFailure: boolean;
+  /** Its cause is on the agent's own host. */
+  readonly isLocal: boolean;
   /** Whether it says why something failed, or only that it did. Undefined for an unknown message. */
   readonly shows: "cause" | "effect" | undefined;
 }

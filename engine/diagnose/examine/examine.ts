@@ -44,6 +44,8 @@ export function toExamined({ all, findings, servers }: Examination, gaps: readon
   return {
     findings: findings.map((finding) => ({
       ...toPlain(finding),
+      isEffect: finding.isEffect,
+      isLocal: finding.isLocal,
       isByLooks: finding.isByLooks,
       loggedIn: finding.loggedIn,
     })),

@@ -8,7 +8,7 @@ import type { PoolSignals } from "../evidence/signals.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
 import type { Detector, Found } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
-import { supersedes } from "./supersedes.ts";
+import { takesSignalsFrom } from "./supersedes.ts";
 import { Tally } from "../model/tally.ts";
 import { withoutAccusations } from "../health/wanCuts.ts";
 
@@ -65,7 +65,7 @@ function lookAgain({ detector, found }: Look, known: readonly Found[], tally: Ta
 }
 
 function winnersOver(losers: readonly Found[], others: readonly Found[]): Found[] {
-  return others.filter((other) => losers.some((loser) => supersedes(other, loser, "itsMembers")));
+  return others.filter((other) => losers.some((loser) => takesSignalsFrom(other, loser)));
 }
 
 function toDetection(

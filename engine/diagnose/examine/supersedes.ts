@@ -1,72 +1,46 @@
 /**
- * Chooses between findings that read one source's evidence differently: a member that keeps crashing also looks as if
- * it flaps. None replaces a finding about another datacenter. If both are true, and one causes the other, use
- * `judge/explanations.ts` instead.
+ * Chooses between rival readings of the same members or the same log lines: a member that keeps crashing also looks as if
+ * it flaps. If both findings are true, and one causes the other, use `judge/explanations.ts` instead.
  */
-import type { Certainty, Facts, FindingKind } from "../../view/findingKinds.ts";
+import type { Certainty, FindingKind } from "../../view/findingKinds.ts";
+import type { Member } from "../evidence/member.ts";
 import { areElsewhere, compareCertainty, type Candidate } from "../model/finding.ts";
 
-/** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
+/** A finding with certainty `atLeast` or higher replaces findings of `kinds` with certainty `atMost` or lower. */
 interface Rule {
   readonly kinds: readonly FindingKind[];
-  /** Hides only findings with `isEffect`, and only if this one is none. */
-  readonly onlyEffects?: true;
-  /** Hides only what follows from the signals by or about this finding's members. */
-  readonly onlyItsMembers?: true;
-  /** Hides only findings whose detector has named this as another reading of its evidence. */
-  readonly onlyIfMayBe?: Facts["mayBe"];
-  /** Applies only if this finding has that scope. */
-  readonly onlyInScope?: Facts["scope"];
+  /**
+   * `signals`: the loser's detector looks again, without the signals by or about the winner's members.
+   * The others compare two finished findings, by the test of that name in `SAME`.
+   */
+  readonly same: "signals" | keyof typeof SAME;
   readonly atLeast?: Certainty;
   readonly atMost?: Certainty;
 }
 
-/** What the members and their lists show explains the failed calls in a log. */
-const EFFECTS = {
-  kinds: ["cutOffHost", "noAnswer", "nothingListens", "connectionCut", "joinFailed", "noPath", "loggedError"],
-  onlyEffects: true,
-} as const;
-/** The finding is about the same log lines as the catalog's own words, and knows more. */
-const ITS_LINES = { kinds: ["loggedError"] } as const;
-const WRITES_FAIL = ["repeatedElections", "commitsStalled", "leaderUnreachable"] as const;
-/** The symptoms of a merge. */
-const SYMPTOMS = {
-  kinds: [
-    "foreignJoin",
-    "raftStranger",
-    "quorumLost",
-    "noLeader",
-    ...WRITES_FAIL,
-    "notFollowing",
-    "serversDown",
-    "ringUnusable",
-    "loggedError",
-  ],
-} as const;
-/** A runbook splits merged pools on purpose, and gives them different keys. */
-const SEPARATION = {
-  kinds: [
-    "split",
-    "cutOff",
-    "networkDown",
-    "clientsDown",
-    "notJoined",
-    "viewsDiffer",
-    "missingKey",
-    "wanUnreachable",
-  ],
-} as const;
-/** The symptoms of a wrong name or address. */
+const SAME = {
+  /** The winner has every member of the loser, by its name or by its address. */
+  members: (winner, loser) =>
+    loser.members.length > 0 && loser.members.every((each) => isAmong(each, winner.members)),
+  /** Both are about one merge. Each detector names its sides in its own way, or names none. */
+  merge: (winner, loser) =>
+    winner.members.length === 0 ||
+    loser.members.length === 0 ||
+    loser.members.some((each) => isAmong(each, winner.members)),
+  /** The one list that the loser has counted is that of the member that is cut off. */
+  list: ({ scope }) => scope === "datacenter",
+  /** The loser rests on gossip that couldn't be decrypted. */
+  undecrypted: (_, { mayBe }) => mayBe === "otherKey",
+  /** The loser has only a log's word for what the winner has read. */
+  outage: (winner, loser) => loser.isEffect === true && winner.isEffect !== true,
+} satisfies Record<string, (winner: Candidate, loser: Candidate) => boolean>;
+
+/** An agent with a wrong name or address is missed, and comes back. */
 const UNREACHABLE = {
   kinds: ["unreachableAddress", "flapping", "crashLoop"],
+  same: "members",
   atLeast: "likely",
   atMost: "likely",
-} as const;
-
-/** The symptoms of a split pool, in which members that are listed as failed are still running. */
-const SPLIT = {
-  kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"],
-  atLeast: "likely",
 } as const;
 
 // An unhealthy member shows more than one symptom, and accuses healthy ones. Each group includes the one above it.
@@ -88,144 +62,91 @@ const GUESSED_ADDRESS = { ...ofItsMembers("unreachableAddress"), atMost: "possib
 const GUESSED_WAN = { ...ofItsMembers("wanUnreachable"), atMost: "possible" } as const;
 
 function ofItsMembers(...kinds: readonly FindingKind[]): Rule {
-  return { kinds, onlyItsMembers: true };
+  return { kinds, same: "signals" };
 }
 
-export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
-  // It never hides a merged Raft, whose first step is more careful.
-  pools: [EFFECTS, SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
+function surerMerge(atLeast: Certainty, atMost: Certainty, ...kinds: readonly FindingKind[]): Rule {
+  return { kinds, same: "merge", atLeast, atMost };
+}
+
+const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
+  // It never replaces a merged Raft, whose first step is more careful.
+  pools: [surerMerge("certain", "likely", "pools")],
   raft: [
-    EFFECTS,
-    { ...SYMPTOMS, atLeast: "likely" },
-    // If nothing has merged, the outage is still there.
-    { kinds: SYMPTOMS.kinds.filter((kind) => kind !== "quorumLost") },
-    SEPARATION,
-    { kinds: ["pools", "raft"], atLeast: "certain", atMost: "likely" },
-    { kinds: ["raft", "one-sided"], atLeast: "likely", atMost: "possible" },
-  ],
-  federation: [
-    { ...EFFECTS, atLeast: "likely" },
-    { ...SYMPTOMS, atLeast: "likely" },
-    { ...SEPARATION, atLeast: "likely" },
+    surerMerge("certain", "likely", "pools", "raft"),
+    surerMerge("likely", "possible", "raft", "one-sided"),
   ],
   "lan-wan": [
-    EFFECTS,
-    SYMPTOMS,
-    SEPARATION,
-    { kinds: ["lan-wan"], atLeast: "certain", atMost: "likely" },
-    { kinds: ["lan-wan", "one-sided"], atLeast: "likely", atMost: "possible" },
+    surerMerge("certain", "likely", "lan-wan"),
+    surerMerge("likely", "possible", "lan-wan", "one-sided"),
   ],
-  "one-sided": [EFFECTS, SYMPTOMS],
-  bridge: [EFFECTS, SYMPTOMS, SEPARATION],
 
-  nameConflict: [EFFECTS, ITS_LINES, UNREACHABLE],
-  moved: [EFFECTS, ITS_LINES],
-  splitRaft: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown", "repeatedElections"] }],
-  foreignJoin: [EFFECTS, ITS_LINES],
-  sharedAddress: [EFFECTS, ITS_LINES, UNREACHABLE],
-  rpcAddress: [EFFECTS],
-  renamed: [EFFECTS, ITS_LINES, UNREACHABLE],
-  raftStranger: [EFFECTS],
-  sharedNodeId: [EFFECTS, ITS_LINES],
-  strayInstance: [EFFECTS, ITS_LINES],
-  goneInstance: [EFFECTS],
+  nameConflict: [UNREACHABLE],
+  sharedAddress: [UNREACHABLE],
+  renamed: [UNREACHABLE],
+  boundToLoopback: [UNREACHABLE],
+  otherNetwork: [UNREACHABLE],
 
-  quorumLost: [
-    EFFECTS,
-    { kinds: ["noLeader", "raftStranger", "mixedPeerIds", ...WRITES_FAIL] },
-    ofItsMembers(...DOWN),
-    GUESSED_WAN,
-  ],
-  noLeader: [
-    EFFECTS,
-    { kinds: ["noLeader"], onlyEffects: true },
-    { kinds: ["raftStranger", "mixedPeerIds", ...WRITES_FAIL] },
-    ofItsMembers(...DOWN),
-    GUESSED_WAN,
-  ],
-  repeatedElections: [EFFECTS, { kinds: ["commitsStalled", "leaderUnreachable", "notFollowing"] }],
-  commitsStalled: [EFFECTS, { kinds: ["leaderUnreachable", "notFollowing"] }],
-  notFollowing: [EFFECTS, ofItsMembers(...UNRELIABLE)],
-  serversDown: [EFFECTS, ofItsMembers(...UNRELIABLE)],
-  networkDown: [EFFECTS, ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
-  // The others' states are in doubt only if they were counted from the list of the member that is cut off.
+  quorumLost: [ofItsMembers(...DOWN), GUESSED_WAN],
+  noLeader: [{ kinds: ["noLeader"], same: "outage" }, ofItsMembers(...DOWN), GUESSED_WAN],
+  notFollowing: [ofItsMembers(...UNRELIABLE)],
+  serversDown: [ofItsMembers(...UNRELIABLE)],
+  networkDown: [ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
   cutOff: [
-    EFFECTS,
-    { ...SPLIT, onlyInScope: "datacenter" },
+    { kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"], same: "list", atLeast: "likely" },
     ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN),
   ],
-  crashLoop: [EFFECTS, ofItsMembers("unreachableAddress", ...APART)],
-  vanished: [EFFECTS, ofItsMembers(...UNRELIABLE)],
+  crashLoop: [ofItsMembers("unreachableAddress", ...APART)],
+  vanished: [ofItsMembers(...UNRELIABLE)],
   // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
   missingKey: [
-    EFFECTS,
-    ITS_LINES,
-    { kinds: ["one-sided"], onlyIfMayBe: "otherKey", atLeast: "likely", atMost: "likely" },
-    { kinds: ["foreignJoin"], atLeast: "likely", atMost: "likely" },
+    { kinds: ["one-sided", "foreignJoin"], same: "undecrypted", atLeast: "likely", atMost: "likely" },
     ofItsMembers("crashLoop", "unreachableAddress", ...APART),
   ],
   unreachableAddress: [
-    EFFECTS,
     { ...ofItsMembers(...APART), atLeast: "likely" },
     { ...GUESSED_ADDRESS, atLeast: "likely" },
     ofItsMembers("wanUnreachable", "networkDown", "serversDown", "clientsDown", "thisMachine"),
   ],
   wanUnreachable: [
-    EFFECTS,
     { ...ofItsMembers("notJoined", "viewsDiffer", "networkDown"), atLeast: "likely" },
     { ...GUESSED_WAN, atLeast: "likely" },
     ofItsMembers("serversDown", "notFollowing", ...UNRELIABLE),
   ],
-  split: [EFFECTS, SPLIT, ofItsMembers("cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
-  notJoined: [EFFECTS, SPLIT, { kinds: ["viewsDiffer"] }],
-  slowMember: [EFFECTS, ofItsMembers("packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
-  highLatency: [
-    EFFECTS,
-    ofItsMembers("slowMember", "packetLoss", "udpBlocked", ...ON_PATHS),
-    GUESSED_ADDRESS,
-  ],
-  packetLoss: [EFFECTS, ofItsMembers("udpBlocked", "thisMachine", ...ON_PATHS), GUESSED_ADDRESS],
-  udpBlocked: [EFFECTS, ofItsMembers(...ON_PATHS), GUESSED_ADDRESS],
-  tcpBlocked: [EFFECTS, ofItsMembers(...UNSTEADY)],
-  largePacketsDropped: [EFFECTS, ofItsMembers(...UNSTEADY)],
-  linkCut: [EFFECTS, ofItsMembers("tcpBlocked", "largePacketsDropped", ...UNSTEADY)],
-  flapping: [EFFECTS, ofItsMembers("clientsDown"), GUESSED_ADDRESS],
-  clientsDown: [EFFECTS],
-  viewsDiffer: [EFFECTS],
-  thisMachine: [EFFECTS],
-
-  boundToLoopback: [UNREACHABLE],
-  otherNetwork: [UNREACHABLE],
-  ringUnusable: [EFFECTS],
+  split: [ofItsMembers("cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
+  slowMember: [ofItsMembers("packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
+  highLatency: [ofItsMembers("slowMember", "packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
+  packetLoss: [ofItsMembers("udpBlocked", "thisMachine", ...ON_PATHS), GUESSED_ADDRESS],
+  udpBlocked: [ofItsMembers(...ON_PATHS), GUESSED_ADDRESS],
+  tcpBlocked: [ofItsMembers(...UNSTEADY)],
+  largePacketsDropped: [ofItsMembers(...UNSTEADY)],
+  linkCut: [ofItsMembers("tcpBlocked", "largePacketsDropped", ...UNSTEADY)],
+  flapping: [ofItsMembers("clientsDown"), GUESSED_ADDRESS],
 };
 
 export function withoutSuperseded(candidates: readonly Candidate[]): Candidate[] {
-  return candidates.filter(
-    (candidate) =>
-      !candidates.some((other) => supersedes(other, candidate) && !areElsewhere(other, candidate)),
-  );
+  const replaces = (winner: Candidate, loser: Candidate): boolean =>
+    !areElsewhere(winner, loser) &&
+    rulesFor(winner, loser).some(({ same }) => same !== "signals" && SAME[same](winner, loser));
+  return candidates.filter((loser) => !candidates.some((winner) => replaces(winner, loser)));
 }
 
-type Ranked = Pick<Candidate, "kind" | "certainty" | "isEffect" | "mayBe" | "scope">;
+type Ranked = Pick<Candidate, "kind" | "certainty">;
 
-/** Whether `winner` hides `loser`: as a whole, or as far as it follows from the winner's members. */
-export function supersedes(winner: Ranked, loser: Ranked, extent: "whole" | "itsMembers" = "whole"): boolean {
-  return (SUPERSEDES[winner.kind] ?? []).some(
-    ({
-      kinds,
-      onlyEffects,
-      onlyIfMayBe,
-      onlyInScope,
-      onlyItsMembers,
-      atLeast = "possible",
-      atMost = "certain",
-    }) =>
+/** Whether the loser's detector must look again, without the signals of the winner's members. */
+export function takesSignalsFrom(winner: Ranked, loser: Ranked): boolean {
+  return rulesFor(winner, loser).some(({ same }) => same === "signals");
+}
+
+function rulesFor(winner: Ranked, loser: Ranked): Rule[] {
+  return (SUPERSEDES[winner.kind] ?? []).filter(
+    ({ kinds, atLeast = "possible", atMost = "certain" }) =>
       kinds.includes(loser.kind) &&
-      extent === (onlyItsMembers ? "itsMembers" : "whole") &&
-      (onlyIfMayBe === undefined || loser.mayBe === onlyIfMayBe) &&
-      (onlyInScope === undefined || winner.scope === onlyInScope) &&
-      (!onlyEffects || (loser.isEffect && !winner.isEffect)) &&
       compareCertainty(winner, { certainty: atLeast }) <= 0 &&
       compareCertainty(loser, { certainty: atMost }) >= 0,
   );
+}
+
+function isAmong({ name, ip }: Member, members: readonly Member[]): boolean {
+  return members.some((each) => each.name === name || (ip !== "" && each.ip === ip));
 }

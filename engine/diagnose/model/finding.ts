@@ -48,6 +48,8 @@ export interface Finding extends Pick<Facts, "isEffect"> {
   readonly loggedIn?: string;
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
+  /** Its log line has a cause on the agent's own host. */
+  readonly isLocal?: boolean;
 }
 
 /** The facts used to choose and word a first step. */
@@ -165,6 +167,7 @@ export function aboutWarning(warning: LoggedWarning): Detection {
     sentence,
     evidence: [quoted(warning)],
     loggedIn: warning.first.from,
+    isLocal: warning.isLocal,
     todo,
   };
 }

@@ -11,6 +11,7 @@ import {
 import { compareNames } from "../../view/nameOrder.ts";
 import { peerName } from "../../view/peerName.ts";
 import type { Brief } from "../../view/report/parts.ts";
+import { isServer } from "../evidence/member.ts";
 import {
   compareCertainty,
   isRaftAtRisk,
@@ -73,6 +74,7 @@ function briefOf({ members }: Candidate, step: FirstStep, parts: Parts): Brief {
   return {
     names: members.map(peerName).sort(compareNames),
     failed: members.flatMap(({ name, state }) => (state === "failed" ? name : [])).sort(compareNames),
+    hasServers: members.some(isServer),
     step: inReport(parts),
     mayBeBlocked: OPENING.includes(step),
   };

@@ -10,7 +10,7 @@
 import type { Background, Condition } from "../background.ts";
 import { hasNature } from "../problemKinds.ts";
 import type { Check } from "../report/parts.ts";
-import type { Problem, Report } from "../report/report.ts";
+import { isOrWasMerge, type Problem, type Report } from "../report/report.ts";
 import { fullName, whereIs } from "../subject.ts";
 import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
@@ -205,9 +205,10 @@ function incidentFor(
   );
 }
 
-/** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. */
+/** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. A merge can last hours. */
 function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
-  return explainedBy !== undefined && incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
+  if (explainedBy === undefined || isOrWasMerge(explainedBy)) return false;
+  return incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
 }
 
 function begin(

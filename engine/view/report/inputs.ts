@@ -14,6 +14,10 @@ export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
   readonly members: readonly string[];
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
+  /** A log shows that something failed, but not why. */
+  readonly isEffect?: boolean | undefined;
+  /** Its log line has a cause on the agent's own host, such as a full disk. */
+  readonly isLocal?: boolean | undefined;
   /** The pasted text whose log lines are its evidence. */
   readonly loggedIn?: string | undefined;
 }

@@ -64,6 +64,7 @@ export interface Brief {
   readonly names: readonly string[];
   /** Those that are listed as failed. */
   readonly failed?: readonly string[];
+  readonly hasServers?: boolean;
   readonly step: Step;
   /** Its step asks for a port to be opened. */
   readonly mayBeBlocked?: boolean;

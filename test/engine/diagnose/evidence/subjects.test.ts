@@ -1,9 +1,9 @@
 /** What a subject decides: which findings may hide each other, and where commands go. */
-import { expect, it } from "vitest";
+import { assert, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { aboutDatacenter } from "../../../../engine/diagnose/evidence/subjects.ts";
 import type { Candidate } from "../../../../engine/diagnose/model/finding.ts";
-import { supersedes, withoutSuperseded } from "../../../../engine/diagnose/examine/supersedes.ts";
+import { takesSignalsFrom, withoutSuperseded } from "../../../../engine/diagnose/examine/supersedes.ts";
 import { chooseStep } from "../../../../engine/diagnose/steps/firstStep.ts";
 import {
   CERTAINTIES,
@@ -34,7 +34,9 @@ function candidatesIn(datacenter: string): Candidate[] {
 it("lets only a merge hide a merge", () => {
   const all = candidatesIn("fra");
   const hiding = all.filter((one) =>
-    all.filter(isMerge).some((merge) => supersedes(one, merge) || supersedes(one, merge, "itsMembers")),
+    all
+      .filter(isMerge)
+      .some((merge) => takesSignalsFrom(one, merge) || !withoutSuperseded([one, merge]).includes(merge)),
   );
   expect(hiding.filter((one) => !isMerge(one))).toEqual([]);
 });
@@ -42,8 +44,7 @@ it("lets only a merge hide a merge", () => {
 it("lets nothing hide a finding about another datacenter", () => {
   const inFra = candidatesIn("fra");
   for (const winner of candidatesIn("ams"))
-    for (const loser of inFra.filter((each) => supersedes(winner, each)))
-      expect(withoutSuperseded([winner, loser])).toHaveLength(2);
+    for (const loser of inFra) assert.equal(withoutSuperseded([winner, loser]).length, 2);
 });
 
 it("keeps two outages apart whose servers have the same names, and aims each step at its own", () => {
