@@ -9,7 +9,7 @@ import {
   type PoolView,
 } from "../engine/index.ts";
 import type { Incident } from "../engine/view/incidents/incident.ts";
-import { isPartOf } from "../engine/view/incidents/lead.ts";
+import { startIn } from "../engine/view/incidents/story.ts";
 import { problemOf } from "../engine/view/incidents/track.ts";
 import { isCompared } from "../engine/view/report/places.ts";
 import { t, textOf } from "../webview/l10n.ts";
@@ -64,9 +64,8 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
     if (interruption === "nearMerge" && problem.live !== undefined)
       void warnBeforeMerge(problem.live.view, problem.live.finding, dashboards);
     if (interruption === "outage") {
-      const { name = main.pool.name, lead } = statuses.get(main.pool.id) ?? {};
-      const hasHeadline = lead !== undefined && isPartOf(lead, problem);
-      announceOutage(outageText(problem, name, hasHeadline ? lead.sinceMs : incident.startedAtMs));
+      const { name = main.pool.name, story = [] } = statuses.get(main.pool.id) ?? {};
+      announceOutage(outageText(problem, name, startIn(story, incident)));
     }
   });
 }

@@ -31,12 +31,7 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
         .slice(0, 1)
         .map((problem) => ({ pool, problem })),
     )
-    .sort(
-      (a, b) =>
-        byTone(a.problem, b.problem) ||
-        byCertainty(a.problem, b.problem) ||
-        Number(a.pool.isCalm) - Number(b.pool.isCalm),
-    );
+    .sort((a, b) => byTone(a.problem, b.problem) || byCertainty(a.problem, b.problem));
 
   const [worst] = troubled;
   if (worst === undefined) {
@@ -79,10 +74,9 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   };
   const text = textFor(worst.problem);
 
-  const isCalm = pools.every((pool) => pool.isCalm || pool.problems.length === 0);
   const { problems, id: poolId } = worst.pool;
   const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));
-  return { text, tone: isCalm ? "known" : shownTone, poolId };
+  return { text, tone: shownTone, poolId };
 }
 
 const DOWN = ["election", "offWan", "serverCrashed", "serverLeft", "failed", "leftovers", "suspect"] as const;

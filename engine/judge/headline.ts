@@ -8,9 +8,9 @@ import type { Check } from "../view/report/parts.ts";
 import { isCompared } from "../view/report/places.ts";
 import { checkTitle, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
 import { areAllNamed, hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
-import { datacentersIn } from "../view/subject.ts";
+import { datacentersIn, whereIs } from "../view/subject.ts";
 import { isMergeInDoubt } from "./reason.ts";
-import { isCalm } from "./severity.ts";
+import { areFewClientsDown } from "./severity.ts";
 
 type Headline = Pick<Report, "status" | "headline">;
 
@@ -79,15 +79,15 @@ export function headlineOf(
   const meanwhile =
     first &&
     first.status !== "error" &&
-    (unanswered(first, problems, seen) ?? unsteady(first, problems, seen));
+    (stoppedServer(problems, seen) ?? unanswered(first, problems, seen) ?? unsteady(first, problems, seen));
   if (meanwhile) return { status, headline: meanwhile };
 
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
+    const isAboutFewClients = isKind(first, "failed", "leftovers", "suspect") && areFewClientsDown(seen);
     return {
       status,
-      headline:
-        isCalm(problems, seen) && problems.length === 1 ? withAllElse(headline, rows, seen) : headline,
+      headline: isAboutFewClients && problems.length === 1 ? withAllElse(headline, rows, seen) : headline,
     };
   }
 
@@ -98,6 +98,29 @@ export function headlineOf(
   if (worst !== undefined)
     return { status, headline: msg`${checkTitle(worst.check, seen)} of ${place}: ${worst.facts}` };
   return withoutTrouble(problems, rows, seen);
+}
+
+/** One headline for a server that has stopped, while it is suspected, fails, is replaced as the leader, and is marked as left. */
+function stoppedServer(problems: readonly Problem[], seen: Seen): Message | undefined {
+  const states = problems.filter((each) => isKind(each, "suspect", "failed", "serverCrashed"));
+  const [state, other] = states;
+  const [name, second] = state?.names ?? [];
+  if (state === undefined || name === undefined || other !== undefined || second !== undefined)
+    return undefined;
+
+  const places = datacentersIn(state.subject);
+  const isServer =
+    state.kind === "serverCrashed" || seen.down.some((each) => each.name === name && each.isServer);
+  const follows = (each: Problem): boolean =>
+    each === state ||
+    isLeftovers(each) ||
+    ((each.status === "unchecked" || isKind(each, "election", "unheard")) &&
+      whereIs(each.subject).every((place) => places.includes(place)));
+  if (!isServer || state.check === "wan" || !problems.every(follows)) return undefined;
+
+  const server = msg`Server ${name} of ${places.length > 0 ? listed(places) : placeOf(seen)}`;
+  const what = state.kind === "suspect" ? msg`${server} is suspected` : msg`${server} is down`;
+  return problems.some(({ kind }) => kind === "election") ? msg`${what}; no leader is elected yet` : what;
 }
 
 /** One headline for a datacenter that has stopped answering us, while its servers are suspected and fail one by one. */
@@ -267,6 +290,9 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
         ? msg`${who} ${count}{is|are} down, or out of reach over the WAN`
         : msg`${who} ${count}{is|are} down, or out of reach`;
 
+    if (kind === "cutOff" && problem.live?.view.info.poolType === "wan" && hasWanPool(seen.kind))
+      return msg`${who} runs, but is probably cut off from the WAN pool`;
+
     const isLeaderless = seen.servers.some(
       ({ cluster, leader, mayHaveLeader }) =>
         places.includes(cluster) && leader === "" && mayHaveLeader !== true,
@@ -287,9 +313,11 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
 
   if (isKind(problem, "failed", "leftovers", "suspect") && count > 0) {
     const down = check === "wan" ? who : membersOf(names, place, seen);
-    return kind !== "suspect"
-      ? msg`${down} ${count}{has|have} failed`
-      : msg`${down} ${count}{is|are} suspected`;
+    if (kind === "suspect") return msg`${down} ${count}{is|are} suspected`;
+    if (kind === "failed") return msg`${down} ${count}{has|have} failed`;
+    return problem.failedForMs === undefined
+      ? msg`${down} had already failed when Lanekeeper started`
+      : msg`${down} failed a while ago`;
   }
   if (kind === "disagreement") return splitIn(place);
   if (kind !== "gap" || check === "wan" || seen.hasLogs) return sentence;

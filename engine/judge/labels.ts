@@ -10,7 +10,7 @@ import { memberDatacenter, type PoolView } from "../view/view.ts";
 
 type Unlabeled = Omit<Problem, "label">;
 
-const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> = {
+const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message, count: number) => Message>>> = {
   waiting: () => msg`no answer yet`,
   silent: () => msg`no answer`,
   disagreement: () => msg`split in two`,
@@ -19,7 +19,7 @@ const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> 
   offWan: (who) => msg`${who} out of reach over the WAN`,
   serverCrashed: (who) => msg`${who} failed`,
   failed: (who) => msg`${who} failed`,
-  leftovers: (who) => msg`${who} failed`,
+  leftovers: (_, count) => msg`${count}{1 leftover|# leftovers}`,
   suspect: (who) => msg`${who} suspect`,
   serverLeft: (who) => msg`${who} just left`,
   returned: (who) => msg`${who} came back`,
@@ -28,7 +28,8 @@ const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> 
 
 export function labelOf(problem: Unlabeled): Message {
   const { kind, finding, live, names } = problem;
-  if (finding === undefined) return LABELS[kind]?.(series(names, NAMED_MAX)) ?? msg`not fully checked`;
+  if (finding === undefined)
+    return LABELS[kind]?.(series(names, NAMED_MAX), names.length) ?? msg`not fully checked`;
 
   if (isOrWasMerge(problem)) {
     const others = live === undefined ? [] : otherSides(live.view);

@@ -35,7 +35,7 @@ import { retiredIn, withoutRetired, type Retired } from "./retired.ts";
 import { hidesMembers, rowsOf } from "./rows.ts";
 import { seenIn } from "./seenInPools.ts";
 import { withServers } from "./servers.ts";
-import { isCalm, rate } from "./severity.ts";
+import { rate } from "./severity.ts";
 import { shareFor } from "./shares.ts";
 import { gatherWatched } from "./watched.ts";
 import { forTestCluster, hintsFor } from "./testCluster.ts";
@@ -156,7 +156,6 @@ function compose(
       isListRead &&
       (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead)) &&
       seen.servers.every(({ failure }) => failure === undefined),
-    isCalm: isCalm(problems, seen),
     seen,
     shares: new Map(),
   };

@@ -2,11 +2,11 @@
 import type { Mark } from "../base/document.ts";
 import { hasForceLeave } from "../base/products.ts";
 import { hasNature, isDoubt, isKind, PROBLEMS } from "../view/problemKinds.ts";
-import { isUrgent, type Check } from "../view/report/parts.ts";
+import { isUrgent } from "../view/report/parts.ts";
+import { rowFor } from "../view/report/places.ts";
 import type { Problem, Report, Tone } from "../view/report/report.ts";
 import type { Seen } from "../view/seen.ts";
 import type { Leadership } from "../view/servers.ts";
-import { datacentersIn } from "../view/subject.ts";
 import { labelOf } from "./labels.ts";
 import { inOrder } from "./order.ts";
 import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "./reason.ts";
@@ -38,7 +38,7 @@ function toProblem(reason: Reason, seen: Seen): Problem {
     kind,
     subject: reason.subject ?? ({ kind: "source", address: "" } as const),
     names: reason.names ?? [],
-    check: rowOf(reason, seen),
+    check: rowFor((reason.effect ?? PROBLEMS[kind]).check, reason.subject, seen),
     status,
     tone: reason.tone ?? toneFor(reason, status),
     sentence,
@@ -78,14 +78,6 @@ export function leaderStatus({ leader, isPastElection }: Leadership): Mark {
   return leader === undefined ? "unchecked" : "ok";
 }
 
-/** Trouble with the servers of a datacenter that this one is only federated with stands in the WAN row. */
-function rowOf({ kind, subject, effect }: Reason, { remote }: Seen): Check {
-  const { check } = effect ?? PROBLEMS[kind];
-  const places = subject === undefined ? [] : datacentersIn(subject);
-  const isElsewhere = places.length > 0 && places.every((name) => remote.includes(name));
-  return isElsewhere && ["members", "servers", "leader"].includes(check) ? "wan" : check;
-}
-
 function toneFor(reason: Reason, status: Mark): Tone {
   if (hasNature(reason, "merge")) return "merge";
   if (reason.kind === "silent") return "silent";
@@ -109,17 +101,8 @@ const MISSING = [
   "serverLeft",
 ] as const;
 
-/** Whether a few clients that are down are all that keeps the cluster from being healthy. */
-export function isCalm(problems: readonly Problem[], seen: Seen): boolean {
-  return (
-    seen.down.length > 0 &&
-    areFewClientsDown(seen) &&
-    problems.every((each) => isKind(each, "failed", "leftovers", "suspect"))
-  );
-}
-
 /** Whether those that are down are what autoscaling leaves behind: no server, and less than a third of the pool. */
-function areFewClientsDown({ kind, alive, down }: Seen): boolean {
+export function areFewClientsDown({ kind, alive, down }: Seen): boolean {
   const areFew = down.length === 1 ? alive > 0 : 2 * down.length < alive;
   return areFew && hasForceLeave(kind) && !down.some(({ isServer }) => isServer);
 }

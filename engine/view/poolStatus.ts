@@ -1,7 +1,7 @@
 /** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { t, textOf } from "../base/message.ts";
 import type { Background } from "./background.ts";
-import type { Lead } from "./incidents/lead.ts";
+import type { Incident } from "./incidents/incident.ts";
 import type { StoryEntry } from "./incidents/story.ts";
 import { CERTAINTIES } from "./kindRow.ts";
 import type { MeantPool } from "./meant.ts";
@@ -49,9 +49,8 @@ export interface PoolStatus {
   readonly pings?: EarlierPings | undefined;
   /** What has happened to its cluster; only the main pool has it. */
   readonly story?: readonly StoryEntry[];
-  readonly lead?: Lead | undefined;
+  readonly incidents?: readonly Incident[];
   readonly tone: Tone;
-  readonly isCalm: boolean;
   /** The first of each kind and every error, in the report's order. Leftovers and the traces of a repair give way to all else. */
   readonly problems: readonly BriefProblem[];
   /** ms since 1970 of the last answer; 0 before the first. */
@@ -80,7 +79,7 @@ export type PoolTitle = Pick<
   | "gaps"
   | "pings"
   | "story"
-  | "lead"
+  | "incidents"
   | "partOf"
   | "leftOut"
   | "unread"
@@ -96,7 +95,7 @@ export const RANGES_NAMED_MAX = 3;
 /** `cluster` is undefined before the first answer. */
 export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, report: Report): PoolStatus {
   const { view, pools = [] } = cluster ?? {};
-  const { problems, isCalm } = report;
+  const { problems } = report;
   const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
 
   return {
@@ -104,7 +103,6 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
     isTest: view !== undefined && isTest(view),
     isEncrypted: view?.info.encrypted,
     tone: overallTone(report),
-    isCalm,
     problems: problems
       .filter(({ tone }, at) => at === 0 || (tone !== "recovering" && tone !== "known"))
       .filter(
@@ -174,7 +172,6 @@ export function byToneAndName(a: PoolStatus, b: PoolStatus): number {
     Number(a.isTest) - Number(b.isTest) ||
     byTone(a, b) ||
     byCertainty(a.problems[0], b.problems[0]) ||
-    Number(a.isCalm) - Number(b.isCalm) ||
     compareNames(a.name, b.name)
   );
 }

@@ -88,9 +88,9 @@ export class PoolStatuses implements vscode.Disposable {
     return this.clusters.find(({ main, parts }) => [main, ...parts].some(({ pool }) => pool.id === poolId));
   }
 
-  /** The cluster's report for a screen, where an open incident keeps the headline. */
+  /** The cluster's report for a screen, with the incidents that are unread or recovering. */
   shownReportOf(cluster: ObservedCluster): Report {
-    return shownReport(cluster.report, this.stories.leadOf(namedIn(cluster).pool.id), timeOf(cluster));
+    return shownReport(cluster.report, this.stories.incidentsOf(namedIn(cluster).pool.id), timeOf(cluster));
   }
 
   /** Makes a health check part of the report of the cluster that has this main pool. */
@@ -195,7 +195,7 @@ export class PoolStatuses implements vscode.Disposable {
       address: seedText(session.pool),
       pings: this.pings.get(main.pool.id),
       story: session === main ? this.stories.entriesOf(namedIn(cluster).pool.id) : [],
-      lead: this.stories.leadOf(namedIn(cluster).pool.id),
+      incidents: this.stories.incidentsOf(namedIn(cluster).pool.id),
     };
     return poolStatus(title, whole, this.shownReportOf(cluster));
   }

@@ -2,8 +2,14 @@
 import type { Memento } from "vscode";
 import type { Background, Condition } from "../../engine/view/background.ts";
 import { withConditions } from "../../engine/view/incidents/acceptances.ts";
-import type { IncidentEvent } from "../../engine/view/incidents/incident.ts";
-import { continueStory, startStory, type Story, type StoryEntry } from "../../engine/view/incidents/story.ts";
+import { type Incident, type IncidentEvent } from "../../engine/view/incidents/incident.ts";
+import {
+  continueStory,
+  incidentsIn,
+  startStory,
+  type Story,
+  type StoryEntry,
+} from "../../engine/view/incidents/story.ts";
 import { backgroundOf } from "../../engine/view/incidents/track.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 
@@ -25,8 +31,9 @@ export class Stories {
     return this.stories.get(mainId)?.entries ?? [];
   }
 
-  leadOf(mainId: string): Story["lead"] {
-    return this.stories.get(mainId)?.lead;
+  incidentsOf(mainId: string): readonly Incident[] {
+    const story = this.stories.get(mainId);
+    return story === undefined ? [] : incidentsIn(story);
   }
 
   /** `ways` are the ids of all ways into one cluster. Its story is with whichever was the main one last. */
@@ -68,7 +75,7 @@ export class Stories {
 
     const kept = [...this.stories]
       .filter(([id]) => remembered.includes(id))
-      .map(([id, { lead: _lead, ...story }]) => [id, story] as const);
+      .map(([id, { ended: _ended, ...story }]) => [id, story] as const);
     const news = JSON.stringify(kept.map(([id, { entries, tracking }]) => [id, entries, tracking.accepted]));
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };

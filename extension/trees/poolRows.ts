@@ -80,7 +80,7 @@ export function poolRow(facts: MainFacts, report: Report): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: report.isCalm ? "note" : TONE_ICONS[overallTone(report)],
+    icon: TONE_ICONS[overallTone(report)],
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,

@@ -28,7 +28,7 @@ it.each<[string, Fault]>([
 
 it("is healthy again only some time after a suspicion was refuted", () => {
   expect(headlinesAfter({ fault: { kind: "pause", targets }, forMs: 3_500 }, DATACENTERS, 60)).toEqual([
-    "Member sfo-server-1 of sfo is suspected",
+    "Server sfo-server-1 of sfo is suspected",
     "Gossip in sfo is unsteady",
     "ams, fra and sfo are healthy",
   ]);

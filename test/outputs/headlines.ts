@@ -4,7 +4,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { ClusterSpec, FaultRequest } from "../../engine/view/cluster.ts";
 import { shownReport } from "../../engine/view/incidents/shownReport.ts";
-import { continueStory, startStory } from "../../engine/view/incidents/story.ts";
+import { continueStory, incidentsIn, startStory } from "../../engine/view/incidents/story.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { startCluster } from "./testCluster.ts";
@@ -13,12 +13,12 @@ const FAULT_AT_S = 10;
 
 type Screen = (report: Report, nowMs: number) => Report;
 
-/** The editor and the dashboard, where an open incident keeps the headline. */
+/** The editor and the dashboard, which know the incidents too. */
 export function pageScreen(): Screen {
   let story = startStory("test");
   return (report, nowMs) => {
     story = continueStory(story, report, nowMs).story;
-    return shownReport(report, story.lead, nowMs);
+    return shownReport(report, incidentsIn(story), nowMs);
   };
 }
 

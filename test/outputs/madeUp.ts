@@ -16,7 +16,6 @@ export function allClear(clusters: readonly string[]): Report {
     step: [],
     steps: new Map(),
     isRead: true,
-    isCalm: false,
     seen: { ...NOTHING_SEEN, clusters },
     shares: new Map(),
   };

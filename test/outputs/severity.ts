@@ -70,13 +70,10 @@ const STATUSES: Record<string, string> = {
 
 export function severityFailures(outputs: Outputs, truth: Truth): string[] {
   const level = levelOf(outputs);
-  const isCalm = level === "warning" && truth.isOneClient === true;
   const answers = answersOf(outputs);
   const failures: string[] = [];
 
-  const wrong = answers.filter(([, scale, value]) =>
-    isCalm && scale === "bar" ? value !== "grey" : !ALLOWED[scale][level].includes(value),
-  );
+  const wrong = answers.filter(([, scale, value]) => !ALLOWED[scale][level].includes(value));
   if (wrong.length > 0) failures.push(`severity: ${level}, but ${listed(wrong)}`);
 
   const outcomes = answers.filter(([, scale]) => scale === "outcome");
@@ -87,8 +84,7 @@ export function severityFailures(outputs: Outputs, truth: Truth): string[] {
     failures.push(`truth: ${truth.shows}, but ${level}: "${outputs.page.text}"`);
 
   const screens = answers.filter(([, scale]) => scale === "page" || scale === "bar");
-  if (!isCalm && new Set(screens.map(([, , color]) => color)).size > 1)
-    failures.push(`color: ${listed(screens)}`);
+  if (new Set(screens.map(([, , color]) => color)).size > 1) failures.push(`color: ${listed(screens)}`);
   if (outputs.json.cluster.assessment.status === "ok" && colorOf(outputs.page) !== "green")
     failures.push(`color: ok, but ${listed(screens)}`);
 

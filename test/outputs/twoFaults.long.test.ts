@@ -7,7 +7,7 @@ import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PlainFinding } from "../../engine/view/report/inputs.ts";
 import { placesOf } from "../../engine/view/report/places.ts";
 import { outcomeOf } from "../../engine/view/report/released.ts";
-import type { Problem, Report } from "../../engine/view/report/report.ts";
+import { overallTone, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { withoutDatacenter } from "../../engine/view/subject.ts";
 import { Playback } from "../engine/view/incidents/playback.ts";
 import { reportOn } from "../engine/view/judged.ts";
@@ -179,7 +179,7 @@ describe.each(["lost", "unreached"] as const)("a source that is %s turns nothing
           .soft(isOnlyHome ? okRows(report).filter((check) => check === "wan") : turnedGreen, said)
           .toEqual([]);
         expect
-          .soft([report.status === "ok", report.isCalm, outcomeOf(report) === "well"], said)
+          .soft([report.status === "ok", overallTone(report) === "known", outcomeOf(report) === "well"], said)
           .not.toContain(true);
         expect.soft(pagedPlaces(report), said).not.toEqual([]);
       }

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The report's headline, and since when its trouble has lasted. */
   import { durationText, escapeControlChars, momentText } from "../../engine/view/formatting.ts";
-  import { hasProblem, type Report } from "../../engine/view/report/report.ts";
+  import type { Report } from "../../engine/view/report/report.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -12,10 +12,10 @@
 
   const kind = $derived(kindOf(report));
   const time = $derived.by(() => {
-    const { lead } = dashboard;
-    if (lead === undefined || hasProblem(report, "silent")) return "";
+    const { lead, leadSinceMs: sinceMs, pool } = dashboard;
+    if (sinceMs === undefined || !pool.isLive) return "";
 
-    const { sinceMs, goodSinceMs } = lead;
+    const goodSinceMs = lead?.goodSinceMs;
     const start = momentText(Math.min(sinceMs, goodSinceMs ?? sinceMs), nowMs);
     return goodSinceMs === undefined
       ? t`seen since ${start} · ${durationText(nowMs - sinceMs)}`

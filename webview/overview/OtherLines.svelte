@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The lines below the step: the other errors. If the headline is about what may be over, any other trouble gets a line too. */
+  /** The lines below the step: the other errors. If the headline is about what is no longer read, any other trouble gets a line too. */
   import { isLeftovers } from "../../engine/view/problemKinds.ts";
   import type { Report } from "../../engine/view/report/report.ts";
   import Sentence from "../controls/Sentence.svelte";
@@ -12,7 +12,7 @@
 
   const OTHERS_MAX = 7;
 
-  const mayBeOver = $derived(dashboard.lead?.state === "recovering" || dashboard.lead?.state === "unread");
+  const mayBeOver = $derived(dashboard.lead?.state === "unread");
   const others = $derived(
     report.problems
       .slice(1)

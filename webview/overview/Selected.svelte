@@ -1,8 +1,10 @@
 <script lang="ts">
   /** The details of the member, box or link that is selected in the picture. */
   import type { Snippet } from "svelte";
+  import { isServer } from "../../engine/view/datacenters.ts";
+  import { isListedFailed } from "../../engine/view/problemKinds.ts";
   import { rowsNamedBy } from "../../engine/view/report/places.ts";
-  import { stateAt } from "../../engine/view/wholeCluster.ts";
+  import { suspectedMerge } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
   import { t } from "../l10n.ts";
@@ -83,12 +85,13 @@
     <Details title={endsText(link)}>{@render part(linkDetails(link), link.to, rules)}</Details>
   {:else if row !== undefined && row < whole.view.count}
     {@const place = whole.placeOf(row)}
+    {@const problems = report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))}
     <MemberDetails {...place}>
-      {#if report.isCalm && stateAt(place) === "failed"}
+      {#if problems.length > 0 && problems.every(isListedFailed) && !isServer(whole.view, row) && suspectedMerge(report) === undefined}
         <p>{t`Force-leave a member only if it is gone for good.`}</p>
         <p class="offers-row"><ForceLeave view={place.view} members={[place.id]} /></p>
       {:else}
-        <Evidence problems={report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))} />
+        <Evidence {problems} />
       {/if}
     </MemberDetails>
   {/if}

@@ -50,7 +50,7 @@ export function lanesWithin(
 
 /** The headline says "recovering" until the lists have caught up, which can be after its incident has ended. */
 export function asInHeadline(entry: StoryEntry, lead: Lead | undefined): StoryEntry {
-  const isOwn = entry.kind === "incident" && entry.state === "over" && entry.fromMs === lead?.sinceMs;
+  const isOwn = entry.kind === "incident" && entry.state === "over" && entry.incident === lead?.incident?.id;
   return isOwn && lead.state === "recovering" ? { ...entry, state: "recovering" } : entry;
 }
 

@@ -3,8 +3,9 @@
  */
 import { onMount } from "svelte";
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import { followLead } from "../../engine/view/incidents/lead.ts";
+import { leadOf } from "../../engine/view/incidents/lead.ts";
 import { shownReport } from "../../engine/view/incidents/shownReport.ts";
+import { startOf } from "../../engine/view/incidents/story.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import { memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { liveAmong } from "../../engine/view/report/places.ts";
@@ -99,13 +100,11 @@ class Dashboard {
   });
   private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));
   private readonly poolMs = $derived(this.whole?.pools[0]?.nowMs ?? 0);
-  /** The trouble that has the headline. The host follows it, but a view may get here before the host's status does. */
-  readonly lead = $derived(
-    this.pool.isLive && this.ownStatus?.lead
-      ? followLead(this.ownStatus.lead, this.plainReport, this.poolMs)
-      : undefined,
-  );
-  readonly report = $derived(shownReport(this.plainReport, this.lead, this.poolMs));
+  private readonly incidents = $derived((this.pool.isLive ? this.ownStatus?.incidents : undefined) ?? []);
+  /** The trouble that has the headline. */
+  readonly lead = $derived(leadOf(this.plainReport, this.incidents, this.poolMs));
+  readonly leadSinceMs = $derived(this.lead && startOf(this.lead, this.ownStatus?.story ?? [], this.poolMs));
+  readonly report = $derived(shownReport(this.plainReport, this.incidents, this.poolMs));
   readonly marks = $derived(this.whole && memberMarks(this.whole, this.report));
   /** The report's findings, also those that are out of date. */
   readonly findings = $derived(liveAmong([...this.report.problems, ...this.report.notes]));

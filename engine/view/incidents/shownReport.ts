@@ -1,33 +1,43 @@
 /**
- * The report as the editor and the dashboard show it: with the lead of `lead.ts` as its first problem. Alarms, commands and
- * exit codes use the report itself.
+ * The report as the editor and the dashboard show it: in the order of `lead.ts`, with what is unread or recovering. Alarms,
+ * commands and exit codes use the report itself.
  */
 import { worstMark, type Mark } from "../../base/document.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { Step } from "../report/parts.ts";
-import { hasProblem, type Problem, type Report } from "../report/report.ts";
+import type { Problem, Report } from "../report/report.ts";
 import { datacentersIn } from "../subject.ts";
-import { isPartOf, isTrace, type Lead } from "./lead.ts";
+import type { Incident } from "./incident.ts";
+import { troublesOf, type Lead } from "./lead.ts";
 
-export function shownReport(report: Report, lead: Lead | undefined, nowMs: number): Report {
-  if (lead === undefined || hasProblem(report, "silent", "waiting")) return report;
+export function shownReport(report: Report, incidents: readonly Incident[], nowMs: number): Report {
+  const troubles = troublesOf(report, incidents, nowMs);
+  const [lead] = troubles;
+  const problems = troubles.map((each) => shownProblem(each, report, each === lead));
+  if (lead === undefined || problems.every((each, at) => each === report.problems[at])) return report;
 
-  const current = report.problems.map((problem) => shownProblem(problem, lead, nowMs));
-  if (lead.state !== "lasting") {
-    const { headline, first } = wordsFor(lead);
-    return { ...withProblems(report, [first, ...current]), headline, step: stepFor(lead, report) };
-  }
-  if (current.every((each, at) => each === report.problems[at])) return report;
-
-  const newsFirst = current.sort((a, b) => Number(a.tone === "recovering") - Number(b.tone === "recovering"));
-  return { ...withProblems(report, newsFirst), headline: lead.headline, step: stepFor(lead, report) };
+  const isUsual = lead.state === "lasting" && lead.problem === report.problems[0];
+  return {
+    ...withProblems(report, problems),
+    ...(!isUsual && { headline: problems[0]?.sentence ?? "", step: stepFor(lead, report) }),
+  };
 }
 
-function shownProblem(problem: Problem, lead: Lead, nowMs: number): Problem {
-  if (isTrace(lead, problem, nowMs)) return { ...problem, status: "warning", tone: "recovering" };
+function shownProblem({ state, problem }: Lead, report: Report, isLead: boolean): Problem {
+  if (state === "unread")
+    return { ...problem, sentence: msg`${problem.label}; can't tell whether it is over` };
 
   // Between two suspicions, unsteady gossip keeps their colour.
-  return problem.kind === "unsteady" ? { ...problem, tone: "trouble" } : problem;
+  if (state === "lasting") return problem.kind === "unsteady" ? { ...problem, tone: "trouble" } : problem;
+
+  const label = recoveringText(problem);
+  const keepsWords = !isLead && report.problems.includes(problem);
+  return {
+    ...problem,
+    status: "warning",
+    tone: "recovering",
+    ...(!keepsWords && { label, sentence: label }),
+  };
 }
 
 function withProblems(report: Report, problems: readonly Problem[]): Report {
@@ -37,22 +47,7 @@ function withProblems(report: Report, problems: readonly Problem[]): Report {
     const isUnchanged = own.every((problem) => row.problems.includes(problem));
     return isUnchanged ? row : { ...row, problems: own, status: statusOf(own) };
   });
-  return { ...report, problems, rows, status: statusOf(problems), isCalm: false };
-}
-
-function wordsFor({ state, headline, problem }: Lead): { headline: Message; first: Problem } {
-  if (state === "held") return { headline, first: problem };
-
-  if (state === "unread") {
-    const doubt = msg`${problem.label}; can't tell whether it is over`;
-    return { headline: doubt, first: { ...problem, sentence: doubt } };
-  }
-
-  const label = recoveringText(problem);
-  return {
-    headline: label,
-    first: { ...problem, status: "warning", tone: "recovering", label, sentence: label },
-  };
+  return { ...report, problems, rows, status: statusOf(problems) };
 }
 
 function recoveringText({ subject }: Problem): Message {
@@ -65,10 +60,10 @@ function recoveringText({ subject }: Problem): Message {
 }
 
 /** Advice is never kept, because it may have become harmful. During a recovery, only the report's cautions remain. */
-function stepFor(lead: Lead, { problems, steps, step }: Report): Step {
+function stepFor({ state, problem }: Lead, { problems, steps, step }: Report): Step {
   const cautions = step.filter(({ caution }) => caution !== undefined);
-  if (lead.state === "recovering") return cautions;
+  if (state === "recovering") return cautions;
 
-  const sign = problems.find((problem) => isPartOf(lead, problem) || problem.status === "unchecked");
+  const sign = state === "lasting" ? problem : problems.find(({ status }) => status === "unchecked");
   return (sign && steps.get(sign)) ?? cautions;
 }

@@ -14,12 +14,11 @@ import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
 import { withoutDatacenter } from "../subject.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
-import { followLead, type Lead } from "./lead.ts";
+import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
 import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
   backgroundOf,
-  belongsTo,
   inherit,
   isAccepted,
   opensIncident,
@@ -34,8 +33,8 @@ export interface Story {
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
   readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
-  /** The trouble that has the headline. It doesn't outlast a reload. */
-  readonly lead?: Lead | undefined;
+  /** The incidents that have just ended, since the lists may still show their traces. They don't outlast a reload. */
+  readonly ended?: readonly Incident[];
   /** When the cluster was last read; undefined before its first answer. */
   readonly readAtMs?: number | undefined;
 }
@@ -94,7 +93,6 @@ export function continueStory(
   nowMs: number,
 ): { story: Story; events: IncidentEvent[] } {
   const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
-  const lead = followLead(story.lead, report, nowMs);
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
@@ -107,9 +105,7 @@ export function continueStory(
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
-  if (isRead)
-    for (const incident of tracking.open)
-      entries.push(...begun(withFirstSign(incident, lead), entries, report, nowMs));
+  if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
 
   const leaders = new Map(wasAway ? [] : story.leaders);
   for (const [place, leader] of isRead ? leadersIn(report) : []) {
@@ -120,7 +116,7 @@ export function continueStory(
 
   return {
     story: {
-      lead: lead && { ...lead, sinceMs: startOf(lead, tracking, entries) },
+      ended: justEnded(story, events, nowMs),
       tracking,
       entries: latest(entries),
       leaders: [...leaders],
@@ -130,27 +126,40 @@ export function continueStory(
   };
 }
 
-/** An incident begins with the suspicions that had the headline just before it. */
-function withFirstSign(incident: Incident, lead: Lead | undefined): Incident {
-  if (lead === undefined || !belongsTo(incident, symptomOf(lead.problem))) return incident;
-
-  const earlierMs = incident.startedAtMs - lead.sinceMs;
-  return earlierMs > 0 && earlierMs <= FIRST_SIGN_MS ? { ...incident, startedAtMs: lead.sinceMs } : incident;
+function justEnded({ ended = [] }: Story, events: readonly IncidentEvent[], nowMs: number): Incident[] {
+  const fresh = events.flatMap((event) =>
+    event.kind === "ended" && event.isAccepted !== true ? event.incident : [],
+  );
+  return [...ended, ...fresh].filter(({ symptoms }) =>
+    symptoms.some(({ goodSinceMs = 0 }) => nowMs - goodSinceMs < TRACES_MS),
+  );
 }
 
-/** Once the lead is an incident, the headline has the start that the timeline has, also after a reload. */
-function startOf(
-  { problem, sinceMs, state }: Lead,
-  { open }: Tracking,
-  entries: readonly StoryEntry[],
-): number {
-  if (state !== "lasting") return sinceMs;
+/** What the screens need to know besides the report. */
+export function incidentsIn({ tracking, ended = [] }: Story): Incident[] {
+  return [...tracking.open, ...ended];
+}
 
-  const id = open.find((incident) => belongsTo(incident, symptomOf(problem)))?.id;
-  const own = entries.filter(
-    (each) => each.kind === "incident" && each.incident === id && each.state === "lasting",
+/** When the timeline has an incident begin. An outage has its own start, also within a longer incident. */
+export function startIn(entries: readonly StoryEntry[], { id, startedAtMs }: Incident): number {
+  const own = entries.filter((each) => each.kind === "incident" && each.incident === id);
+  return (
+    (own.filter((each) => each.kind === "incident" && each.state === "lasting").at(-1) ?? own[0])?.fromMs ??
+    startedAtMs
   );
-  return own.at(-1)?.fromMs ?? sinceMs;
+}
+
+/** Since when the lead has been seen. Undefined if nothing dates it, as with a suspicion. */
+export function startOf(
+  { problem, incident }: Lead,
+  entries: readonly StoryEntry[],
+  nowMs: number,
+): number | undefined {
+  if (incident !== undefined) return startIn(entries, incident);
+  return (
+    problem.live?.finding.sinceMs ??
+    (problem.failedForMs === undefined ? undefined : nowMs - problem.failedForMs)
+  );
 }
 
 /** More than what pages: a cut that only pings show stays a warning, however long it lasts. */

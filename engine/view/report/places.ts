@@ -1,7 +1,9 @@
 /** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
+import type { Seen } from "../seen.ts";
 import { datacentersIn, whereIs, type Subject } from "../subject.ts";
 import { shownName, type MemberId, type PoolView } from "../view.ts";
 import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
+import type { Check } from "./parts.ts";
 import { problemsIn, shareOf, type Problem, type Report } from "./report.ts";
 
 /** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */
@@ -57,6 +59,13 @@ export function unreadIn(report: Report, view: PoolView): Problem[] {
       status === "unchecked" &&
       (check === "members" || check === view.info.poolType),
   );
+}
+
+/** Trouble with the servers of a datacenter that this one is only federated with stands in the WAN row. */
+export function rowFor(check: Check, subject: Subject | undefined, { remote }: Seen): Check {
+  const places = subject === undefined ? [] : datacentersIn(subject);
+  const isElsewhere = places.length > 0 && places.every((name) => remote.includes(name));
+  return isElsewhere && ["members", "servers", "leader"].includes(check) ? "wan" : check;
 }
 
 /** Its datacenters, or the ends of its link. */

@@ -50,8 +50,6 @@ export interface Report {
   readonly steps: ReadonlyMap<Problem, Step>;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
-  /** Only a few clients are down, so a list of clusters keeps the mark of a healthy one. */
-  readonly isCalm: boolean;
   readonly seen: Seen;
   /** For a cluster of several pools, the part of this report that concerns each, by its id. */
   readonly shares: ReadonlyMap<string, Report>;
@@ -66,8 +64,8 @@ export const TONES = [
   "merge",
   "silent",
   "trouble",
-  "recovering",
   "doubt",
+  "recovering",
   "known",
   "well",
 ] as const;

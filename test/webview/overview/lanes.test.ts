@@ -61,8 +61,8 @@ it("calls an incident recovering for as long as its headline does", () => {
     state: "over",
     fromMs: 10,
   } as const;
-  const recoveringSince = (sinceMs: number) => ({ state: "recovering", sinceMs }) as Lead;
+  const recovering = (id: string) => ({ state: "recovering", incident: { id } }) as Lead;
 
-  expect(asInHeadline(entry, recoveringSince(10))).toMatchObject({ state: "recovering" });
-  expect(asInHeadline(entry, recoveringSince(90))).toBe(entry);
+  expect(asInHeadline(entry, recovering(entry.incident))).toMatchObject({ state: "recovering" });
+  expect(asInHeadline(entry, recovering("another"))).toBe(entry);
 });

@@ -6,7 +6,7 @@ import { preflightReport } from "../../../io/network/attach.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { federationName } from "../../../view/clusterDatacenters.ts";
 import { shownReport } from "../../../view/incidents/shownReport.ts";
-import { continueStory, startStory, type Story } from "../../../view/incidents/story.ts";
+import { continueStory, incidentsIn, startStory, type Story } from "../../../view/incidents/story.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { poolStatus, type PoolStatus } from "../../../view/poolStatus.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
@@ -133,13 +133,13 @@ export class PoolPages {
         for (const named of this.cluster.named) this.cluster.trackings.set(named, this.story.tracking);
       }
 
-      const lead = main === this.main ? this.story.lead : undefined;
+      const incidents = main === this.main ? incidentsIn(this.story) : [];
       return sessions.map((session) => {
         const story = session === this.main ? this.story.entries : [];
         return poolStatus(
-          { ...watch.titleOf(session, { ...cluster, main, parts }), name, address: "", story, lead },
+          { ...watch.titleOf(session, { ...cluster, main, parts }), name, address: "", story, incidents },
           whole,
-          shownReport(report, lead, Date.now()),
+          shownReport(report, incidents, Date.now()),
         );
       });
     });

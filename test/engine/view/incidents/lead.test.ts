@@ -1,8 +1,15 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { leadOf, type Lead } from "../../../../engine/view/incidents/lead.ts";
 import { shownReport } from "../../../../engine/view/incidents/shownReport.ts";
-import { continueStory, entryText, startStory } from "../../../../engine/view/incidents/story.ts";
+import {
+  continueStory,
+  entryText,
+  incidentsIn,
+  startOf,
+  startStory,
+} from "../../../../engine/view/incidents/story.ts";
 import { toneOf, type Report } from "../../../../engine/view/report/report.ts";
 import type { FindingRow, PoolView } from "../../../../engine/view/view.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
@@ -12,6 +19,8 @@ import { reportOn, wholeOf } from "../judged.ts";
 class Page {
   story = startStory("watch");
   shown: Report | undefined;
+  lead: Lead | undefined;
+  sinceMs: number | undefined;
   private nowMs = SAMPLE_MS;
 
   /** Shows the report once a second, and returns the different headlines. */
@@ -19,7 +28,9 @@ class Page {
     const lines = Array.from({ length: seconds }, () => {
       this.nowMs += 1_000;
       this.story = continueStory(this.story, report, this.nowMs).story;
-      this.shown = shownReport(report, this.story.lead, this.nowMs);
+      this.shown = shownReport(report, incidentsIn(this.story), this.nowMs);
+      this.lead = leadOf(report, incidentsIn(this.story), this.nowMs);
+      this.sinceMs = this.lead && startOf(this.lead, this.story.entries, this.nowMs);
       return `${toneOf(this.shown.problems)}: ${textOf(this.shown.headline)}`;
     });
     return lines.filter((line, at) => line !== lines[at - 1]);
@@ -51,7 +62,7 @@ it("an outage is recovering for a while, with its start and without its advice",
   const page = after(CUT);
   expect(page.see(WELL, 20)).toEqual([RECOVERING]);
   expect(page.shown?.step).toEqual([]);
-  expect(page.story.lead).toMatchObject({ sinceMs: SAMPLE_MS, goodSinceMs: SAMPLE_MS + 11_000 });
+  expect([page.sinceMs, page.lead?.goodSinceMs]).toEqual([SAMPLE_MS + 1_000, SAMPLE_MS + 11_000]);
   expect(page.see(WELL, 20)).toEqual([RECOVERING, ...plain(WELL)]);
 });
 
@@ -60,7 +71,7 @@ it("it keeps its start through a relapse and a reload", () => {
   page.see(WELL, 5);
   page.story = startStory("watch", [page.story]);
   expect(page.see(CUT, 1)).toEqual(["outage: nyc is cut off"]);
-  expect(page.story.lead?.sinceMs).toBe(SAMPLE_MS);
+  expect(page.sinceMs).toBe(SAMPLE_MS + 1_000);
 });
 
 it("lists that are catching up are part of the recovery, unless they last", () => {
@@ -70,15 +81,17 @@ it("lists that are catching up are part of the recovery, unless they last", () =
   expect(page.see(lagging, 20)).toEqual([RECOVERING, ...plain(lagging)]);
 });
 
-it("a weaker sign keeps the headline for a minute", () => {
+it("a weaker sign of the trouble is no recovery", () => {
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
   const rest = reportOn(FRA, cutOff("nyc", { subject, certainty: "possible", sentence: "One link?" }));
-  expect(after(CUT).see(rest, 70)).toEqual(["outage: nyc is cut off", "trouble: One link?"]);
+  expect(after(CUT).see(rest, 70)).toEqual(["trouble: One link?"]);
 });
 
 it.each([
   ["another outage", reportOn(FRA, cutOff("ams"))],
   ["another error", reportOn(withFinding(FRA, "udpBlocked", /c1/), WAN)],
+  ["a failed client", reportOn(poolOf("lan", { fra: "fra-s1 fra-c1:failed fra-c2" }), WAN)],
+  ["a suspicion", reportOn(poolOf("lan", { fra: "fra-s1 fra-c1:suspect fra-c2" }), WAN)],
   ["a merge", reportOn(withFinding(FRA, "pools", /c1/), WAN)],
   ["silence", reportOn({ view: FRA, isFailing: true }, { view: WAN, isFailing: true })],
   [
@@ -90,6 +103,20 @@ it.each([
   ],
 ])("%s takes the headline at once", (_, report) => {
   expect(after(CUT).see(report, 5)).toEqual(plain(report));
+});
+
+it("an incident of an earlier watch isn't recovering, because it may have ended long ago", () => {
+  const page = after(CUT);
+  page.story = startStory("watch", [page.story]);
+  expect(page.see(WELL, 5)).toEqual(plain(WELL));
+});
+
+it("a broken link is recovering only once something has crossed it", () => {
+  const subject = { kind: "link", between: ["ams", "nyc"] } as const;
+  const halfOpen = reportOn(FRA, withFinding(WAN, "cutOff", /nyc/));
+  const headlines = after(reportOn(FRA, cutOff("nyc", { subject }))).see(halfOpen, 60);
+  expect(headlines).toEqual(plain(halfOpen));
+  expect(headlines.join()).not.toContain("cut off from nyc");
 });
 
 it("the timeline doesn't say recovering while the outage goes on under another name", () => {
@@ -132,7 +159,6 @@ it("a failure that gets the headline late has its own start", () => {
   view.columns.stateSinceMs[1] = SAMPLE_MS - 240_000;
   view.columns.firstSeenMs.fill(SAMPLE_MS - 900_000);
 
-  expect(continueStory(startStory("watch"), reportOn(view), SAMPLE_MS).story.lead?.sinceMs).toBe(
-    SAMPLE_MS - 240_000,
-  );
+  const lead = leadOf(reportOn(view), [], SAMPLE_MS);
+  expect(lead && startOf(lead, [], SAMPLE_MS)).toBe(SAMPLE_MS - 240_000);
 });
