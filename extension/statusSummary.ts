@@ -79,7 +79,7 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   return { text, tone: shownTone, poolId };
 }
 
-const DOWN = ["election", "offWan", "serverCrashed", "serverLeft", "failed", "leftovers", "suspect"] as const;
+const DOWN = ["election", "offWan", "serverCrashed", "serverLeft", "failed", "suspect"] as const;
 
 function isSure({ kind, tone }: BriefProblem): boolean {
   return (

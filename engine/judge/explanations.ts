@@ -102,10 +102,18 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // These merges name only some members of a side.
   { causes: ["raft", "lan-wan", "federation"], effects: OUT_OF_REACH, share: "datacenter" },
 
+  // Two members list each other as failed, and something more is known about one of them.
+  {
+    causes: [...KEPT_OUT, ...LOST_PINGS, ...STATES, "unsteady", "datacenterCut"],
+    effects: ["oneApart"],
+    share: "members",
+    evenIfPossible: true,
+  },
+
   // sfo is cut off. The others miss its servers, and it accuses all of theirs.
   {
     causes: ["datacenterCut"],
-    effects: [...STATES, "disagreement", "unsteady"],
+    effects: [...STATES, "disagreement", "oneApart", "unsteady"],
     share: "accusation",
     evenIfPossible: true,
   },
@@ -124,7 +132,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   {
     causes: ["peersApart"],
-    effects: ["split", "disagreement", "cutOff", "notJoined", "networkDown", "clientsDown"],
+    effects: ["split", "disagreement", "oneApart", "cutOff", "notJoined", "networkDown", "clientsDown"],
     share: "datacenter",
   },
   {

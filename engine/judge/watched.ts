@@ -5,7 +5,7 @@ import { isDown } from "../view/memberStates.ts";
 import { opposingReporters } from "../view/poolFacts.ts";
 import type { Gap } from "../view/report/inputs.ts";
 import { distinctDatacenters } from "../view/subject.ts";
-import { stateOf, type Reporter } from "../view/view.ts";
+import { shownName, stateOf, type MemberId, type PoolView, type Reporter } from "../view/view.ts";
 import type { ClusterPool, WholeCluster } from "../view/wholeCluster.ts";
 import { statesInCluster } from "./memberStates.ts";
 import { offWan } from "./offWan.ts";
@@ -33,7 +33,10 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
 
 function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   const sides = opposingReporters(view, nowMs);
-  if (sides === undefined || hasLostOne(sides[0], sides[1]) || hasLostOne(sides[1], sides[0])) return [];
+  if (sides === undefined) return [];
+
+  const lone = onlyLost(sides[0], sides[1]) ?? onlyLost(sides[1], sides[0]);
+  if (lone !== undefined) return [oneApart(view, lone)];
 
   const ends = sides.map(({ member = 0 }) => shownDatacenter(view, member));
   const sentence = msg`The pool is split in two: both sides run, but don't reach each other.`;
@@ -48,10 +51,26 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
 }
 
 /** A single member is no side of a split. A finding says that it is cut off, once it has lost all others. */
-function hasLostOne(side: Reporter, other: Reporter): boolean {
+function onlyLost(side: Reporter, other: Reporter): MemberId | undefined {
   const kept = side.states.filter((code) => stateOf(code) === "alive");
-  const lost = side.states.filter(
-    (code, id) => isDown(stateOf(code)) && stateOf(other.states[id]) === "alive",
+  const [lost, another] = [...side.states.keys()].filter(
+    (id) => isDown(stateOf(side.states[id])) && stateOf(other.states[id]) === "alive",
   );
-  return kept.length > 1 && lost.length === 1;
+  return kept.length > 1 && another === undefined ? lost : undefined;
+}
+
+function oneApart(view: PoolView, id: MemberId): Reason {
+  const name = shownName(view, id);
+  return {
+    kind: "oneApart",
+    sentence: msg`${name} runs, but it and other members list each other as failed.`,
+    label: msg`${name} apart`,
+    names: [name],
+    subject: {
+      kind: "members",
+      names: [name],
+      datacenters: distinctDatacenters([shownDatacenter(view, id)]),
+    },
+    pool: view,
+  };
 }

@@ -76,6 +76,8 @@ const ROWS = {
   peerReplaced: { ...MEMBERS_WARNING, nature: "absence", rank: 9, released: "doubt" },
   /** What a health check found some time ago. It may have been repaired since. */
   earlierCheck: { ...MEMBERS_WARNING, nature: "hint", rank: 9, released: "doubt" },
+  /** One member and the others list each other as failed. Its state or a finding usually explains that. */
+  oneApart: { nature: "absence", check: "network", status: "warning", rank: 9, released: "doubt" },
   /** Only the user knows whether some groups of members are meant to be one pool. */
   question: { nature: "question", check: "merges", status: "warning", rank: 10, released: "question" },
   /** Members may be missing from the list. */

@@ -130,6 +130,24 @@ export class WholeCluster {
     return view.columns.state.map((code, id) => state[this.rowOf({ view, id }) ?? -1] ?? code);
   }
 
+  /** The pool, with the addresses and tags that only another source of the same pool still has. Gossip forgets those of the dead. */
+  completed(view: PoolView): PoolView {
+    const others = this.pools.filter(
+      ({ view: { info } }) => info.id !== view.info.id && info.poolType === view.info.poolType,
+    );
+    const gaps = [...Array(view.count).keys()].filter((id) => FACTS.some((fact) => lacks(view, id, fact)));
+
+    return others.reduce((known, { view: other }) => {
+      const copies = gaps.flatMap((id): Copy | [] => {
+        const twin = this.places.get(this.rowOf({ view, id }) ?? -1)?.find((place) => place.view === other);
+        return twin === undefined
+          ? []
+          : { id: twin.id, row: id, name: memberName(view, id), decidesState: false };
+      });
+      return copies.length === 0 ? known : withRows(known, other, copies, known.count);
+    }, view);
+  }
+
   sourceOf(shown: FindingRow): PoolFinding {
     return this.findings.find((each) => each.shown === shown) ?? { view: this.own, finding: shown, shown };
   }

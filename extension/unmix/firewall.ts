@@ -24,7 +24,7 @@ import { readSettings } from "../settings.ts";
 import { showWarning } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
-import { chooseSides, onClick, withAllAssigned } from "./sides.ts";
+import { chooseSides, completed, onClick, withAllAssigned } from "./sides.ts";
 
 /** Global state entry with the format that was used last. */
 const LAST_FIREWALL_FORMAT = "lanekeeper.lastDialect";
@@ -75,7 +75,9 @@ export function rulesHandlers(
 
     const { firewallFormatOf, previewRules, requestedSides } = await loadTools();
     const sides =
-      asked.choice === undefined ? requestedSides(view, asked) : chosenSides.get(session)?.[asked.choice];
+      asked.choice === undefined
+        ? requestedSides(completed(services, view), asked)
+        : chosenSides.get(session)?.[asked.choice];
     if (sides === undefined) throw new Error(t`This pool was observed again. Choose the two sides again.`);
 
     const picked = firewallFormatOf(asked.format ?? "");
@@ -83,7 +85,7 @@ export function rulesHandlers(
     const format = await usualFirewallFormat(globalState);
 
     const scope = asked.scope ?? usualScope();
-    return previewRules(view, sides, { ...asked, format, scope }, await policyOptions());
+    return previewRules(completed(services, view), sides, { ...asked, format, scope }, await policyOptions());
   }
 
   return {
@@ -184,7 +186,13 @@ async function subjectOf({ sessions, statuses, linting }: Services, click: Click
     return { poolId: "", ...lanes };
   }
   const chosen = await chooseSides({ sessions, statuses }, click);
-  return chosen && { poolId: chosen.view.info.id, roster: rosterOfView(chosen.view), sides: chosen.sides };
+  return (
+    chosen && {
+      poolId: chosen.view.info.id,
+      roster: rosterOfView(completed({ statuses }, chosen.view)),
+      sides: chosen.sides,
+    }
+  );
 }
 
 /** If the policy is refused, asks the user where an answer can help, or throws. Undefined if the user cancelled. */

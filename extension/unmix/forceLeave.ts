@@ -118,10 +118,14 @@ async function openScripts(services: Services, click: Click): Promise<void> {
   if (sides === undefined) return;
 
   const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
-  const { plan, sets, obstacle } = tools.requestForceLeave({ roster, view }, sides, {
-    batchSize,
-    pauseSeconds,
-  });
+  const { plan, sets, obstacle } = tools.requestForceLeave(
+    { roster, view, report: services.statuses.clusterOf(view.info.id)?.report },
+    sides,
+    {
+      batchSize,
+      pauseSeconds,
+    },
+  );
   const ready = sets.filter(({ targets }) => targets.length > 0);
 
   const cluster = testClusterAround(services, view);
@@ -141,13 +145,14 @@ async function openScripts(services: Services, click: Click): Promise<void> {
 }
 
 async function offerLine(services: Services, { view, id }: Place): Promise<void> {
-  const leave = (await loadTools()).leaveOne(view, id);
+  const { whole, report } = services.statuses.clusterOf(view.info.id) ?? {};
+  const leave = (await loadTools()).leaveOne(view, id, report);
   if (!leave.ok) {
     const { text } = leave.error;
     throw leave.error.needsRunbook ? needsRunbook(text, view) : new Error(text);
   }
 
-  const running = services.statuses.clusterOf(view.info.id)?.whole?.otherPlaces({ view, id }).find(isAlive);
+  const running = whole?.otherPlaces({ view, id }).find(isAlive);
   if (running !== undefined)
     throw new Error(
       t`This member is alive in ${running.view.info.name}. Check the network, or stop it first.`,

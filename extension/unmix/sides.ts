@@ -55,6 +55,11 @@ export async function chooseView(observed: Observed, click: Click): Promise<Pool
   return view;
 }
 
+/** The pool with every address that the Members page has for it. */
+export function completed({ statuses }: Pick<Observed, "statuses">, view: PoolView): PoolView {
+  return statuses.clusterOf(view.info.id)?.whole?.completed(view) ?? view;
+}
+
 interface ChosenSides {
   /** The pool whose members the sides divide. */
   readonly view: PoolView;

@@ -15,8 +15,8 @@ import { isActive } from "../../view/memberStates.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
 import { withListsSince } from "../../view/remediation.ts";
-import { rowsNamedBy } from "../../view/report/places.ts";
-import { suspectedMerge, suspectedSplit, type Problem, type Report } from "../../view/report/report.ts";
+import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
+import type { Problem, Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/role.ts";
 import { isKnownClient } from "../../view/seen.ts";
 import {
@@ -32,7 +32,6 @@ import { stateAt, type Place, type WholeCluster } from "../../view/wholeCluster.
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView } from "../firewall/roster.ts";
 import { partitionsOf } from "./forceLeave.ts";
-import { mayHaveSides } from "./leaveRequest.ts";
 import { forceLeaveLine } from "./leaveStyles.ts";
 import { agentsThatList } from "./listingAgents.ts";
 
@@ -48,8 +47,18 @@ export function cleanUpSheet(
   if (refusal !== undefined) return refusedSheet(refusal);
 
   const rows = chosen === undefined ? failedRows(whole) : chosenRows(whole, chosen);
+  const divisions = new Map(rows.map((row) => [row, divisionOf(row, whole, report)]));
+  const [first = divisionAt(report, whole.own)] = divisions.values();
+  if (first !== undefined && rows.every((row) => divisions.get(row) !== undefined))
+    return refusedSheet(t`Don't force-leave any member yet. ${notYet(first)}`);
+
   const troubles = troublesByRow(whole, report);
-  const byReason = groupBy(rows, (row) => whyLeftOut(row, whole, report, troubles.get(row)));
+  const byReason = groupBy(rows, (row) => {
+    const division = divisions.get(row);
+    return division === undefined
+      ? whyLeftOut(row, whole, report, troubles.get(row))
+      : t`Don't force-leave them yet. ${notYet(division)}`;
+  });
   const removable = byReason.get(undefined) ?? [];
 
   const warnings = [...byReason].flatMap(([reason, leftOut]) => {
@@ -80,7 +89,6 @@ function summaryOf(removable: number, considered: number): string {
     : t`No agent that was asked lists a failed member.`;
 }
 
-/** In a merge or a split, the failed members may be running on the other side. */
 function refusalOf({ own, pools }: WholeCluster, report: Report): string | undefined {
   if (own.info.testCluster !== undefined)
     return t`These commands would go to your shell's agent. In a test cluster, use ${CLI.leaveOne} for one member at a time.`;
@@ -88,13 +96,19 @@ function refusalOf({ own, pools }: WholeCluster, report: Report): string | undef
     return t`No agent gives a current member list, so nothing is known to have failed.`;
   if (!hasForceLeave(report.seen.kind))
     return t`This pool has no force-leave. It forgets failed members by itself.`;
+  return undefined;
+}
 
-  const division = suspectedMerge(report) ?? suspectedSplit(report);
-  const hasSides = pools.some((pool) => pool.view.info.poolType === "lan" && mayHaveSides(pool));
-  if (division === undefined && !hasSides) return undefined;
+/** In a merge or a split, the failed members may be running on the other side. */
+function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem | undefined {
+  const datacenter = shownDatacenter(whole.view, row);
+  const inLan = whole.placesOf(row).filter(({ view }) => view.info.poolType === "lan");
+  const places = inLan.length > 0 ? inLan : whole.placesOf(row);
+  return places.map(({ view }) => divisionAt(report, view, datacenter)).find((each) => each !== undefined);
+}
 
-  const why = division?.sentence ?? t`The pool may be merged or split.`;
-  return t`Don't force-leave any member yet. ${why} ${CLI.checkPool} shows what to do.`;
+function notYet({ sentence }: Problem): string {
+  return t`${sentence} ${CLI.checkPool} shows what to do.`;
 }
 
 function failedRows(whole: WholeCluster): MemberId[] {

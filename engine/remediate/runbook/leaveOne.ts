@@ -8,6 +8,7 @@ import { clusterName, isServer, successorOf, type RosterMember } from "../../dia
 import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
+import type { Report } from "../../view/report/report.ts";
 import { afterRemoval, removalOf } from "../../view/servers.ts";
 import { isReadFromMemory, type MemberId, type PoolView } from "../../view/view.ts";
 import { lineText } from "../firewall/plainText.ts";
@@ -31,11 +32,11 @@ export interface LeaveRefusal {
   readonly needsRunbook: boolean;
 }
 
-export function leaveOne(view: PoolView, id: MemberId): Result<OneLeave, LeaveRefusal> {
+export function leaveOne(view: PoolView, id: MemberId, report?: Report): Result<OneLeave, LeaveRefusal> {
   const hasNamesake = view.findings.some(
     ({ kind, members }) => kind === "nameConflict" && members.includes(id),
   );
-  return leaveMember({ roster: rosterOfView(view), view: withListsSince(view, id) }, id, hasNamesake);
+  return leaveMember({ roster: rosterOfView(view), view: withListsSince(view, id), report }, id, hasNamesake);
 }
 
 /** The same for pasted lists, with the findings about them. */

@@ -2,11 +2,11 @@
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { isGone } from "../../view/memberStates.ts";
-import { opposingReporters } from "../../view/poolFacts.ts";
 import { forceLeaveObstacle } from "../../view/remediation.ts";
-import { suspectedMerge } from "../../view/report/report.ts";
+import { divisionAt } from "../../view/report/places.ts";
+import type { Report } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/view.ts";
-import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
 import type { ReportedList, Roster } from "../firewall/roster.ts";
 import {
   LEAVE_DEFAULTS,
@@ -23,6 +23,8 @@ export interface LeaveSource {
   readonly roster: Roster;
   /** The live pool, or else the lists that were pasted. */
   readonly view: PoolView | undefined;
+  /** The report on its cluster. The command line reads only this pool, so there it is made from the view. */
+  readonly report?: Report | undefined;
   readonly lists?: readonly ReportedList[];
 }
 
@@ -36,13 +38,15 @@ export interface LeaveAnswer {
 
 /** Every member must have a side. */
 export function requestForceLeave(
-  { roster, view, lists = [] }: LeaveSource,
+  { roster, view, report, lists = [] }: LeaveSource,
   sides: SidesRule,
   pace: Pick<LeaveOptions, "batchSize" | "pauseSeconds">,
 ): LeaveAnswer {
   const split = splitMembers(roster.members, sides);
   const leaving = sides.rest === "b" ? split.a : split.b;
-  const isUnmerged = view !== undefined && !mayHaveSides({ view });
+  const isUnmerged =
+    view !== undefined &&
+    divisionAt(report ?? makeReport({ cluster: new WholeCluster({ view }) }), view) === undefined;
   const plan = planForceLeave(
     roster,
     split,
@@ -77,13 +81,4 @@ export function requestForceLeave(
 export function notForTestCluster(cluster: TestClusterInfo): string {
   const line = clusterCommand(cluster, "force-leave", "AGENT", "NAME...");
   return t`Don't run a script for a test cluster, because it would ask your shell's agent. Use this instead: ${line}`;
-}
-
-/** A guard also minds what the report leaves out, because it is out of date or has a wider cause. */
-export function mayHaveSides(pool: ObservedPool): boolean {
-  const { view } = pool;
-  const { problems, notes } = makeReport({ cluster: new WholeCluster(pool) });
-  return (
-    suspectedMerge({ problems, notes }) !== undefined || opposingReporters(view, view.atMs) !== undefined
-  );
 }

@@ -1,10 +1,11 @@
 /** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
+import { ownDatacenter } from "../datacenters.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, whereIs, type Subject } from "../subject.ts";
 import { shownName, type MemberId, type PoolView } from "../view.ts";
 import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
 import type { Check } from "./parts.ts";
-import { problemsIn, shareOf, type Problem, type Report } from "./report.ts";
+import { divisionsIn, problemsIn, shareOf, type Problem, type Report } from "./report.ts";
 
 /** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */
 export function problemsAt(report: Report, datacenter: string, view: PoolView): Problem[] {
@@ -66,6 +67,22 @@ export function rowFor(check: Check, subject: Subject | undefined, { remote }: S
   const places = subject === undefined ? [] : datacentersIn(subject);
   const isElsewhere = places.length > 0 && places.every((name) => remote.includes(name));
   return isElsewhere && ["members", "servers", "leader"].includes(check) ? "wan" : check;
+}
+
+/** The first sign of a merge or a split that concerns these members of a pool. `datacenter` is theirs, as far as known. */
+export function divisionAt(report: Report, view: PoolView, datacenter = ""): Problem | undefined {
+  const here = [datacenter, ownDatacenter(view)].filter((name) => name !== "");
+  return divisionsIn(report).find((problem) => {
+    if (view.info.poolType === "wan") return true;
+    // A cut between datacenters divides only the WAN pool.
+    if (problem.explainedBy?.kind === "datacenterCut") return false;
+
+    const places = datacentersIn(problem.subject);
+    const isAnywhere = places.length === 0 || here.length === 0;
+    return (
+      isAnywhere || problem.live?.view.info.id === view.info.id || here.some((name) => places.includes(name))
+    );
+  });
 }
 
 /** Its datacenters, or the ends of its link. */

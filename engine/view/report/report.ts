@@ -20,7 +20,7 @@ import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Condition } from "../background.ts";
 import { isMerge } from "../findingKinds.ts";
-import { hasNature, type ProblemKind } from "../problemKinds.ts";
+import { hasNature, isKind, type ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
 import type { PoolProblem, PoolView } from "../view.ts";
@@ -181,6 +181,16 @@ export function suspectedMerge({
 
 export function suspectedSplit({ problems }: Pick<Report, "problems">): Problem | undefined {
   return problems.find((problem) => hasNature(problem, "split"));
+}
+
+/**
+ * Any sign that members which are listed as failed may be running on another side. A guard minds those that are explained,
+ * accepted or out of date too.
+ */
+export function divisionsIn({ problems, notes, explained, accepted }: Report): Problem[] {
+  return [...problems, ...notes, ...explained, ...accepted.flatMap((each) => each.problems)].filter(
+    (problem) => hasNature(problem, "merge", "question", "split") || isKind(problem, "pastMerge", "oneApart"),
+  );
 }
 
 export function problemsIn({ problems }: Report, datacenter: string): Problem[] {

@@ -1,8 +1,10 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
+import { stepOf } from "../../../engine/view/incidents/words.ts";
 import { explainedBlocks, type Problem } from "../../../engine/view/report/report.ts";
 import { askedAt, poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { Playback } from "../view/incidents/playback.ts";
 import { reportOn } from "../view/judged.ts";
 
 const EAST = poolOf("lan", { east: "east-s1 east-c1:failed" });
@@ -59,3 +61,36 @@ it.each([
     expect(waves.map(({ explainedBy }) => explainedBy?.finding?.kind)).toEqual([cause]);
   },
 );
+
+describe("beside a merge, a lost quorum", () => {
+  const subject = { kind: "datacenter", name: "east" } as const;
+  const outage = withFinding(
+    poolOf("lan", { east: "east-s1 east-s2:failed east-s3:failed stray" }),
+    "quorumLost",
+    /s[23]/,
+    { subject, firstStep: "Recover." },
+  );
+
+  function quorumBeside(kind: string) {
+    const report = reportOn(withFinding(outage, kind, /stray/, { firstStep: "Copy the data." }));
+    const problem = report.problems.find((each) => each.kind === "quorumLost") ?? expect.fail();
+    const paged = new Playback()
+      .see(report, 60)
+      .flatMap((event) => (event.kind === "opened" ? event.problem.kind : []));
+    return { paged, step: textOf(stepOf(problem, report)), verbose: toTerminal(explainedBlocks(report)) };
+  }
+
+  it("pages with its own step, if the stranger has no servers", () => {
+    const { paged, step, verbose } = quorumBeside("pools");
+    expect(paged).toEqual(["pools", "quorumLost"]);
+    expect(step).toMatch(/follow only that runbook. Otherwise: Recover\./);
+    expect(verbose).toBe("");
+  });
+
+  it("pages with the merge's step, if Raft is at risk", () => {
+    const { paged, step, verbose } = quorumBeside("raft");
+    expect(paged).toEqual(["raft", "quorumLost"]);
+    expect(step).toBe("Copy the data.");
+    expect(verbose).toContain("Explained by:");
+  });
+});

@@ -56,7 +56,7 @@ export function pageHandlers({
           reason: "No packets of this pool pass through here.",
         },
       ),
-    ...rulesHandlers(poolOf),
+    ...rulesHandlers(poolOf, read),
     ...commandHandlers(poolOf, read),
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
@@ -132,7 +132,7 @@ function commandHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => Read
   } satisfies Partial<Handlers>;
 }
 
-function rulesHandlers(poolOf: PageHandlersOptions["poolOf"]) {
+function rulesHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => ReadCluster) {
   let [format] = FIREWALL_FORMATS;
   return {
     chooseRuleSides: ({ pool, datacenters }) => {
@@ -141,7 +141,7 @@ function rulesHandlers(poolOf: PageHandlersOptions["poolOf"]) {
       return referToTerminal(`firewall ${sides} ${from(poolOf(pool))}`);
     },
     previewRules: (asked) => {
-      const { view } = poolOf();
+      const view = read().whole.completed(poolOf().view);
       format = firewallFormatOf(asked.format ?? "") ?? format;
       const choices = { scope: "gossip" as const, ...asked, format };
       return Promise.resolve(previewRules(view, requestedSides(view, asked), choices, CAREFUL).preview);

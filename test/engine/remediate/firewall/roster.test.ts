@@ -9,8 +9,10 @@ import {
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { clusterName, isServer } from "../../../../engine/diagnose/evidence/member.ts";
-import type { PoolType } from "../../../../engine/view/view.ts";
+import { type PoolType, type PoolView } from "../../../../engine/view/view.ts";
+import { askedAt, poolOf } from "../../../webview/overview/scenes.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
+import { wholeOf } from "../../view/judged.ts";
 
 const read = (text: string, poolType?: PoolType) =>
   rosterOfEvidence(readPaste(text, "pasted").evidence, "pasted", poolType);
@@ -171,4 +173,15 @@ it("learns from a member of the other side where those are whose addresses gossi
     members: here.members.map((member) => ({ ...member, ip: member.name === "b1" ? "" : member.ip })),
   };
   expect(placed(forgotten, [there])).toEqual(here);
+});
+
+it("has the address of a dead member that gossip has forgotten, if the API of that pool still lists it", () => {
+  const poolIn = (name: string): PoolView => poolOf("lan", { [name]: `${name}-s1 web:failed` });
+  const gossip = poolIn("east");
+  gossip.columns.ip[1] = 0;
+
+  const addressWith = (other: PoolView): string | undefined =>
+    rosterOfView(wholeOf(gossip, other).completed(gossip)).members.find(({ name }) => name === "web")?.ip;
+  expect(addressWith(askedAt(poolIn("east"), "east-s1", "api"))).toBe("10.1.0.1");
+  expect(addressWith(poolIn("west"))).toBe("");
 });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { cleanUpSheet } from "../../../../engine/remediate/runbook/cleanUp.ts";
 import type { ChosenMember } from "../../../../engine/view/commandSheet.ts";
-import type { PoolView } from "../../../../engine/view/view.ts";
+import { stateCode, type PoolView } from "../../../../engine/view/view.ts";
 import {
   askedAt,
   numbered,
@@ -78,6 +78,27 @@ it.each([
   const { summary, lines } = sheetOf([view]);
   expect(lines).toEqual([]);
   expect(summary).toContain("Don't force-leave any member yet.");
+});
+
+it("names the member that is cut off as its reason, and still serves another datacenter", () => {
+  const pool = askedAt(east("east-c2:failed east-c3"), "east-s1");
+  const [alive, failed] = [stateCode("alive"), stateCode("failed")];
+  const sides = [
+    [0, [alive, alive, failed, failed]],
+    [3, [failed, failed, failed, alive]],
+  ] as const;
+  const reporters = sides.map(([member, states]) => ({
+    ...(pool.reporters[0] ?? expect.fail()),
+    member,
+    states: Uint8Array.from(states),
+  }));
+
+  const { groups, warnings } = sheetOf([
+    { ...pool, reporters },
+    askedAt(poolOf("lan", { west: "west-s1 west-c1:failed" }), "west-s1"),
+  ]);
+  expect(groups.flatMap(({ lines }) => lines)).toEqual(["consul force-leave west-c1"]);
+  expect(warnings.join()).toMatch(/Left out: east-c2.*Don't force-leave them yet\. east-c3 runs, but/);
 });
 
 it("quotes names", () => {
