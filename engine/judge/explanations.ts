@@ -98,9 +98,22 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
   { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
-  { causes: WERE_MERGED, effects: COUNTS_OF_SERVERS, share: "otherSide", evenIfPossible: true },
+  {
+    causes: ["pools", "pastMerge", "one-sided", "bridge", "federation"],
+    effects: COUNTS_OF_SERVERS,
+    share: "otherSide",
+  },
   // These merges name only some members of a side.
   { causes: ["raft", "lan-wan", "federation"], effects: OUT_OF_REACH, share: "datacenter" },
+
+  // Servers of two clusters go by one name, so a count of them may mislead.
+  {
+    causes: ["raft", "lan-wan", "splitRaft"],
+    effects: [...COUNTS_OF_SERVERS, "noLeader", ...WRITES_FAIL, "notFollowing"],
+    share: "datacenter",
+    keepsRow: true,
+  },
+  { causes: WERE_MERGED, effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
 
   // Two members list each other as failed, and something more is known about one of them.
   {
@@ -196,9 +209,10 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
   { causes: LEADERLESS, effects: WRITES_FAIL, share: "datacenter", keepsRow: true },
+  { causes: ["repeatedElections"], effects: ["commitsStalled"], share: "lists" },
   {
     causes: ["repeatedElections", "commitsStalled"],
-    effects: ["commitsStalled", "leaderUnreachable", "notFollowing"],
+    effects: ["leaderUnreachable", "notFollowing"],
     share: "lists",
   },
   {
@@ -248,13 +262,4 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: ["serversDown"], effects: ["unheard"], share: "members", keepsRow: true },
   { causes: LEADERLESS, effects: ["clientsDown", "networkDown"], share: "datacenter", keepsRow: true },
-
-  // Servers of two clusters go by one name, so a count of them may mislead, and the usual repair may cost data.
-  {
-    causes: ["raft", "lan-wan", "splitRaft"],
-    effects: [...COUNTS_OF_SERVERS, "noLeader", ...WRITES_FAIL, "notFollowing"],
-    share: "datacenter",
-    keepsRow: true,
-  },
-  { causes: WERE_MERGED, effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
 ];

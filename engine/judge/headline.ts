@@ -111,6 +111,9 @@ function stoppedServer(problems: readonly Problem[], seen: Seen): Message | unde
   const places = datacentersIn(state.subject);
   const isServer =
     state.kind === "serverCrashed" || seen.down.some((each) => each.name === name && each.isServer);
+  // If its whole datacenter is silent, it is only the first to be missed.
+  if (problems.flatMap(unheardDatacenter).length > 0) return undefined;
+
   const follows = (each: Problem): boolean =>
     each === state ||
     isLeftovers(each) ||

@@ -20,11 +20,6 @@ export function nextStep(
   const [first] = problems;
   if (first === undefined) return [];
 
-  // The usual repair of an outage may cost data, if two clusters' servers are behind it.
-  const { explainedBy: cause } = first;
-  if (cause !== undefined && (isOrWasMerge(cause) || cause.kind === "splitRaft"))
-    return nextStep([cause, ...problems], seen, isListRead, commands);
-
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
   const step = [
@@ -67,7 +62,8 @@ function urgentParts(problems: readonly Problem[], first: Problem, { sides = [],
 /** A runbook stops agents and closes ports on purpose, and the usual repair would undo that. */
 function besideMerge(first: Problem, problems: readonly Problem[]): Step {
   const isMerged = problems.some((each) => isOrWasMerge(each) && !isMergeInDoubt(each));
-  if (!isMerged || first.check === "merges" || first.finding === undefined) return [];
+  if (!isMerged || first.check === "merges" || first.finding === undefined || stepOf(first).some(isUrgent))
+    return [];
   return [
     {
       text: msg`If you are separating the merged pools, follow only that runbook. Otherwise:`,

@@ -69,9 +69,10 @@ function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
   return one === other || one.info.poolType === "wan" || ownDatacenter(one) === ownDatacenter(other);
 }
 
-/** Their side is gone as a whole, or only some of its servers have ever been listed here. */
+/** Their side is gone as a whole, or only some of its servers have ever been listed here. A count of Raft's voters stands. */
 function isOfOtherSide(merge: Reason, count: Reason): boolean {
   const { names = [], failed = [], hasServers = false } = merge.finding?.brief ?? {};
+  if (count.finding?.certainty === "certain") return false;
   if (count.names?.length === 0) return hasServers && shareDatacenter(merge, count);
   return (merge.kind === "pastMerge" || failed.length === names.length) && shareMembers(merge, count);
 }

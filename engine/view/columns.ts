@@ -32,7 +32,7 @@ export const COLUMNS = {
   stateSinceMs: { array: Float64Array, holds: "time" },
   /** When it last came back after it had failed. */
   returnedAtMs: { array: Float64Array, holds: "time" },
-  /** 1 if it was suspect or failed just before its present state. */
+  /** 1 if it was suspect or failed just before its present state. For a suspect, the last 45 s count. */
   wasDown: { array: Uint8Array, holds: "number" },
   firstSeenMs: { array: Float64Array, holds: "time" },
   lastSeenMs: { array: Float64Array, holds: "time" },

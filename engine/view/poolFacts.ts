@@ -70,12 +70,12 @@ export function returnedIds(
   return ids;
 }
 
-/** The members that were suspected a short while ago, and have refuted it. */
+/** The members that were suspected a short while ago, and have refuted it. They may be suspected again by now. */
 export function refutedIds(view: PoolView, nowMs: number): MemberId[] {
   const { state, stateSinceMs, returnedAtMs, wasDown } = view.columns;
   return idsWith(view, wasDown, 1).filter(
     (id) =>
-      stateOf(state[id]) === "alive" &&
+      ["alive", "suspect"].includes(stateOf(state[id])) &&
       (stateSinceMs[id] ?? 0) > Math.max(nowMs - RETURNED_WITHIN_MS, returnedAtMs[id] ?? 0),
   );
 }

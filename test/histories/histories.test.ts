@@ -8,7 +8,6 @@ const KNOWN = kindsBySeed(readFileSync("test/histories/known.txt", "utf8"));
 
 /** One seed for each fault that real clusters have shown too. Remove its row when it is mended. */
 const PINNED = [
-  { seed: 109, kind: "missedPage serverDown", fault: "a stray member hides a dead server" },
   { seed: 116, kind: "earlyEnd datacenterUnreachable", fault: "a restart of the asked agent ends an outage" },
   {
     seed: 155,

@@ -43,6 +43,13 @@ it.each<Fault>([
   expect(headlines.join()).not.toContain("blocked");
 });
 
+it("tells of a stopped server in one sentence, until it is down", () => {
+  expect(headlinesAfter({ fault: { kind: "kill", targets } }, DATACENTERS, 70, 1, pageScreen())).toEqual([
+    "Server sfo-server-1 of sfo is suspected",
+    "Server sfo-server-1 of sfo is down",
+  ]);
+});
+
 it("on a page, a repaired cut is recovering, and then healthy", () => {
   const fault = { kind: "partition", from: ["sfo"], to: ["fra", "ams"], isOneWay: false } as const;
   const headlines = headlinesAfter({ fault, forMs: 100_000 }, DATACENTERS, 240, 1, pageScreen());

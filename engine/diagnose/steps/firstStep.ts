@@ -3,6 +3,8 @@ import { msg, type Message } from "../../base/message.ts";
 import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
 import {
   forbidsCut,
+  isAboutHealth,
+  isMerge,
   KINDS,
   type FindingKind,
   type FirstStep,
@@ -13,6 +15,7 @@ import { peerName } from "../../view/peerName.ts";
 import type { Brief } from "../../view/report/parts.ts";
 import { isServer } from "../evidence/member.ts";
 import {
+  areElsewhere,
   compareCertainty,
   isRaftAtRisk,
   type Candidate,
@@ -55,10 +58,11 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
     .sort(
       (a, b) =>
         Number(isRaftAtRisk(b.reason)) - Number(isRaftAtRisk(a.reason)) ||
+        Number(isSureMerge(b.candidate)) - Number(isSureMerge(a.candidate)) ||
         compareCertainty(a.candidate, b.candidate),
     )
     .map(({ candidate, reason }) => {
-      const { step, parts: own } = chooseStep(reason);
+      const { step, parts: own } = chooseStep(mixedRaftBehind(candidate, candidates) ?? reason);
       const mayBeMeant = SEPARATING.includes(step) && candidate.checks.includes("lanes");
       const parts = mayBeMeant ? [UNLESS_MEANT, ...own] : own;
       return {
@@ -68,6 +72,24 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
         brief: briefOf(candidate, step, parts),
       };
     });
+}
+
+function isSureMerge(candidate: Candidate): boolean {
+  return isMerge(candidate) && candidate.certainty !== "possible";
+}
+
+/** The usual repair of a datacenter's servers may cost data if they are those of two clusters. That finding's step replaces it. */
+function mixedRaftBehind(candidate: Candidate, all: readonly Candidate[]): Candidate | undefined {
+  const { check } = ROWS[candidate.kind];
+  const isRepair = isAboutHealth(candidate) || candidate.kind === "raftStranger";
+  if (!isRepair || (check !== "servers" && check !== "leader")) return undefined;
+
+  return all.find(
+    (other) =>
+      (forbidsCut(other) || other.kind === "splitRaft") &&
+      other.certainty !== "possible" &&
+      !areElsewhere(other, candidate),
+  );
 }
 
 function briefOf({ members }: Candidate, step: FirstStep, parts: Parts): Brief {

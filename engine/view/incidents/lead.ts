@@ -74,7 +74,7 @@ function ofProblem(
 
   const symptom = symptomOf(problem);
   const incident = incidents.find(
-    (each) => belongsTo(each, symptom) && !unlisted.some((past) => past.incident === each),
+    (each) => belongsTo(each, symptom) && each.symptoms.some(({ goodSinceMs }) => goodSinceMs === undefined),
   );
   const goodSinceMs = steadySinceMs(problem);
   return { state: goodSinceMs === undefined ? "lasting" : "recovering", problem, incident, goodSinceMs };
@@ -82,7 +82,9 @@ function ofProblem(
 
 /** Undefined where the report speaks for itself: about what it still shows, merges, our sources, and what is accepted. */
 function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | undefined {
-  const { topic, symptoms } = incident;
+  // What else an incident has gathered during its outage may be only a trace of that.
+  const { topic } = incident;
+  const symptoms = incident.symptoms.some(isOutage) ? incident.symptoms.filter(isOutage) : incident.symptoms;
   const states = symptoms.map((symptom) => recoveryOf(symptom, report));
   if ((topic !== "servers" && topic !== "members") || states.includes("bad") || isAccepted(incident, report))
     return undefined;

@@ -116,7 +116,7 @@ export function continueStory(
 
   return {
     story: {
-      ended: justEnded(story, events, nowMs),
+      ended: justEnded(story, tracking, report, nowMs),
       tracking,
       entries: latest(entries),
       leaders: [...leaders],
@@ -126,11 +126,14 @@ export function continueStory(
   };
 }
 
-function justEnded({ ended = [] }: Story, events: readonly IncidentEvent[], nowMs: number): Incident[] {
-  const fresh = events.flatMap((event) =>
-    event.kind === "ended" && event.isAccepted !== true ? event.incident : [],
-  );
-  return [...ended, ...fresh].filter(({ symptoms }) =>
+/** A repaired outage counts as ended, even if its incident goes on. */
+function justEnded(before: Story, { open }: Tracking, report: Report, nowMs: number): Incident[] {
+  const fresh = before.tracking.open.filter((incident) => {
+    const now = open.find(({ id }) => id === incident.id);
+    const isOver = now === undefined || (incident.symptoms.some(isOutage) && !now.symptoms.some(isOutage));
+    return isOver && !isAccepted(incident, report);
+  });
+  return [...(before.ended ?? []), ...fresh].filter(({ symptoms }) =>
     symptoms.some(({ goodSinceMs = 0 }) => nowMs - goodSinceMs < TRACES_MS),
   );
 }

@@ -87,10 +87,9 @@ describe("beside a merge, a lost quorum", () => {
     expect(verbose).toBe("");
   });
 
-  it("pages with the merge's step, if Raft is at risk", () => {
-    const { paged, step, verbose } = quorumBeside("raft");
+  it("pages too if Raft is at risk, and names the merge as its cause", () => {
+    const { paged, verbose } = quorumBeside("raft");
     expect(paged).toEqual(["raft", "quorumLost"]);
-    expect(step).toBe("Copy the data.");
     expect(verbose).toContain("Explained by:");
   });
 });

@@ -52,7 +52,7 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   lists: [
     { ...FRA, pool: LAN },
     { ...members("c"), pool: LAN },
-    { ...AMS, pool: LAN },
+    { ...AMS, pool: WAN },
   ],
   datacenterInPool: [
     { ...FRA, pool: WAN },
@@ -82,6 +82,9 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   otherSide: [GONE_SIDE, members("a"), { ...AMS, names: ["c"] }],
 };
 
+/** A sure cut would itself explain the failed requests. */
+const POSSIBLE_CUT = [link("ams"), { ...AMS, ...found({ certainty: "possible" }) }, link("nyc")] as const;
+
 function explained(
   cause: ProblemKind,
   ofCause: Facts,
@@ -95,7 +98,8 @@ function explained(
 }
 
 describe.each(EXPLANATIONS)("$causes.0 explains $effects.0 by $share", (row) => {
-  const [ofCause, ofEffect, unrelated] = EXAMPLES[row.share];
+  const [ofCause, ofEffect, unrelated] =
+    row.effects.join() === "datacenterCut" ? POSSIBLE_CUT : EXAMPLES[row.share];
   const pairs = row.causes.flatMap((cause) => row.effects.map((effect) => [cause, effect] as const));
 
   it("for each of its kinds", () => {

@@ -56,7 +56,7 @@ it("says that votes weren't checked, instead of how many servers may fail", () =
 
 it("takes a few failed clients for a warning", () => {
   expect(printed(report({ down: failed(2) }))).toMatchInlineSnapshot(`
-    "[WARN] 2 clients of fra have failed; all else is healthy
+    "[WARN] 2 clients of fra had already failed when Lanekeeper started; all else is healthy
 
       [WARN] Members  40 alive; web-0 and web-1 failed
       [ OK ] Servers  3 of 3 run; one may fail

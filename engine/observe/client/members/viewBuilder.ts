@@ -7,6 +7,7 @@ import { isDown } from "../../../view/memberStates.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { copyColumns, ORIGINS, pickRows, type Origin } from "../../../view/columns.ts";
 import type { ViewDelta, WholeParts } from "../../../view/delta.ts";
+import { RETURNED_WITHIN_MS } from "../../../view/poolFacts.ts";
 import {
   NO_TRAFFIC,
   stateCode,
@@ -84,8 +85,10 @@ export class ViewBuilder {
     const { columns } = this.table;
     if (this.state(id) === "failed" && state === "alive") columns.returnedAtMs[id] = nowMs;
     if (this.state(id) !== state) {
+      const wasJustDown =
+        columns.wasDown[id] === 1 && nowMs - (columns.stateSinceMs[id] ?? 0) < RETURNED_WITHIN_MS;
+      columns.wasDown[id] = Number(isDown(this.state(id)) || (state === "suspect" && wasJustDown));
       columns.stateSinceMs[id] = sinceMs;
-      columns.wasDown[id] = Number(isDown(this.state(id)));
     }
     columns.state[id] = stateCode(state);
     columns.incarnation[id] = incarnation;

@@ -1,5 +1,6 @@
 /** Lists of members for tests, as an agent would give them. */
-import { examine, type Examination } from "../../../../engine/diagnose/examine/examine.ts";
+import { examine, toExamined, type Examination } from "../../../../engine/diagnose/examine/examine.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { agentFacts } from "../../../../engine/protocol/products/agentFacts.ts";
 import {
   ALL_READ,
@@ -100,6 +101,9 @@ export function lanesOf(...selectors: string[]): Lane[] {
   });
 }
 
+/** As `diagnose` lists them: without those that the report has as effects of others. */
 export function findingsIn(...given: Parameters<typeof examine>): Examination["findings"] {
-  return examine(...given).findings;
+  const examination = examine(...given);
+  const { explained } = makeReport({ examined: toExamined(examination) });
+  return examination.findings.filter(({ id }) => !explained.some(({ finding }) => finding?.id === id));
 }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { evidence, findingsIn, raftOf, server } from "../answer/lists.ts";
 
 it.each([
-  ["prod", "qa", ["raft likely"]],
+  ["prod", "qa", ["raft likely", "quorumLost certain"]],
   ["shop", "mail", ["raft possible", "quorumLost certain"]],
   ["blue", "green", ["quorumLost certain"]],
   ["zone-a", "zone-b", ["quorumLost certain"]],
@@ -17,4 +17,8 @@ it.each([
   const peers = raft.peers.map((peer) => ({ ...peer, leader: false }));
   const findings = findingsIn(evidence([servers], { raft: [{ ...raft, peers }] }));
   expect(findings.map(({ kind, certainty }) => `${kind} ${certainty}`)).toEqual(found);
+
+  // A recovery of one side would drop the other's writes.
+  if (found.includes("raft likely"))
+    expect(findings.map(({ step }) => step)).toEqual(["saveRaft", "saveRaft"]);
 });

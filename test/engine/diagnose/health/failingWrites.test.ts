@@ -143,7 +143,9 @@ it.each([
 ])("makes one problem of lasting connection errors for %s", async (route, kind, subject, ends) => {
   const watch = await healthy();
   watch.fault = [route, 500, REJECTED];
-  expect(new Set((await watch.after(1)).kinds)).toEqual(new Set(["gap"]));
+  // Without an answer about Raft, the source itself reports the gap.
+  const first = route.test("status") ? "gap" : "requestFailed";
+  expect(new Set((await watch.after(1)).kinds)).toEqual(new Set([first]));
 
   const report = await watch.after(2);
   expect(report).toMatchObject({ kinds: [kind], subject, verdict: "problem" });
@@ -173,7 +175,7 @@ it.each([
   const watch = await healthy();
   watch.fault = fault;
   const report = await watch.after(3);
-  expect(report).toMatchObject({ kinds: ["gap"], verdict: "unknown" });
+  expect(report).toMatchObject({ kinds: ["requestFailed"], verdict: "unknown" });
   expect(report.text).toContain(fault[2]);
 
   watch.fault = undefined;
@@ -220,7 +222,7 @@ it.each([/datacenters/, /dc=ams/])("keeps another datacenter's outage while %s f
 it("keeps asking a pod that doesn't reach the leader, although all pods list the same", async () => {
   const watch = new Watch("kube");
   watch.fault = [/srv-2.*consistent$/, 500, REJECTED];
-  expect((await watch.after(2)).kinds).toEqual(["gap"]);
+  expect((await watch.after(2)).kinds).toEqual(["requestFailed"]);
   for (let round = 0; round < 3; round += 1)
     expect((await watch.after(1)).kinds).toEqual(["leaderUnreachable"]);
 

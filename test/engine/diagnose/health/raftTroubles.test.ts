@@ -337,9 +337,13 @@ describe("a leader that only another source names", () => {
 });
 
 it.each([
-  [5_000, /An election may be under way/],
-  [60_000, /port 8300 blocked between the sides.*Copy Raft's folder and start the runbook/],
-])("explains a shared Raft that has had no leader for %i ms", (sinceMs, words) => {
+  [5_000, /An election may be under way/, ["raft", "election"]],
+  [
+    60_000,
+    /port 8300 blocked between the sides.*Copy Raft's folder and start the runbook/,
+    ["raft", "noLeader", "election"],
+  ],
+])("explains a shared Raft that has had no leader for %i ms", (sinceMs, words, kinds) => {
   const asked = ask("aaaaaa", "1::123456", sinceMs);
   const members = asked.members.map((each, at) => ({ ...each, name: `${at < 3 ? "prod" : "stage"}-${at}` }));
   const signals = [
@@ -347,8 +351,8 @@ it.each([
   ] as const;
 
   const { problems: reasons } = reported(evidence([members], { raft: asked.raft, signals })).report;
-  expect(reasons.map(({ kind }) => kind)).toEqual(["merge", "election"]);
-  expect(textOf(reasons[1]?.sentence ?? "")).toMatch(words);
+  expect(reasons.map(({ kind }) => kind)).toEqual(kinds);
+  expect(textOf(reasons.at(-1)?.sentence ?? "")).toMatch(words);
 });
 
 function reported(...given: Parameters<typeof examine>) {

@@ -98,7 +98,7 @@ it("names the member that is cut off as its reason, and still serves another dat
     askedAt(poolOf("lan", { west: "west-s1 west-c1:failed" }), "west-s1"),
   ]);
   expect(groups.flatMap(({ lines }) => lines)).toEqual(["consul force-leave west-c1"]);
-  expect(warnings.join()).toMatch(/Left out: east-c2.*Don't force-leave them yet\. east-c3 runs, but/);
+  expect(warnings.join()).toMatch(/Left out: .*east-c2.*Don't force-leave them yet\. east-c3 runs, but/);
 });
 
 it("quotes names", () => {
