@@ -66,10 +66,10 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
     if (kind === "silent") return t`no answer: ${names}`;
     if (kind === "waiting") return t`asking ${names} …`;
     if (isKind(problem, "disagreement", "peersApart")) return `${labels}: ${names}`;
-    if (tone === "outage" || isKind(problem, ...DOWN)) return downText();
 
     // These labels have their place already, and more wouldn't fit into a narrow window.
-    if (isSure(problem) || subject.kind === "link") return labels;
+    if (tone === "outage" || (tone === "trouble" && kind !== "pastMerge")) return downText();
+    if (subject.kind === "link") return labels;
     return pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
   };
   const text = textFor(worst.problem);
@@ -79,18 +79,8 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   return { text, tone: shownTone, poolId };
 }
 
-const DOWN = ["election", "offWan", "serverCrashed", "serverLeft", "failed", "suspect"] as const;
-
-function isSure({ kind, tone }: BriefProblem): boolean {
-  return (
-    tone === "trouble" &&
-    hasNature({ kind }, "absence", "fault") &&
-    !isKind({ kind }, "unsteady", "pastMerge")
-  );
-}
-
 function isAlike(a: BriefProblem, b: BriefProblem): boolean {
-  return a.tone === b.tone && (a.tone === "merge" || PROBLEMS[a.kind].released === PROBLEMS[b.kind].released);
+  return a.tone === b.tone && PROBLEMS[a.kind].nature === PROBLEMS[b.kind].nature;
 }
 
 /** No sum for several pools, because a server is a member of two. */

@@ -183,19 +183,18 @@ export const EXPLANATIONS: readonly Explanation[] = [
 
   // Pings show why an API lists members as failed.
   { causes: [...KEPT_OUT, "networkDown"], effects: ["serversDown", "flapping"], share: "membersInPool" },
-  { causes: ["split"], effects: ["serversDown", "networkDown", "clientsDown"], share: "pool" },
 
   // The members that one side lists as failed run on the other.
   {
     causes: ["split", "notJoined"],
     effects: [...COUNTS_OF_SERVERS, "networkDown", "clientsDown"],
-    share: "lists",
+    share: "datacenterInPool",
   },
-  { causes: ["notJoined"], effects: ["viewsDiffer"], share: "lists", evenIfPossible: true },
+  { causes: ["notJoined"], effects: ["viewsDiffer"], share: "datacenterInPool", evenIfPossible: true },
   {
     causes: ["splitRaft"],
     effects: ["notJoined", "repeatedElections"],
-    share: "lists",
+    share: "datacenterInPool",
     evenIfPossible: true,
   },
 
@@ -205,15 +204,15 @@ export const EXPLANATIONS: readonly Explanation[] = [
   {
     causes: LEADERLESS,
     effects: [...WRITES_FAIL, "raftStranger", "mixedPeerIds"],
-    share: "lists",
+    share: "datacenterInPool",
     evenIfPossible: true,
   },
   { causes: LEADERLESS, effects: WRITES_FAIL, share: "datacenter", keepsRow: true },
-  { causes: ["repeatedElections"], effects: ["commitsStalled"], share: "lists" },
+  { causes: ["repeatedElections"], effects: ["commitsStalled"], share: "datacenterInPool" },
   {
     causes: ["repeatedElections", "commitsStalled"],
     effects: ["leaderUnreachable", "notFollowing"],
-    share: "lists",
+    share: "datacenterInPool",
   },
   {
     causes: [

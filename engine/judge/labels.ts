@@ -13,7 +13,6 @@ type Unlabeled = Omit<Problem, "label">;
 const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message, count: number) => Message>>> = {
   waiting: () => msg`no answer yet`,
   silent: () => msg`no answer`,
-  disagreement: () => msg`split in two`,
   question: () => msg`one pool or two?`,
   incomplete: () => msg`members may be missing`,
   offWan: (who) => msg`${who} out of reach over the WAN`,
@@ -36,7 +35,7 @@ export function labelOf(problem: Unlabeled): Message {
     return mergeLabel(kind === "pastMerge" ? undefined : finding.certainty, others.join(", "));
   }
 
-  const label = findingLabel(finding.kind, problem);
+  const label = findingLabel(titleOf(finding.kind), problem);
   return finding.certainty === "possible" ? msg`${label}?` : label;
 }
 
@@ -47,8 +46,7 @@ function otherSides(view: PoolView): string[] {
   return sides.includes(asked) ? sides.filter((name) => name !== asked) : sides.slice(1);
 }
 
-function findingLabel(kind: string, { subject, names, tone, finding }: Unlabeled): Message {
-  const title = titleOf(kind);
+function findingLabel(title: Message, { kind, subject, names, tone, finding }: Unlabeled): Message {
   if (subject.kind === "link") {
     // A narrow side bar cuts off the question mark, so a doubt must not begin by blaming the far end.
     const [near, far] = subject.between;
@@ -56,7 +54,7 @@ function findingLabel(kind: string, { subject, names, tone, finding }: Unlabeled
       ? msg`Link from ${near} to ${far} broken`
       : msg`${far} unreachable from ${near}`;
   }
-  if (subject.kind === "datacenter" && kind === "wanUnreachable") return msg`${subject.name} unreachable`;
+  if (subject.kind === "datacenter" && kind === "datacenterCut") return msg`${subject.name} unreachable`;
 
   const places = datacentersIn(subject);
   if (places.length > 0 && (tone === "outage" || names.length === 0))

@@ -1,6 +1,6 @@
 /** The one step below a report. `diagnose/steps/steps.ts` has the words of those that findings bring along. */
 import { listed, msg, type Message } from "../base/message.ts";
-import { hasForceLeave, PRODUCTS } from "../base/products.ts";
+import { PRODUCTS } from "../base/products.ts";
 import { isMerge } from "../view/findingKinds.ts";
 import { isKind, isListedFailed } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
@@ -87,22 +87,10 @@ function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
-function withoutFinding(
-  { kind, check, status, step }: Problem,
-  seen: Seen,
-  { toSettle, toWait }: Hints,
-): Step {
+function withoutFinding({ check, status, step }: Problem, seen: Seen, { toSettle, toWait }: Hints): Step {
   if (step !== undefined) return [];
   if (status === "unchecked")
     return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, seen)} row names, and check again.` }];
-  if (kind === "disagreement" && !hasForceLeave(seen.kind))
-    return [{ text: msg`Check routes and firewalls between the two sides.` }];
-  if (kind === "disagreement")
-    return [
-      {
-        text: msg`Check routes and firewalls between the two sides. Don't force-leave the failed members: they are running.`,
-      },
-    ];
   return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those members.` }];
 }
 

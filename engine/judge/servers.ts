@@ -116,7 +116,7 @@ function placeOf({ cluster }: Leadership): Message {
 function whyLeaderless({ isPastElection, suspectPort }: Leadership, reasons: readonly Reason[]): Message {
   if (isPastElection !== true) return msg`An election may be under way.`;
   if (suspectPort === undefined) return "";
-  return reasons.some(({ finding }) => finding?.kind === "raft")
+  return reasons.some(({ kind }) => kind === "raft")
     ? msg`Is TCP port ${String(suspectPort)} blocked between the sides? Then waiting won't help. Copy Raft's folder and start the runbook before you open it.`
     : msg`Is TCP port ${String(suspectPort)} blocked between the servers?`;
 }

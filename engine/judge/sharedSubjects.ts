@@ -15,10 +15,8 @@ export const SHARED = {
     subject?.kind === "source"
       ? aliases.includes(subject.address)
       : names.length > 0 && names.every((name) => aliases.includes(name)),
-  /** Both were seen in the same gossip pool, by whichever source. */
+  /** Both were seen in the same gossip pool, by whichever source, or in pasted text. */
   pool: sharePool,
-  /** Both rest on the lists of one source, and are in one datacenter. Pasted text is one source. */
-  lists: (cause, effect) => cause.pool === effect.pool && shareDatacenter(cause, effect),
   datacenterInPool: (cause, effect) => shareDatacenter(cause, effect) && sharePool(cause, effect),
   membersInPool: (cause, effect) => shareMembers(cause, effect) && sharePool(cause, effect),
   /** Both are about one link, or one of them is about a datacenter at its end. */
@@ -65,8 +63,11 @@ function shareMembers(cause: Reason, effect: Reason): boolean {
 }
 
 function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
-  if (one === undefined || other === undefined || one.info.poolType !== other.info.poolType) return false;
-  return one === other || one.info.poolType === "wan" || ownDatacenter(one) === ownDatacenter(other);
+  if (one === undefined || other === undefined) return one === other;
+  const { poolType } = one.info;
+  return (
+    poolType === other.info.poolType && (poolType === "wan" || ownDatacenter(one) === ownDatacenter(other))
+  );
 }
 
 /** Their side is gone as a whole, or only some of its servers have ever been listed here. A count of Raft's voters stands. */

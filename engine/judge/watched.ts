@@ -1,5 +1,6 @@
 /** Gathers what the watched pools of a cluster show: their findings, their gaps, and the states of their members. */
-import { msg } from "../base/message.ts";
+import { joinMessages, msg } from "../base/message.ts";
+import { hasForceLeave } from "../base/products.ts";
 import { shownDatacenter } from "../view/datacenters.ts";
 import { isDown } from "../view/memberStates.ts";
 import { opposingReporters } from "../view/poolFacts.ts";
@@ -39,11 +40,16 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   if (lone !== undefined) return [oneApart(view, lone)];
 
   const ends = sides.map(({ member = 0 }) => shownDatacenter(view, member));
+  const dontRemove = hasForceLeave(view.info.kind)
+    ? msg`Don't force-leave the failed members: they are running.`
+    : "";
   const sentence = msg`The pool is split in two: both sides run, but don't reach each other.`;
   return [
     {
       kind: "disagreement",
       sentence,
+      label: msg`split in two`,
+      step: [{ text: joinMessages([msg`Check routes and firewalls between the two sides.`, dontRemove]) }],
       subject: { kind: "sides", datacenters: distinctDatacenters(ends) },
       pool: view,
     },

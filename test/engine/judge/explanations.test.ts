@@ -49,11 +49,6 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
     { ...AMS, pool: WAN, accusers: ["nyc"] },
     { ...AMS, pool: LAN },
   ],
-  lists: [
-    { ...FRA, pool: LAN },
-    { ...members("c"), pool: LAN },
-    { ...AMS, pool: WAN },
-  ],
   datacenterInPool: [
     { ...FRA, pool: WAN },
     { ...FRA, pool: WAN },
