@@ -129,12 +129,7 @@ export const KINDS = {
     ],
     step: "renameOne",
   },
-  moved: {
-    title: msg`Restarted at a new address`,
-    check: "members",
-    nature: "hint",
-    step: "awaitMove",
-  },
+  moved: { title: msg`Restarted at a new address`, check: "members", nature: "hint", step: "awaitMove" },
   deadNameReturns: {
     title: msg`A removed name comes back`,
     check: "members",
@@ -388,12 +383,7 @@ export const KINDS = {
     when: [{ platform: "kubernetes", step: "checkClusterDns" }],
     step: "checkResolver",
   },
-  boundToLoopback: {
-    title: msg`Bound to loopback`,
-    check: "network",
-    nature: "fault",
-    step: "bindAddress",
-  },
+  boundToLoopback: { title: msg`Bound to loopback`, check: "network", nature: "fault", step: "bindAddress" },
   wrongPort: { title: msg`Wrong port`, check: "network", nature: "fault", step: "correctPort" },
   otherNetwork: {
     title: msg`Advertised in another network`,
@@ -409,13 +399,7 @@ export const KINDS = {
     when: [FIND_PODS],
     step: "testPort",
   },
-  noAnswer: {
-    title: msg`No answer`,
-    check: "network",
-    nature: "fault",
-    when: [FIND_PODS],
-    step: "testPort",
-  },
+  noAnswer: { title: msg`No answer`, check: "network", nature: "fault", when: [FIND_PODS], step: "testPort" },
   nothingListens: {
     title: msg`Connection refused`,
     check: "network",
