@@ -190,7 +190,6 @@ export const EXPLANATIONS: readonly Explanation[] = [
     effects: [...COUNTS_OF_SERVERS, "networkDown", "clientsDown"],
     share: "datacenterInPool",
   },
-  { causes: ["notJoined"], effects: ["viewsDiffer"], share: "datacenterInPool", evenIfPossible: true },
   {
     causes: ["splitRaft"],
     effects: ["notJoined", "repeatedElections"],

@@ -5,7 +5,7 @@ import { isMerge } from "../view/findingKinds.ts";
 import { isKind, isListedFailed } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
-import { checkTitle, isOrWasMerge, type Problem } from "../view/report/report.ts";
+import { checkTitle, type Problem } from "../view/report/report.ts";
 import { placeOf, type Seen } from "../view/seen.ts";
 import { isMergeInDoubt } from "./reason.ts";
 import { PLAIN_NAME, remediesFor } from "./remedies.ts";
@@ -22,12 +22,9 @@ export function nextStep(
 
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
-  const step = [
-    ...urgent,
-    ...besideMerge(first, problems),
-    ...own,
-    ...remediesFor(first, problems, seen, commands),
-  ].map((part) => withSource(part, commands));
+  const step = [...urgent, ...own, ...remediesFor(first, problems, seen, commands)].map((part) =>
+    withSource(part, commands),
+  );
 
   if (isMergeInDoubt(first))
     return [
@@ -57,19 +54,6 @@ function urgentParts(problems: readonly Problem[], first: Problem, { sides = [],
   const parts = stepOf(problem).filter(isUrgent);
   if (!isMergeInDoubt(problem) || first.check === "merges" || sides.length < 2) return parts;
   return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
-}
-
-/** A runbook stops agents and closes ports on purpose, and the usual repair would undo that. */
-function besideMerge(first: Problem, problems: readonly Problem[]): Step {
-  const isMerged = problems.some((each) => isOrWasMerge(each) && !isMergeInDoubt(each));
-  if (!isMerged || first.check === "merges" || first.finding === undefined || stepOf(first).some(isUrgent))
-    return [];
-  return [
-    {
-      text: msg`If you are separating the merged pools, follow only that runbook. Otherwise:`,
-      caution: "always",
-    },
-  ];
 }
 
 function stepOf({ step = [] }: Problem): Step {

@@ -29,6 +29,8 @@ const SAME = {
     loser.members.some((each) => isAmong(each, winner.members)),
   /** The one list that the loser has counted is that of the member that is cut off. */
   list: ({ scope }) => scope === "datacenter",
+  /** Both describe how the same members' lists differ. */
+  difference: () => true,
   /** The loser rests on gossip that couldn't be decrypted. */
   undecrypted: (_, { mayBe }) => mayBe === "otherKey",
   /** The loser has only a log's word for what the winner has read. */
@@ -114,6 +116,7 @@ const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
     ofItsMembers("serversDown", "notFollowing", ...UNRELIABLE),
   ],
   split: [ofItsMembers("cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
+  notJoined: [{ kinds: ["viewsDiffer"], same: "difference" }],
   slowMember: [ofItsMembers("packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
   highLatency: [ofItsMembers("slowMember", "packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
   packetLoss: [ofItsMembers("udpBlocked", "thisMachine", ...ON_PATHS), GUESSED_ADDRESS],

@@ -44,7 +44,12 @@ const OPENING: readonly FirstStep[] = [
   "reachFollower",
   "correctAddress",
 ];
+const JOINED_BY_STEP: readonly FindingKind[] = ["split", "notJoined", "viewsDiffer"];
 const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
+/** A runbook stops agents and closes ports on purpose, and the usual repair would undo that. */
+const UNLESS_SEPARATING = caution(
+  msg`If you are separating the merged pools, follow only that runbook. Otherwise:`,
+);
 
 /** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
 export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
@@ -62,9 +67,18 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
         compareCertainty(a.candidate, b.candidate),
     )
     .map(({ candidate, reason }) => {
-      const { step, parts: own } = chooseStep(mixedRaftBehind(candidate, candidates) ?? reason);
+      const others = isMerge(candidate) ? [] : candidates.filter((other) => !areElsewhere(other, candidate));
+      const inItsPlace = others.find((other) => forbidsRepair(other, candidate));
+      const { step, parts: own } = chooseStep(inItsPlace ?? reason);
+
       const mayBeMeant = SEPARATING.includes(step) && candidate.checks.includes("lanes");
-      const parts = mayBeMeant ? [UNLESS_MEANT, ...own] : own;
+      const mayBeSeparating =
+        inItsPlace === undefined && isAboutHealth(candidate) && others.some(isSureMerge);
+      const parts = [
+        ...(mayBeMeant ? [UNLESS_MEANT] : []),
+        ...(mayBeSeparating ? [UNLESS_SEPARATING] : []),
+        ...own,
+      ];
       return {
         ...candidate,
         step,
@@ -78,18 +92,18 @@ function isSureMerge(candidate: Candidate): boolean {
   return isMerge(candidate) && candidate.certainty !== "possible";
 }
 
-/** The usual repair of a datacenter's servers may cost data if they are those of two clusters. That finding's step replaces it. */
-function mixedRaftBehind(candidate: Candidate, all: readonly Candidate[]): Candidate | undefined {
-  const { check } = ROWS[candidate.kind];
-  const isRepair = isAboutHealth(candidate) || candidate.kind === "raftStranger";
-  if (!isRepair || (check !== "servers" && check !== "leader")) return undefined;
+/** Whether the usual repair of `candidate` would do harm because of `other`, whose step then replaces it. */
+function forbidsRepair(other: Candidate, candidate: Candidate): boolean {
+  // Joining the sides would spread a merge.
+  if (JOINED_BY_STEP.includes(candidate.kind))
+    return (
+      other.kind === "splitRaft" || isSureMerge(other) || (isMerge(other) && other.kind !== "federation")
+    );
 
-  return all.find(
-    (other) =>
-      (forbidsCut(other) || other.kind === "splitRaft") &&
-      other.certainty !== "possible" &&
-      !areElsewhere(other, candidate),
-  );
+  // A recovery or a removal would drop one of two clusters' data.
+  const isOfServers = ["servers", "leader"].includes(ROWS[candidate.kind].check);
+  const isRepair = isOfServers && (isAboutHealth(candidate) || candidate.kind === "raftStranger");
+  return isRepair && (forbidsCut(other) || other.kind === "splitRaft") && other.certainty !== "possible";
 }
 
 function briefOf({ members }: Candidate, step: FirstStep, parts: Parts): Brief {

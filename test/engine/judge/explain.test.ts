@@ -83,7 +83,7 @@ describe("beside a merge, a lost quorum", () => {
   it("pages with its own step, if the stranger has no servers", () => {
     const { paged, step, verbose } = quorumBeside("pools");
     expect(paged).toEqual(["pools", "quorumLost"]);
-    expect(step).toMatch(/follow only that runbook. Otherwise: Recover\./);
+    expect(step).toBe("Recover.");
     expect(verbose).toBe("");
   });
 

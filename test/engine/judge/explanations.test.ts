@@ -52,7 +52,7 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   datacenterInPool: [
     { ...FRA, pool: WAN },
     { ...FRA, pool: WAN },
-    { ...FRA, pool: LAN },
+    { ...AMS, pool: WAN },
   ],
   membersInPool: [
     { ...members("a"), pool: WAN },

@@ -56,9 +56,9 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
   expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN"]);
 });
 
-it("shows a failed client without a click, folds what is healthy, and keeps the cluster's mark calm", () => {
+it("shows a failed client without a click, folds what is healthy, and gives the cluster its mark", () => {
   const [top, ...rows] = drawn(topOf(poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1 a-c2:failed a-c3" })));
-  expect(top).toMatch(/^\[note\] a LAN: a-c2 failed/);
+  expect(top).toMatch(/^\[problem\] a LAN: a-c2 failed/);
   expect(rows).toEqual([
     "  [problem] a: 3 of 3 servers · 3 clients, 1 failed",
     "    [group] 3 servers:",

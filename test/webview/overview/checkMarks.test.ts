@@ -167,7 +167,7 @@ it("covers groups that aren't drawn", () => {
   );
   const whole = wholeOf(poolOf("wan", { ...drawn, zone: "zone-s1:failed" }));
   expect(pictureOf(whole, pageOf(whole)).hidden).toBe(1);
-  expect(headline(pageOf(whole))).toMatch(/^degraded: .*zone-s1.* has failed/);
+  expect(headline(pageOf(whole))).toMatch(/^degraded: .*zone-s1.* is down/);
 });
 
 it("offers to force-leave the clients of any datacenter, but no server, and never during a merge", () => {

@@ -13,7 +13,7 @@ import {
   type FindingKind,
   type KindRow,
 } from "../../../../engine/view/findingKinds.ts";
-import { evidence, findingsIn, server } from "../answer/lists.ts";
+import { client, evidence, findingsIn, server } from "../answer/lists.ts";
 
 function candidatesIn(datacenter: string): Candidate[] {
   const usual = {
@@ -74,4 +74,14 @@ it.each([
     .filter((command) => command.includes("operator raft"));
   expect(commands.join()).toContain("remove-peer");
   expect(commands.filter((command) => !command.endsWith(target))).toEqual([]);
+});
+
+it("gives a lost quorum beside a stray member its own step, unless the pools are being separated", () => {
+  const servers = [1, 2, 3].map((at) =>
+    server(`s${at}`, `10.1.0.${at}`, "fra", { state: at === 1 ? "alive" : "failed" }),
+  );
+  const [merge, outage] = findingsIn(evidence([[...servers, client("app", "10.2.0.9", "ams")]]));
+
+  expect([merge?.kind, outage?.kind]).toEqual(["pools", "quorumLost"]);
+  expect(textOf(outage?.firstStep ?? "")).toMatch(/^If you are separating.*Otherwise: .*start s2 and s3/i);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
 import { isAnswering, isSeenWhole } from "../../../../engine/view/poolFacts.ts";
 import { outcomeOf, toCheckVerdict } from "../../../../engine/view/report/released.ts";
@@ -41,7 +42,10 @@ describe("the pods of an installation", () => {
     const dev = ["loki-write-0 10.1.0.20", "loki-write-1 10.1.0.21"];
     const more = { pods: [...podsOf(ALL), ...podsOf(dev, "dev")], views: { "loki-write-2": [TWO, ...dev] } };
     const { found, text, view } = await watch([ZERO, ONE], more).round();
-    expect([found, toCheckVerdict(reportOn(view))]).toEqual([["pools"], "problem"]);
+    const report = reportOn(view);
+    expect([found, toCheckVerdict(report)]).toEqual([["pools", "notJoined"], "problem"]);
+    expect(report.explained.map(({ kind }) => kind)).toContain("notJoined");
+    expect(new Set(view.findings.map(({ firstStep }) => textOf(firstStep))).size).toBe(1);
     expect(text).toContain("one member of prod/loki and 2 members of dev/loki");
   });
 

@@ -88,6 +88,6 @@ it("waits longer in a large pool", () => {
 
 it("only warns, and names the usual causes", () => {
   const { problems, step } = watch("mmsss").at(-1) ?? expect.unreachable();
-  expect(problems).toMatchObject([{ kind: "doubt", status: "warning", names: ["web-1"] }]);
+  expect(problems).toMatchObject([{ kind: "notReporting", status: "warning", names: ["web-1"] }]);
   expect(textOf(step[0]?.text ?? "")).toMatch(/TCP port 8310.*token.*UDP/);
 });
