@@ -76,7 +76,9 @@ export class Stories {
     const kept = [...this.stories]
       .filter(([id]) => remembered.includes(id))
       .map(([id, { ended: _ended, ...story }]) => [id, story] as const);
-    const news = JSON.stringify(kept.map(([id, { entries, tracking }]) => [id, entries, tracking.accepted]));
+    const news = JSON.stringify(
+      kept.map(([id, { entries, tracking }]) => [id, entries, backgroundOf(tracking).accepted]),
+    );
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };
     void this.memento.update(STORIES, Object.fromEntries(kept));

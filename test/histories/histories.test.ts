@@ -14,12 +14,6 @@ const PINNED = [
     kind: "missedPage askedLeaderUnreachable",
     fault: "a leader that nobody reaches vouches for itself",
   },
-  { seed: 8, kind: "needlessPage blind", fault: "one refusal of a good token pages" },
-  {
-    seed: 41,
-    kind: "missedPage datacenterUnreachable",
-    fault: "a blip restarts an acceptance's ten minutes",
-  },
 ];
 
 const COUNT = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 30 : 3;
@@ -43,8 +37,10 @@ itInLongRun("the pinned faults are still found", async () => {
 });
 
 itInLongRun("a failure is cut down to the acts that it needs", async () => {
-  const printed = await histories("8", "--kind=needlessPage blind");
-  expect(printed.match(/(?<=> ).*/g)).toEqual(["crash fra-srv-2", "start fra-srv-2"]);
+  const printed = await histories("146", "--kind=needlessPage blind");
+  expect(printed.match(/(?<=> ).*/g)).toEqual(
+    ["crash", "start", "crash", "start"].map((act) => `${act} fra-srv-2`),
+  );
   expect(printed).toMatch(/\+ sourceLost.*- sourceLost.*page 1: .*\^\^\^ needlessPage blind/s);
 });
 

@@ -24,9 +24,10 @@ import {
 import type { KubeAccess } from "../../view/poolProtocol.ts";
 import { ALERTMANAGER, retriesMs, RING_SYSTEMS } from "../../view/ring.ts";
 import type { PoolKind, PoolProblem, PoolType } from "../../view/view.ts";
-import { FailedRequests, type ApiAgent } from "../network/apiPool.ts";
+import type { ApiAgent } from "../network/apiPool.ts";
 import { ConsulAgent } from "../network/consulAgent.ts";
 import { ConsulHttp } from "../network/consulHttp.ts";
+import { FailedRequests } from "../network/failedRequests.ts";
 import type { AgentClient } from "../network/http.ts";
 import { RingAgent } from "../network/ringAgent.ts";
 import { findKubePools } from "./discovery.ts";

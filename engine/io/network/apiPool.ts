@@ -4,7 +4,7 @@ import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
-import { isRefusal, raftOnly } from "../../observe/client/connection/apiProblems.ts";
+import { raftOnly } from "../../observe/client/connection/apiProblems.ts";
 import { readScale } from "../../observe/client/guest/budget.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { Observer } from "../../observe/client/observer.ts";
@@ -200,38 +200,4 @@ export class ApiPool extends FedPool implements PoolSource {
 function brokenAgent(cause: unknown): Result<never, PoolProblem> {
   const message = t`Reading the agent failed: ${cause instanceof Error ? cause.message : String(cause)}.`;
   return fail({ kind: "internal", message, advice: t`Report this; the log has the details.` });
-}
-
-/** A refused request isn't repeated for this long, because each refusal leaves an error in the agent's log. */
-const AGAIN_MS = 60_000;
-/** The same for a route that is turned off. It takes a restart to turn it on. */
-const DISABLED_MS = 3_600_000;
-
-export class FailedRequests {
-  private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
-
-  /**
-   * Sends the request, unless `what` was refused within the last minute, or is turned off. In that case it returns the
-   * same problem.
-   */
-  async ask<T>(
-    what: string,
-    now: Instant,
-    ask: () => Promise<Result<T, PoolProblem>>,
-  ): Promise<Result<T, PoolProblem>> {
-    const failed = this.failedUntil.get(what);
-    if (failed !== undefined && now < failed.at) return fail(failed.problem);
-    const answer = await ask();
-    if (answer.ok) this.failedUntil.delete(what);
-    else if (answer.error.cause === "disabled")
-      this.failedUntil.set(what, { at: now + DISABLED_MS, problem: answer.error });
-    else if (isRefusal(answer.error))
-      this.failedUntil.set(what, { at: now + AGAIN_MS, problem: answer.error });
-    return answer;
-  }
-
-  /** Lets every request be sent again, because what made it fail may have changed. */
-  forget(): void {
-    this.failedUntil.clear();
-  }
 }

@@ -8,8 +8,8 @@ import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { Peering } from "../../view/servers.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import type { FailedRequests } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
+import type { FailedRequests } from "./failedRequests.ts";
 
 type Answer = Result<readonly Peering[], PoolProblem>;
 type Facts = Pick<AgentReading, "raft" | "proof" | "problems" | "peerings" | "clusterId">;

@@ -7,8 +7,9 @@ import type { NomadMembers } from "../../protocol/products/agentJson.ts";
 import { tagValue } from "../../protocol/serf/tags.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { FailedRequests, type ApiAgent } from "./apiPool.ts";
+import type { ApiAgent } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
+import { FailedRequests } from "./failedRequests.ts";
 import type { OtherServers } from "./otherServers.ts";
 import { RaftReader } from "./raftReader.ts";
 

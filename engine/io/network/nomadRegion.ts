@@ -11,8 +11,8 @@ import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import type { ClusterHealth } from "../../protocol/products/agentJson.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import type { FailedRequests } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
+import type { FailedRequests } from "./failedRequests.ts";
 import { LeaderProbe } from "./leaderProbe.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;

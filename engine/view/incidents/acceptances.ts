@@ -1,25 +1,32 @@
 /** How long what the user has accepted holds. An absence lapses, so that the next one is news again. */
 import { conditionText, NEWS_MS, type Condition } from "../background.ts";
+import { hasNature } from "../problemKinds.ts";
 import { hasProblem, type Report } from "../report/report.ts";
 
 export interface Acceptance {
   readonly condition: Condition;
-  /** Since when its subject has been read as present. */
-  readonly backSinceMs?: number;
+  /** For how long its subject has been read as present, since it was last absent. */
+  readonly backForMs?: number;
+  /** Set if the last report had it as present. */
+  readonly readAtMs?: number;
 }
 
+/** Time without a reading pauses the clock. Only a new absence resets it. */
 export function withoutLapsed(
   acceptances: readonly Acceptance[],
   report: Report,
   nowMs: number,
 ): Acceptance[] {
-  const back = report.accepted
-    .filter(({ state }) => state === "back")
-    .map(({ condition }) => conditionText(condition));
+  const isSilent = hasProblem(report, "silent", "waiting");
 
-  return acceptances.flatMap(({ condition, backSinceMs = nowMs }) => {
-    if (!back.includes(conditionText(condition)) || hasProblem(report, "silent")) return { condition };
-    return nowMs - backSinceMs >= NEWS_MS ? [] : { condition, backSinceMs };
+  return acceptances.flatMap(({ condition, backForMs = 0, readAtMs = nowMs }) => {
+    const { state, problems = [] } =
+      report.accepted.find((each) => conditionText(each.condition) === conditionText(condition)) ?? {};
+    if (!isSilent && problems.some((problem) => !hasNature(problem, "gap"))) return { condition };
+    if (isSilent || state !== "back") return { condition, ...(backForMs > 0 && { backForMs }) };
+
+    const totalMs = backForMs + nowMs - readAtMs;
+    return totalMs >= NEWS_MS ? [] : { condition, backForMs: totalMs, readAtMs: nowMs };
   });
 }
 

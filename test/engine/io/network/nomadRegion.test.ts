@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { fail, ok } from "../../../../engine/base/result.ts";
-import { FailedRequests } from "../../../../engine/io/network/apiPool.ts";
+import { FailedRequests } from "../../../../engine/io/network/failedRequests.ts";
 import { NomadRegion } from "../../../../engine/io/network/nomadRegion.ts";
 
 const PEERS = ["10.2.0.1:4647", "10.2.0.2:4647", "10.2.0.3:4647"];
