@@ -6,8 +6,8 @@ import { isKind, isLeftovers } from "../view/problemKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { checkTitle, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
 import { areAllNamed, hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
-import { datacentersIn, whereIs } from "../view/subject.ts";
-import { isMergeInDoubt } from "./reason.ts";
+import { datacentersIn } from "../view/subject.ts";
+import { isAbout, isMergeInDoubt } from "./reason.ts";
 import { areFewClientsDown } from "./severity.ts";
 import { question, trouble } from "./troubleWords.ts";
 
@@ -50,28 +50,32 @@ export function headlineOf(
 
 /** One headline for a server that has stopped, while it is suspected, fails, is replaced as the leader, and is marked as left. */
 function stoppedServer(problems: readonly Problem[], seen: Seen): Message | undefined {
-  const states = problems.filter((each) => isKind(each, "suspect", "failed", "serverCrashed"));
-  const [state, other] = states;
-  const [name, second] = state?.names ?? [];
-  if (state === undefined || name === undefined || other !== undefined || second !== undefined)
+  const servers = seen.down.filter(({ isServer }) => isServer);
+  const crashed = problems.flatMap(({ kind, names }) => (kind === "serverCrashed" ? names : []));
+  const [name, another] = [...servers.map((server) => server.name), ...crashed];
+  const state = problems.find(
+    (each) => isKind(each, "suspect", "failed", "serverCrashed") && each.names.includes(name ?? ""),
+  );
+  if (name === undefined || another !== undefined || state === undefined || state.check === "wan")
     return undefined;
 
-  const places = datacentersIn(state.subject);
-  const isServer =
-    state.kind === "serverCrashed" || seen.down.some((each) => each.name === name && each.isServer);
-  // If its whole datacenter is silent, it is only the first to be missed.
-  if (problems.flatMap(unheardDatacenter).length > 0) return undefined;
-
+  // If its whole datacenter is silent, or other members are accused too, it is only the first to be missed.
+  const isAlone = state.kind !== "suspect" || state.names.length === 1;
   const follows = (each: Problem): boolean =>
     each === state ||
-    isLeftovers(each) ||
-    ((each.status === "unchecked" || isKind(each, "election", "unheard")) &&
-      whereIs(each.subject).every((place) => places.includes(place)));
-  if (!isServer || state.check === "wan" || !problems.every(follows)) return undefined;
+    each.status === "unchecked" ||
+    isKind(each, "election", "unheard", "failed", "leftovers");
+  if (!isAlone || problems.flatMap(unheardDatacenter).length > 0 || !problems.every(follows))
+    return undefined;
 
-  const server = msg`Server ${name} of ${places.length > 0 ? listed(places) : placeOf(seen)}`;
-  const what = state.kind === "suspect" ? msg`${server} is suspected` : msg`${server} is down`;
-  return problems.some(({ kind }) => kind === "election") ? msg`${what}; no leader is elected yet` : what;
+  const places = servers[0]?.cluster ? [servers[0].cluster] : datacentersIn(state.subject);
+  const place = places.length > 0 ? listed(places) : placeOf(seen);
+  const what =
+    state.kind === "suspect"
+      ? msg`Server ${name} of ${place} is suspected`
+      : msg`Server ${name} of ${place} is down`;
+  const isElecting = problems.some((each) => each.kind === "election" && isAbout(each, places[0] ?? ""));
+  return isElecting ? msg`${what}; no leader is elected yet` : what;
 }
 
 /** One headline for a datacenter that has stopped answering us, while its servers are suspected and fail one by one. */

@@ -12,7 +12,7 @@ import {
   returnedIds,
   seenForMs,
 } from "../view/poolFacts.ts";
-import { isListedFailed, type ProblemKind } from "../view/problemKinds.ts";
+import { isKind, type ProblemKind } from "../view/problemKinds.ts";
 import { roleOf, rpcAddressOf } from "../view/role.ts";
 import type { Seen } from "../view/seen.ts";
 import { distinctDatacenters } from "../view/subject.ts";
@@ -121,7 +121,7 @@ function aboutMembers(kind: StateKind, members: readonly Named[]): Reason {
     names,
     isOfClients,
     subject: { kind: "members", names, datacenters },
-    ...(isListedFailed({ kind }) && failedForMs > 0 && { failedForMs }),
+    ...(isKind({ kind }, "failed", "leftovers", "serverCrashed") && failedForMs > 0 && { failedForMs }),
   };
 }
 

@@ -32,6 +32,7 @@ export function nextStep(
       ...run(msg`If they are one pool:`, commands.onePool),
       ...run(msg`If they should be two, separate them:`, commands.separate),
     ];
+  if (first.kind === "bridge") step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)
     return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
 
@@ -54,6 +55,16 @@ function urgentParts(problems: readonly Problem[], first: Problem, { sides = [],
   const parts = stepOf(problem).filter(isUrgent);
   if (!isMergeInDoubt(problem) || first.check === "merges" || sides.length < 2) return parts;
   return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
+}
+
+/** Stopping a stray agent needs no runbook and risks no data, so it doesn't hold up the repair of the servers. */
+function forMissingServers(problems: readonly Problem[], hints: Hints): Step {
+  const missing = problems.find(
+    (each) => each.status === "error" && isKind(each, "quorumLost", "serversDown"),
+  );
+  return missing === undefined || missing.explainedBy !== undefined
+    ? []
+    : stepOf(missing).map((part) => withSource(part, hints));
 }
 
 function stepOf({ step = [] }: Problem): Step {

@@ -73,7 +73,9 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
 
       const mayBeMeant = SEPARATING.includes(step) && candidate.checks.includes("lanes");
       const mayBeSeparating =
-        inItsPlace === undefined && isAboutHealth(candidate) && others.some(isSureMerge);
+        inItsPlace === undefined &&
+        isAboutHealth(candidate) &&
+        others.some((other) => isSureMerge(other) && other.kind !== "bridge");
       const parts = [
         ...(mayBeMeant ? [UNLESS_MEANT] : []),
         ...(mayBeSeparating ? [UNLESS_SEPARATING] : []),

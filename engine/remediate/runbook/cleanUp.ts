@@ -2,6 +2,7 @@
 import { addTo, groupBy } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool } from "../../base/products.ts";
+import { NEWS_MS } from "../../view/background.ts";
 import {
   refusedSheet,
   type ChosenMember,
@@ -13,7 +14,7 @@ import { isServer, shownDatacenter } from "../../view/datacenters.ts";
 import { isAboutHealth } from "../../view/findingKinds.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
+import { isAnswering, mayLackMembers, seenForMs } from "../../view/poolFacts.ts";
 import { withListsSince } from "../../view/remediation.ts";
 import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
@@ -72,13 +73,23 @@ export function cleanUpSheet(
   const prune = t`They are then listed as left, which is harmless. Add \`-prune\` after \`force-leave\` only if a name must vanish at once, or is stuck at leaving.`;
   return {
     summary: summaryOf(removable.length, rows.length),
-    warnings,
+    warnings: [...aboutFresh(removable, whole), ...warnings],
     groups,
     notes: [
       ...(groups.length > 0 ? [prune] : []),
       ...(chosen === undefined ? aboutUnread(whole, report) : []),
     ],
   };
+}
+
+/** They may only be restarting. */
+function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): string[] {
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
+  const fresh = rows.filter((row) => (seenForMs(view, row, nowMs) ?? Infinity) < NEWS_MS);
+  const names = fresh.map((row) => lineText(memberName(view, row))).sort(compareNames);
+  return names.length === 0
+    ? []
+    : [t`${listed(names, NAMES_MAX)} failed within the last ten minutes, and may come back.`];
 }
 
 function summaryOf(removable: number, considered: number): string {

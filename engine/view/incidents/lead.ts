@@ -74,7 +74,9 @@ function ofProblem(
 
   const symptom = symptomOf(problem);
   const incident = incidents.find(
-    (each) => belongsTo(each, symptom) && each.symptoms.some(({ goodSinceMs }) => goodSinceMs === undefined),
+    (each) =>
+      belongsTo(each, symptom) &&
+      each.symptoms.some(({ goodSinceMs = nowMs }) => nowMs - goodSinceMs < GOOD_MS.trouble),
   );
   const goodSinceMs = steadySinceMs(problem);
   return { state: goodSinceMs === undefined ? "lasting" : "recovering", problem, incident, goodSinceMs };

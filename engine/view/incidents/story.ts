@@ -13,6 +13,7 @@ import type { Check } from "../report/parts.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf } from "../seen.ts";
 import { withoutDatacenter } from "../subject.ts";
+import { stateOf } from "../view.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
@@ -146,10 +147,8 @@ export function incidentsIn({ tracking, ended = [] }: Story): Incident[] {
 /** When the timeline has an incident begin. An outage has its own start, also within a longer incident. */
 export function startIn(entries: readonly StoryEntry[], { id, startedAtMs }: Incident): number {
   const own = entries.filter((each) => each.kind === "incident" && each.incident === id);
-  return (
-    (own.filter((each) => each.kind === "incident" && each.state === "lasting").at(-1) ?? own[0])?.fromMs ??
-    startedAtMs
-  );
+  const lasting = own.filter((each) => each.kind === "incident" && each.state === "lasting");
+  return (lasting.at(-1) ?? own.at(-1))?.fromMs ?? startedAtMs;
 }
 
 /** Since when the lead has been seen. Undefined if nothing dates it, as with a suspicion. */
@@ -159,10 +158,21 @@ export function startOf(
   nowMs: number,
 ): number | undefined {
   if (incident !== undefined) return startIn(entries, incident);
-  return (
-    problem.live?.finding.sinceMs ??
-    (problem.failedForMs === undefined ? undefined : nowMs - problem.failedForMs)
-  );
+
+  const { live, failedForMs } = problem;
+  if (live !== undefined) return withFirstFailure(live.finding.sinceMs, problem);
+  return failedForMs === undefined ? undefined : nowMs - failedForMs;
+}
+
+/** A finding waits out a restart, but its trouble began when the first of its members went down. */
+function withFirstFailure(sinceMs: number, { live }: Problem): number {
+  if (live === undefined) return sinceMs;
+
+  const { state, stateSinceMs } = live.view.columns;
+  return live.finding.members
+    .filter((id) => stateOf(state[id]) !== "alive")
+    .map((id) => stateSinceMs[id] ?? 0)
+    .reduce((first, atMs) => (sinceMs - atMs <= FIRST_SIGN_MS ? Math.min(first, atMs) : first), sinceMs);
 }
 
 /** More than what pages: a cut that only pings show stays a warning, however long it lasts. */
@@ -193,7 +203,8 @@ function begun(
     return [];
 
   const { label, sentence, live } = problem;
-  const fromMs = own.length === 0 ? incident.startedAtMs : (live?.finding.sinceMs ?? nowMs);
+  const fromMs =
+    own.length === 0 ? withFirstFailure(incident.startedAtMs, problem) : (live?.finding.sinceMs ?? nowMs);
   return [
     {
       kind: "incident",

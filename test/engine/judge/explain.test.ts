@@ -87,6 +87,11 @@ describe("beside a merge, a lost quorum", () => {
     expect(verbose).toBe("");
   });
 
+  it("gets its step after that of a single stray agent", () => {
+    const { step } = reportOn(withFinding(outage, "bridge", /stray/, { firstStep: "Stop it." }));
+    expect(step.map(({ text }) => text)).toEqual(["Stop it.", "Recover."]);
+  });
+
   it("pages too if Raft is at risk, and names the merge as its cause", () => {
     const { paged, verbose } = quorumBeside("raft");
     expect(paged).toEqual(["raft", "quorumLost"]);

@@ -101,6 +101,12 @@ it("names the member that is cut off as its reason, and still serves another dat
   expect(warnings.join()).toMatch(/Left out: .*east-c2.*Don't force-leave them yet\. east-c3 runs, but/);
 });
 
+it("sets a fresh failure apart from the leftovers", () => {
+  const pool = askedAt(east("old:failed fresh:failed"), "east-s1");
+  pool.columns.stateSinceMs[2] = 0;
+  expect(sheetOf([pool]).warnings).toEqual(["fresh failed within the last ten minutes, and may come back."]);
+});
+
 it("quotes names", () => {
   expect(sheetOf([askedAt(east("-prune:failed $(id):failed"), "east-s1")]).lines.sort()).toEqual([
     "consul force-leave '$(id)'",
