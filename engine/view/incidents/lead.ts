@@ -45,13 +45,18 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
 
   const unlisted = incidents.flatMap((incident) => ofIncident(incident, report, nowMs) ?? []);
   const listed = report.problems.map((problem) => ofProblem(problem, incidents, unlisted, nowMs));
-  const hasTraces = ({ incident }: Lead): boolean =>
-    listed.some((each) => each.state === "recovering" && each.incident === incident);
-  const added = unlisted.filter(
-    (each) => nowMs - (each.goodSinceMs ?? nowMs) < GOOD_MS.trouble || hasTraces(each),
-  );
+  const added = unlisted.filter((each) => isWorthShowing(each, listed, nowMs));
 
   return [...added, ...listed].sort((a, b) => PLACES.indexOf(placeOf(a)) - PLACES.indexOf(placeOf(b)));
+}
+
+/** An incident isn't recovering while it goes on under another name, or once nothing is left of it. */
+function isWorthShowing({ incident, goodSinceMs }: Lead, listed: readonly Lead[], nowMs: number): boolean {
+  if (goodSinceMs === undefined) return true;
+
+  const own = listed.filter((each) => each.incident?.id === incident?.id);
+  if (own.some((each) => placeOf(each) === "urgent")) return false;
+  return nowMs - goodSinceMs < GOOD_MS.trouble || own.some(({ state }) => state === "recovering");
 }
 
 /** Any open problem comes before one that is recovering. */

@@ -45,7 +45,11 @@ function withProblems(report: Report, problems: readonly Problem[]): Report {
   const rows = report.rows.map((row) => {
     const own = problems.filter(({ check }) => check === row.check);
     const isUnchanged = own.every((problem) => row.problems.includes(problem));
-    return isUnchanged ? row : { ...row, problems: own, status: statusOf(own) };
+    if (isUnchanged) return row;
+
+    // A row's own facts can be worse than its problems, as when there is no leader.
+    const isOwnError = row.status === "error" && statusOf(row.problems) !== "error";
+    return { ...row, problems: own, status: isOwnError ? "error" : statusOf(own) };
   });
   return { ...report, problems, rows, status: statusOf(problems) };
 }

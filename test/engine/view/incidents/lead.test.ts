@@ -119,10 +119,11 @@ it("a broken link is recovering only once something has crossed it", () => {
   expect(headlines.join()).not.toContain("cut off from nyc");
 });
 
-it("the timeline doesn't say recovering while the outage goes on under another name", () => {
+it("nothing says recovering while the outage goes on under another name", () => {
   const page = after(reportOn(withFinding(FRA, "quorumLost", /s1/)));
   page.see(reportOn(withFinding(FRA, "noLeader", /s1/)), 2);
   expect(page.story.entries).toMatchObject([{ state: "lasting" }]);
+  expect(page.shown?.problems.map(({ tone }) => tone)).toEqual(["outage"]);
 });
 
 it("what is no longer read isn't recovering", () => {
