@@ -4,7 +4,7 @@ import type { Source } from "./draw.ts";
 import type { Datacenter } from "./model/datacenter.ts";
 import type { Federation } from "./model/federation.ts";
 import type { Host } from "./model/network.ts";
-import { LAPSES_AFTER_S, OUTAGES, type TroubleKind } from "./troubles.ts";
+import { LAPSES_AFTER_S, OUTAGES, RESTART_S, type TroubleKind } from "./troubles.ts";
 
 export interface Trouble {
   readonly kind: TroubleKind;
@@ -28,7 +28,7 @@ export class Truth {
   private readonly home: Datacenter;
   private readonly usualClients: number;
   /** How long the accepted datacenter has been back, and how much of that the asked agent could show. */
-  private readonly back = { forS: 0, shownS: 0 };
+  private readonly back = { forS: 0, awayS: 0, shownS: 0 };
   private acceptance: NonNullable<Trouble["acceptance"]> = "holds";
 
   constructor(
@@ -140,7 +140,9 @@ export class Truth {
 
     const { back } = this;
     const isBack = troubles.length === 0;
-    back.forS = isBack ? back.forS + 1 : 0;
+    // An absence of seconds may go unseen, so the watcher's clock may run on.
+    back.awayS = isBack ? 0 : back.awayS + 1;
+    back.forS = back.awayS < RESTART_S ? back.forS + Number(isBack) : 0;
     back.shownS = isBack ? back.shownS + Number(isInSight) : 0;
     if (back.shownS >= LAPSES_AFTER_S + LAPSE_SLACK_S) this.acceptance = "lapsed";
     else if (back.forS >= LAPSES_AFTER_S - LAPSE_SLACK_S && this.acceptance === "holds")
