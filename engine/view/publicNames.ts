@@ -2,11 +2,11 @@
  * Maps names in the code to the public names in JSON output, metrics, settings and stored files. Public names are
  * released and never change. All code that reads or writes such data must translate with these functions.
  */
-import { MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
+import type { Mark } from "../base/document.ts";
+import { MERGE_KINDS, type Certainty, type MergeKind } from "./findingKinds.ts";
 import type { CensusView } from "./census.ts";
 import { isDoubt, isProblemKind, PROBLEMS, type ProblemKind } from "./problemKinds.ts";
 import type { ReleasedKind } from "./report/parts.ts";
-import type { Problem } from "./report/report.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -71,7 +71,11 @@ export function fromPublicKind(kind: string): string {
   return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
 }
 
-type Named = Pick<Problem, "kind" | "finding">;
+/** What a problem's public names depend on. */
+interface Named {
+  readonly kind: ProblemKind;
+  readonly finding?: { readonly kind: string; readonly certainty: Certainty };
+}
 
 /** The `kind` of a reason in JSON. */
 export function releasedKind(problem: Named): ReleasedKind {
@@ -101,7 +105,7 @@ export function fromStoredKind(text: string): StoredKind {
 }
 
 /** The kind of finding that an alarm has for a problem without one. */
-export function alarmKind(problem: Named & Pick<Problem, "status">): string {
+export function alarmKind(problem: Named & { readonly status: Mark }): string {
   return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedKind(problem));
 }
 

@@ -71,7 +71,7 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
       const inItsPlace = others.find((other) => forbidsRepair(other, candidate));
       const { step, parts: own } = chooseStep(inItsPlace ?? reason);
 
-      const mayBeMeant = SEPARATING.includes(step) && candidate.checks.includes("lanes");
+      const mayBeMeant = SEPARATING.includes(step) && (inItsPlace ?? candidate).checks.includes("lanes");
       const mayBeSeparating =
         inItsPlace === undefined &&
         isAboutHealth(candidate) &&
