@@ -22,7 +22,7 @@ import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscod
 import { numbered, poolOf, withFinding } from "../webview/overview/scenes.ts";
 import { samplePush } from "../webview/sampleDay.ts";
 import { samplePool } from "../webview/samplePool.ts";
-import { statusAt } from "../engine/view/judged.ts";
+import { reportOn, statusAt, wholeOf } from "../engine/view/judged.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const SCREENSHOTS = ".vscode-test/screenshots";
@@ -61,10 +61,11 @@ async function open(
     });
   });
   const words = new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] });
+  const view = pushes.find((push) => push.kind === "snapshot")?.view ?? merged;
   const handlers = pageHandlers({
-    poolOf: () => ({ view: pushes.find((push) => push.kind === "snapshot")?.view ?? merged, words }),
+    poolOf: () => ({ view, words }),
     readers: () => [],
-    cluster: () => expect.unreachable(),
+    cluster: () => ({ whole: wholeOf(view), report: reportOn(view) }),
     sendSnapshot: () => undefined,
   });
   await page.exposeFunction("answer", async (request: unknown) =>
