@@ -1,8 +1,8 @@
 /** The one step below a report. `diagnose/steps/steps.ts` has the words of those that findings bring along. */
 import { listed, msg, type Message } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
-import { isMerge } from "../view/findingKinds.ts";
-import { isKind, isListedFailed } from "../view/problemKinds.ts";
+import { holdsUpRepairs, isMerge } from "../view/findingKinds.ts";
+import { isKind, isListedDown, isListedFailed } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
 import { checkTitle, type Problem } from "../view/report/report.ts";
@@ -32,13 +32,11 @@ export function nextStep(
       ...run(msg`If they are one pool:`, commands.onePool),
       ...run(msg`If they should be two, separate them:`, commands.separate),
     ];
-  if (first.kind === "bridge") step.push(...forMissingServers(problems, commands));
+  if (!holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)
     return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
 
-  const isCleanUp =
-    isListRead &&
-    problems.every((each) => isKind(each, "failed", "leftovers", "suspect") || each.status === "unchecked");
+  const isCleanUp = isListRead && problems.every((each) => isListedDown(each) || each.status === "unchecked");
   return [
     ...step,
     ...(isListedFailed(first)
@@ -57,7 +55,6 @@ function urgentParts(problems: readonly Problem[], first: Problem, { sides = [],
   return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
 }
 
-/** Stopping a stray agent needs no runbook and risks no data, so it doesn't hold up the repair of the servers. */
 function forMissingServers(problems: readonly Problem[], hints: Hints): Step {
   const missing = problems.find(
     (each) => each.status === "error" && isKind(each, "quorumLost", "serversDown"),

@@ -86,14 +86,12 @@ function isSureFinding(problem: Problem): boolean {
 }
 
 /** The ranks of the rows that name none. */
-const USUAL_RANKS = { merge: 0, sure: 2, loss: 6, doubt: 9 } as const;
+const USUAL_RANKS = { merge: 0, sure: 2, doubt: 9 } as const;
 
 function rankOfKind(problem: Problem): number {
-  if (hasNature(problem, "merge")) return USUAL_RANKS.merge;
-  if (!isDoubt(problem)) return PROBLEMS[problem.kind].rank ?? USUAL_RANKS.sure;
-
-  // Packet loss comes before the suspicions that it may cause.
-  return problem.kind === "packetLoss" ? USUAL_RANKS.loss : USUAL_RANKS.doubt;
+  const { nature, rank = USUAL_RANKS.sure, rankInDoubt = USUAL_RANKS.doubt } = PROBLEMS[problem.kind];
+  if (nature === "merge") return USUAL_RANKS.merge;
+  return isDoubt(problem) ? rankInDoubt : rank;
 }
 
 function doubtOf({ finding }: Problem): number {

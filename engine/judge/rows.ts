@@ -3,7 +3,7 @@ import { worstMark } from "../base/document.ts";
 import { listed, msg, type Message } from "../base/message.ts";
 import { hasRaft, hasWanPool } from "../base/products.ts";
 import { CLI } from "../view/commandWords.ts";
-import { hasNature, isKind } from "../view/problemKinds.ts";
+import { hasNature, isListedDown } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { CHECKS, type Check, type Effect } from "../view/report/parts.ts";
 import { hasMerge, hasProblem, type CheckRow, type Problem } from "../view/report/report.ts";
@@ -73,8 +73,6 @@ function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]
   return undefined;
 }
 
-const DOWN = ["failed", "leftovers", "suspect"] as const;
-
 function rowOf(
   check: Check,
   own: Facts,
@@ -83,10 +81,10 @@ function rowOf(
 ): CheckRow {
   const status = worstMark([own, ...problems].map((each) => each.status));
   // The members' own facts name those that are down.
-  const down = new Set(problems.flatMap((each) => (isKind(each, ...DOWN) ? each.names : [])));
+  const down = new Set(problems.flatMap((each) => (isListedDown(each) ? each.names : [])));
   const isCounted = (problem: Problem): boolean =>
     check === "members" &&
-    isKind(problem, ...DOWN, "unsteady") &&
+    (isListedDown(problem) || problem.kind === "unsteady") &&
     problem.names.length > 0 &&
     problem.names.every((name) => down.has(name));
   const [first, ...others] = problems.filter((problem) => !isCounted(problem));

@@ -1,7 +1,7 @@
 /** How bad each reason is, and in which row it stands. Nothing else rates. */
 import type { Mark } from "../base/document.ts";
 import { hasForceLeave } from "../base/products.ts";
-import { hasNature, isDoubt, isKind, PROBLEMS } from "../view/problemKinds.ts";
+import { hasNature, isDoubt, PROBLEMS } from "../view/problemKinds.ts";
 import { isUrgent } from "../view/report/parts.ts";
 import { rowFor } from "../view/report/places.ts";
 import type { Problem, Report, Tone } from "../view/report/report.ts";
@@ -87,19 +87,8 @@ function toneFor(reason: Reason, status: Mark): Tone {
     hasNature(reason, "outage", "cut", "split") && !isDoubt(reason) && reason.kind !== "election";
   if (status === "error") return stopsService ? "outage" : "trouble";
   if (reason.kind === "leftovers") return "known";
-  return isKind(reason, ...MISSING) ? "trouble" : "doubt";
+  return PROBLEMS[reason.kind].isMissing ? "trouble" : "doubt";
 }
-
-/** The warnings that have the colour of trouble. */
-const MISSING = [
-  "failed",
-  "suspect",
-  "offWan",
-  "wanUnreachable",
-  "datacenterCut",
-  "serverCrashed",
-  "serverLeft",
-] as const;
 
 /** Whether those that are down are what autoscaling leaves behind: no server, and less than a third of the pool. */
 export function areFewClientsDown({ kind, alive, down }: Seen): boolean {

@@ -111,6 +111,7 @@ export const KINDS = {
     step: "correctSetting",
   },
   bridge: {
+    holdsUpNothing: true,
     title: msg`A member that doesn't belong here`,
     check: "merges",
     nature: "merge",
@@ -243,6 +244,7 @@ export const KINDS = {
     countsServers: true,
     endsAtOnce: true,
     when: [
+      { areOthersUnasked: true, step: "askOtherServer" },
       { cause: "neverElected", step: "holdFirstElection" },
       { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },
       { cause: "oldAddresses", step: "awaitAddresses" },
@@ -314,6 +316,7 @@ export const KINDS = {
   },
   wanUnreachable: {
     ...ABSENCE,
+    isMissing: true,
     title: msg`Unreachable over the WAN`,
     check: "wan",
     when: [
@@ -330,6 +333,8 @@ export const KINDS = {
   highLatency: { ...HEALTH, title: msg`High latency`, check: "network", step: "checkLatency" },
   packetLoss: {
     ...HEALTH,
+    // It comes before the suspicions that it may cause.
+    rankInDoubt: 6,
     title: msg`Packet loss`,
     check: "network",
     when: [{ scope: "paths", step: "findDropsOnPaths" }],
@@ -514,4 +519,8 @@ export function titleOf(kind: string): Message {
 /** Whether two pools, each with members of its own, became one. Other kinds of merge are about single members. */
 export function hasTwoSides({ kind }: { readonly kind: string }): boolean {
   return kind === "pools" || kind === "raft";
+}
+
+export function holdsUpRepairs({ kind }: { readonly kind: string }): boolean {
+  return ROWS.get(kind)?.holdsUpNothing !== true;
 }

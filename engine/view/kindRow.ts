@@ -27,8 +27,14 @@ export interface ProblemRow {
   readonly check: Check;
   /** By default it is an error, unless its finding is in doubt. */
   readonly status?: Mark;
+  /** As a warning it has the colour of trouble, because something is missing. Other warnings have that of a doubt. */
+  readonly isMissing?: true;
+  /** It is only what a list says of its members. */
+  readonly isListedDown?: true;
   /** Among problems that are otherwise equal, a lower rank comes first. `judge/order.ts` has the defaults. */
   readonly rank?: number;
+  /** Its rank while its finding is only possible. */
+  readonly rankInDoubt?: number;
   /** Its kind in JSON. That of a finding depends on its certainty. */
   readonly released?: ReleasedKind;
   /** Its kind in stored incidents, if that differs from the name in JSON. */
@@ -76,6 +82,8 @@ export interface Facts {
     | undefined;
   /** Why the servers have no leader. `ownEntry`: Raft lacks a server's entry, or has a wrong ID or port in it. */
   readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
+  /** Only some servers say that they know no leader. The others run, and are enough to have one. */
+  readonly areOthersUnasked?: true;
   /** Why requests don't reach a leader. */
   readonly fault?: PathFault;
   /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
@@ -104,6 +112,8 @@ export interface KindRow<Step extends string = string> extends ProblemRow {
   readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
   /** Firewall rules or a force-leave make this merge worse. */
   readonly forbidsCut?: true;
+  /** Stopping one agent ends this merge. That risks no data, so it holds up no other repair. */
+  readonly holdsUpNothing?: true;
   /** `diagnose/health` finds it. */
   readonly isAboutHealth?: true;
   /** The first entry whose facts all match decides the step. */

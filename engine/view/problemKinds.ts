@@ -7,6 +7,8 @@ import type { Nature, ProblemRow } from "./kindRow.ts";
 
 const MEMBERS_WARNING = { check: "members", status: "warning" } as const;
 const SERVERS_WARNING = { check: "servers", status: "warning" } as const;
+const LISTED_DOWN = { ...MEMBERS_WARNING, nature: "absence", isMissing: true, isListedDown: true } as const;
+const SERVER_GONE = { ...SERVERS_WARNING, nature: "absence", isMissing: true } as const;
 const UNREAD = { nature: "gap", check: "members", status: "unchecked" } as const;
 
 const ROWS = {
@@ -15,7 +17,7 @@ const ROWS = {
   // These come from findings too. `judge/reason.ts` and `judge/leftovers.ts` tell them apart.
 
   /** A `wanUnreachable` that is about a whole datacenter or a link, and not about single servers. */
-  datacenterCut: { nature: "cut", check: "wan" },
+  datacenterCut: { nature: "cut", check: "wan", isMissing: true },
   /** The two sides no longer gossip, but still list each other's members. */
   pastMerge: { nature: "fault", check: "merges", rank: 3, released: "pastMerge" },
   /** A `federation` that is only possible. Most are intended, and an alarm that never ends gets turned off. */
@@ -46,17 +48,24 @@ const ROWS = {
     alarm: "wanUnreachable",
   },
   /** Servers that run, but that the WAN pool has lost. */
-  offWan: { nature: "absence", check: "wan", rank: 4, released: "offWan", alarm: "wanUnreachable" },
+  offWan: {
+    nature: "absence",
+    check: "wan",
+    isMissing: true,
+    rank: 4,
+    released: "offWan",
+    alarm: "wanUnreachable",
+  },
   /** The servers have no leader, and no finding says so yet. */
   election: { nature: "outage", check: "leader", rank: 5, released: "election", alarm: "noLeader" },
   /** A server was seen to fail, and has just been marked as left. */
-  serverCrashed: { ...SERVERS_WARNING, nature: "absence", rank: 5, released: "serverCrashed" },
+  serverCrashed: { ...SERVER_GONE, rank: 5, released: "serverCrashed" },
   /** A server has just left and may be restarting. Autopilot also marks a crashed server as left. */
-  serverLeft: { ...SERVERS_WARNING, nature: "absence", rank: 5, released: "serverLeft" },
-  failed: { ...MEMBERS_WARNING, nature: "absence", rank: 6, released: "failed", alarm: "clientsDown" },
+  serverLeft: { ...SERVER_GONE, rank: 5, released: "serverLeft" },
+  failed: { ...LISTED_DOWN, rank: 6, released: "failed", alarm: "clientsDown" },
   /** Failed clients that are no news: we didn't see them fail lately, and they belong to no open wave. */
-  leftovers: { ...MEMBERS_WARNING, nature: "absence", rank: 6, released: "failed", stored: "leftovers" },
-  suspect: { ...MEMBERS_WARNING, nature: "absence", rank: 7, released: "suspect" },
+  leftovers: { ...LISTED_DOWN, rank: 6, released: "failed", stored: "leftovers" },
+  suspect: { ...LISTED_DOWN, rank: 7, released: "suspect" },
   /** One pool of the cluster is silent, while others answer. */
   unheard: { ...UNREAD, rank: 8, released: "unheard" },
   /** A server runs, but is leaving, has no vote yet, or hasn't caught up. */
@@ -131,6 +140,11 @@ export function isLeftovers(problem: OfKind): boolean {
 /** Whether it says only that members are listed as failed, be that news or not. */
 export function isListedFailed(problem: OfKind): boolean {
   return isKind(problem, "failed", "leftovers");
+}
+
+/** The same, or that they are suspected. */
+export function isListedDown({ kind }: OfKind): boolean {
+  return PROBLEMS[kind].isListedDown === true;
 }
 
 export function isPeering(problem: OfKind): boolean {

@@ -7,6 +7,7 @@ import { MERGE_KINDS, type Certainty, type MergeKind } from "./findingKinds.ts";
 import type { CensusView } from "./census.ts";
 import { isDoubt, isProblemKind, PROBLEMS, type ProblemKind } from "./problemKinds.ts";
 import type { ReleasedKind } from "./report/parts.ts";
+import type { Subject } from "./subject.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -104,9 +105,21 @@ export function fromStoredKind(text: string): StoredKind {
   return text as StoredKind;
 }
 
+/** The nearest kind of problem. Several may have been stored under one name. */
+export function problemKindOf({
+  kind,
+  subject,
+}: {
+  readonly kind: StoredKind;
+  readonly subject: Subject;
+}): ProblemKind {
+  if (kind === "wanUnreachable" && subject.kind !== "members") return "datacenterCut";
+  return isProblemKind(kind) ? kind : "unknownFinding";
+}
+
 /** The kind of finding that an alarm has for a problem without one. */
 export function alarmKind(problem: Named & { readonly status: Mark }): string {
-  return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedKind(problem));
+  return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedName(problem));
 }
 
 export function censusJson({ by, groups, question }: CensusView): object {

@@ -1,6 +1,6 @@
 /** How the page of all pools shows each of them. Pure. */
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-import { isKind } from "../../engine/view/problemKinds.ts";
+import { isListedDown } from "../../engine/view/problemKinds.ts";
 import { hasProblem, type Tone } from "../../engine/view/report/report.ts";
 import { t } from "../l10n.ts";
 import type { PAGES } from "../protocol.ts";
@@ -23,8 +23,7 @@ export function nextStepOf({ problems: [worst] }: PoolStatus): {
 } {
   if (worst?.tone === "merge") return { label: t`Separate Pools`, page: "separate" };
   if (worst?.kind === "silent") return { label: t`Show Problem`, page: "overview" };
-  if (worst !== undefined && isKind(worst, "failed", "leftovers", "suspect"))
-    return { label: t`Show Members`, page: "members" };
+  if (worst !== undefined && isListedDown(worst)) return { label: t`Show Members`, page: "members" };
   return { label: worst?.certainty === undefined ? t`Open` : t`Show Findings`, page: "overview" };
 }
 

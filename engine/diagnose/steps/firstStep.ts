@@ -3,6 +3,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
 import {
   forbidsCut,
+  holdsUpRepairs,
   isAboutHealth,
   isMerge,
   KINDS,
@@ -75,7 +76,7 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
       const mayBeSeparating =
         inItsPlace === undefined &&
         isAboutHealth(candidate) &&
-        others.some((other) => isSureMerge(other) && other.kind !== "bridge");
+        others.some((other) => isSureMerge(other) && holdsUpRepairs(other));
       const parts = [
         ...(mayBeMeant ? [UNLESS_MEANT] : []),
         ...(mayBeSeparating ? [UNLESS_SEPARATING] : []),
