@@ -112,3 +112,20 @@ export function either([first = "", ...others]: readonly Message[]): Message {
 export function distinct(all: readonly Message[]): Message[] {
   return [...new Map(all.map((each) => [textOf(each, ENGLISH), each])).values()];
 }
+
+/** No joined message begins with a space, so this pattern marks its argument. */
+const TECHNICAL = " {0}";
+
+/** A detail such as an HTTP error, with a space before it. Reports show it, and pages to a person leave it out. */
+export function technical(detail: Message): Message {
+  return detail === "" ? "" : { pattern: TECHNICAL, args: [detail] };
+}
+
+export function withoutTechnical(message: Message): Message {
+  if (typeof message === "string") return message;
+  if (message.pattern === TECHNICAL) return "";
+  return {
+    ...message,
+    args: message.args.map((arg) => (typeof arg === "number" ? arg : withoutTechnical(arg))),
+  };
+}

@@ -247,6 +247,6 @@ function readCondition(text: string): Condition {
 export function federationOption(): Option {
   return new Option(
     "--federation",
-    "show all of a Consul federation as one cluster, as far as it is in --cidr",
+    "show all of a Consul federation as one cluster: through the URL of any agent, or by gossip as far as it is in --cidr",
   );
 }

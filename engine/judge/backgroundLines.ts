@@ -6,6 +6,7 @@ import type { Hints } from "../view/report/inputs.ts";
 import type { Accepted, Problem } from "../view/report/report.ts";
 import { leadershipOf, type Seen } from "../view/seen.ts";
 import { afterRemoval, removalOf } from "../view/servers.ts";
+import { PLAIN_NAME } from "./remedies.ts";
 import type { Retired } from "./retired.ts";
 
 /** The removal costs a server for a while, so it is offered for one at a time, and only while the servers are well. */
@@ -30,16 +31,30 @@ export function retiredLine(
 export function leftoversLine(
   problems: readonly Problem[],
   isListRead: boolean,
-  { leaveAll }: Hints,
+  { leaveAll, isOneLook }: Hints,
 ): Message {
-  const count = problems.find(({ kind }) => kind === "leftovers")?.names.length;
-  if (count === undefined) return "";
+  const { names } = problems.find(({ kind }) => kind === "leftovers") ?? {};
+  if (names === undefined) return "";
+  const count = names.length;
 
   const mayRemove = isListRead && leaveAll !== undefined && !problems.some(({ check }) => check === "merges");
   const removal = mayRemove ? msg`To remove those that are gone for good, run \`${leaveAll}\`.` : "";
+  if (isOneLook) return ofUnknownAge(names, problems, removal);
+
   const acceptance = withValues(CLI.accept, conditionText({ kind: "leftovers", max: count }));
   const what = msg`Leftovers: ${count}{1 client|# clients} failed at an unknown time, or over ten minutes ago.`;
   return joinMessages([what, removal, acceptance]);
+}
+
+const ACCEPTED_NAMES_MAX = 3;
+
+/** They may have failed seconds ago. So a wave is neither to be removed nor accepted, and a few are accepted by name. */
+function ofUnknownAge(names: readonly string[], problems: readonly Problem[], removal: Message): Message {
+  const what = msg`A single check can't tell when ${names.length}{this client|these # clients} failed.`;
+  if (problems.some(({ kind }) => kind === "manyLeftovers")) return what;
+
+  const areFew = names.length <= ACCEPTED_NAMES_MAX && names.every((name) => PLAIN_NAME.test(name));
+  return joinMessages([what, removal, areFew ? withValues(CLI.accept, names.join(" --accept ")) : ""]);
 }
 
 export function acceptedLine(accepted: readonly Accepted[]): Message {

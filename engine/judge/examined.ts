@@ -56,7 +56,7 @@ export function withLinks({ reasons, seen }: Gathered, links: Examined | undefin
 
 /** What the pings saw of their own pool, and the other sources of all else. */
 function withOtherSources(own: Seen, all: Seen): Seen {
-  const { poolTypes, clusters, remote, withoutClients } = all;
+  const { poolTypes, clusters, remote, withoutClients, federated } = all;
   const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];
   const isElsewhere = ({ cluster }: { readonly cluster: string }): boolean => others.includes(cluster);
 
@@ -68,6 +68,7 @@ function withOtherSources(own: Seen, all: Seen): Seen {
     clusters: distinctDatacenters([...own.clusters, ...clusters]),
     remote,
     withoutClients,
+    federated,
     servers,
     down,
   };

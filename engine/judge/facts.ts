@@ -5,8 +5,16 @@ import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../
 import { CLI } from "../view/commandWords.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
-import { areAllNamed, leadershipOf, namesIn, ownServers, type Seen } from "../view/seen.ts";
+import {
+  areAllNamed,
+  isLeaderOwnWitness,
+  leadershipOf,
+  namesIn,
+  ownServers,
+  type Seen,
+} from "../view/seen.ts";
 import { isLeaderRead, type Leadership } from "../view/servers.ts";
+import { federatedFacts, isFederationRead } from "./federated.ts";
 import { arePeeringsRead, peeringFacts } from "./peerings.ts";
 import { leaderStatus } from "./severity.ts";
 
@@ -36,9 +44,12 @@ function clauses(...parts: readonly Message[]): Message {
   return joinMessages(parts, "; ");
 }
 
+/** A number may cover new failures too, so the user has to be able to recognize them. */
+const LEFTOVERS_NAMED_MAX = 10;
+
 /** `40 alive; web-7 and web-9 failed` */
 function members(seen: Seen): Facts {
-  const { kind, alive, remote, rings } = seen;
+  const { kind, alive, remote, rings, acceptedLeftovers = [] } = seen;
   const down = seen.down.filter(({ cluster }) => !remote.includes(cluster));
   // Beside a new failure, leftovers are only counted.
   const news = down.filter(({ isLeftover }) => isLeftover !== true);
@@ -50,6 +61,9 @@ function members(seen: Seen): Facts {
     failed.length === 0 ? "" : msg`${listed(failed)} failed`,
     suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
     named.length === down.length ? "" : msg`${down.length - named.length} failed earlier`,
+    acceptedLeftovers.length === 0
+      ? ""
+      : msg`${listed(acceptedLeftovers, LEFTOVERS_NAMED_MAX)} accepted as failed`,
     PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
     seen.isOnePartition === true ? msg`other admin partitions weren't read` : "",
   );
@@ -121,15 +135,25 @@ function mayFailText(count: number): Message {
   return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
 }
 
-function leader(each: Leadership, { kind }: Seen, how: Hints): Facts {
+function leader(each: Leadership, seen: Seen, how: Hints): Facts {
   const { leader, mayHaveLeader, proof, isAutopilotRead } = each;
   if (leader === undefined)
-    return notChecked(how.leader ?? msg`run \`${raftProductOf(kind).raft.listPeers}\``);
+    return notChecked(how.leader ?? msg`run \`${raftProductOf(seen.kind).raft.listPeers}\``);
   if (leader !== "" && isOnlyNamed(each))
     return { status: "unchecked", facts: msg`${leader} is named; not checked: whether requests reach it` };
-  if (leader !== "" && proof === "reached" && !isAutopilotRead)
-    return { status: "ok", facts: msg`${leader}; without Autopilot's API, its commits weren't checked` };
-  if (leader !== "") return { status: "ok", facts: leader };
+  if (leader !== "")
+    return {
+      status: "ok",
+      facts: clauses(
+        leader,
+        proof === "reached" && !isAutopilotRead
+          ? msg`without Autopilot's API, its commits weren't checked`
+          : "",
+        each.isProofOwn && isLeaderOwnWitness(seen)
+          ? msg`to test whether others reach it, ask another agent`
+          : "",
+      ),
+    };
   return {
     status: leaderStatus(each),
     facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none`,
@@ -142,13 +166,17 @@ function isOnlyNamed({ proof }: Leadership): boolean {
 
 function wan(seen: Seen, how: Hints): Facts {
   const { status, facts: ofServers } = wanServers(seen, how);
-  const facts = clauses(ofServers, peeringFacts(seen));
+  const facts = clauses(ofServers, ...federatedFacts(seen), peeringFacts(seen));
   const { all = 0, passing = 0, failing = 0 } = seen.links ?? {};
 
   if (passing + failing === 0) {
     // One datacenter's lists and calls say nothing about the link between two others.
-    const hasOtherLinks =
-      status === "ok" && seen.clusters.length + seen.remote.length > 2 && hasWanPool(seen.kind);
+    const others = seen.clusters.length + seen.remote.length - 1;
+    const isGossipUnread = others > 0 && hasWanPool(seen.kind) && !seen.poolTypes.includes("wan");
+    if (status === "ok" && isGossipUnread)
+      return { status, facts: clauses(facts, msg`WAN gossip wasn't checked`) };
+
+    const hasOtherLinks = status === "ok" && others > 1 && hasWanPool(seen.kind);
     return {
       status,
       facts: hasOtherLinks ? clauses(facts, msg`the links between them weren't pinged`) : facts,
@@ -173,14 +201,13 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
     true,
   );
 
-  if (hasWanPool(kind) && !poolTypes.includes("wan"))
+  if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(seen)) {
+    const advice = seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts;
     return {
       status: worstMark([others.status, "unchecked"]),
-      facts: clauses(
-        others.facts,
-        seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts,
-      ),
+      facts: clauses(others.facts, seen.federated === undefined ? advice : ""),
     };
+  }
   if (remote.length === 0 && clusters.length <= 1 && acceptedDatacenters.length > 0)
     return {
       status: "unchecked",
@@ -205,8 +232,14 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
 }
 
 function remoteServers(each: Leadership, seen: Seen): Facts {
-  const { size = 0, running = 0, leader } = each;
-  const count = size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`;
+  const { size = 0, running = 0, leader, mayFail } = each;
+  // Scripts look for "may fail" before they stop a server at home, so these words must differ.
+  const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(seen.kind);
+  const spare = mayFail === 0 ? msg`none to spare` : msg`${mayFail ?? 0} to spare`;
+  const count = series([
+    size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`,
+    isSpareShown ? spare : "",
+  ]);
   const withCount = (status: Mark, text: Message): Facts => ({
     status: worstMark([status, running + acceptedIn(each.cluster, seen) < size ? "warning" : "ok"]),
     facts: series([count, text]),

@@ -2,10 +2,17 @@
 import { worstMark, type Mark } from "../base/document.ts";
 import { listed, msg, type Message } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
-import { isKind, isLeftovers } from "../view/problemKinds.ts";
+import { isKind, isLeftovers, isListedDown } from "../view/problemKinds.ts";
 import type { Check } from "../view/report/parts.ts";
 import { checkTitle, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
-import { areAllNamed, hasUntriedLeader, leadershipOf, placeOf, type Seen } from "../view/seen.ts";
+import {
+  areAllNamed,
+  hasUntriedLeader,
+  isLeaderOwnWitness,
+  leadershipOf,
+  placeOf,
+  type Seen,
+} from "../view/seen.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { isAbout, isMergeInDoubt } from "./reason.ts";
 import { areFewClientsDown } from "./severity.ts";
@@ -32,7 +39,7 @@ export function headlineOf(
 
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
-    const isAboutFewClients = isKind(first, "failed", "leftovers", "suspect") && areFewClientsDown(seen);
+    const isAboutFewClients = isListedDown(first) && areFewClientsDown(seen);
     return {
       status,
       headline: isAboutFewClients && problems.length === 1 ? withAllElse(headline, rows, seen) : headline,
@@ -169,6 +176,16 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       status: "ok",
       headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
     };
+  if (seen.isWaveAccepted === true)
+    return {
+      status: "ok",
+      headline: msg`No problem found in ${place}, but many of its clients are accepted as failed`,
+    };
+  if (isLeaderOwnWitness(seen))
+    return {
+      status: "ok",
+      headline: msg`${place} ${count}{is|are} healthy, as far as the leader itself can tell`,
+    };
   if (seen.isOnePartition === true)
     return { status: "ok", headline: msg`This partition of ${place} is healthy` };
 
@@ -204,7 +221,7 @@ function withAllElse(headline: Message, rows: readonly CheckRow[], seen: Seen): 
 
   const isPartlyRead =
     isUnchecked(rows, "servers", "wan", "merges") || seen.remote.length > 0 || hasUntriedLinks(rows, seen);
-  return isPartlyRead || hasUntriedLeader(seen)
+  return isPartlyRead || hasUntriedLeader(seen) || isLeaderOwnWitness(seen)
     ? msg`${headline}; no other problem found`
     : msg`${headline}; all else is healthy`;
 }

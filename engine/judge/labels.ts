@@ -54,6 +54,7 @@ function findingLabel(title: Message, { kind, subject, names, tone, finding }: U
       ? msg`Link from ${near} to ${far} broken`
       : msg`${far} unreachable from ${near}`;
   }
+  if (subject.kind === "members" && kind === "noLeader") return msg`${series(names)} knows no leader`;
   if (subject.kind === "datacenter" && kind === "datacenterCut") return msg`${subject.name} unreachable`;
 
   const places = datacentersIn(subject);

@@ -5,7 +5,7 @@
  */
 import { listed, msg } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
-import { isWave, NEWS_MS } from "../view/background.ts";
+import { isWave, NEWS_MS, type Background } from "../view/background.ts";
 import { hasNature, isDoubt, isKind, PROBLEMS } from "../view/problemKinds.ts";
 import { isOrWasMerge } from "../view/report/report.ts";
 import { roleOf } from "../view/role.ts";
@@ -15,7 +15,7 @@ import { idsWith, stateCode } from "../view/view.ts";
 import { fullNamesIn, homeOf, type Gathered, type Named, type Reason } from "./reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
 
-export function withLeftovers(gathered: Gathered, inWaves: readonly string[]): Gathered {
+export function withLeftovers(gathered: Gathered, background: Background): Gathered {
   const { reasons, seen } = gathered;
   const home = homeOf(seen);
   const keyOf = ({ name, cluster }: Named): string => fullName(name, cluster || home);
@@ -29,7 +29,7 @@ export function withLeftovers(gathered: Gathered, inWaves: readonly string[]): G
     fullNamesIn(reason, home).every((name) => undated.has(name));
   const sorted = reasons.map((reason): Reason => {
     if (!isUndatedCount(reason)) return reason;
-    return inheritedWave(reason, new Set(inWaves), home) ?? asLeftovers(reason);
+    return inheritedWave(reason, background, home) ?? asLeftovers(reason);
   });
 
   // Any other finding that names a client knows more about it.
@@ -71,9 +71,13 @@ function oldFailedClients({ reasons, seen }: Gathered): Named[] {
 }
 
 /** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */
-function inheritedWave(count: Reason, inWaves: ReadonlySet<string>, home: string): Reason | undefined {
+function inheritedWave(count: Reason, background: Background, home: string): Reason | undefined {
   const { kind, live, subject } = count;
   const keys = fullNamesIn(count, home);
+  const { samples = [] } = background;
+  if (2 * samples.filter((name) => keys.includes(name)).length > samples.length) return count;
+
+  const inWaves = new Set(background.inWaves);
   const names = (count.names ?? []).filter((_, at) => inWaves.has(keys[at] ?? ""));
   if (names.length === 0) return undefined;
   if (kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return count;

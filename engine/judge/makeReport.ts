@@ -21,6 +21,7 @@ import { withUntriedAddresses } from "./clientAddresses.ts";
 import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { explain } from "./explain.ts";
+import { federatedNews } from "./federated.ts";
 import { headlineOf } from "./headline.ts";
 import { withLeftovers } from "./leftovers.ts";
 import { joinStates } from "./memberStates.ts";
@@ -67,8 +68,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
   const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };
   // Pasted text has no clock, so nothing in it is known to be old.
-  const { reasons, seen } =
-    examined?.pasted === undefined ? withLeftovers(united, background.inWaves) : united;
+  const { reasons, seen } = examined?.pasted === undefined ? withLeftovers(united, background) : united;
   const explained = { reasons: explain(reasons), seen };
 
   const aside = setAside(background.accepted, explained, cluster);
@@ -87,7 +87,7 @@ function reportOn(readings: Readings, given: Hints): Report {
 
   const report = { ...compose({ reasons: open, seen }, { aside, retired }, hints, without), shares };
   if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
-  return cluster === undefined ? report : withUntriedAddresses(report, cluster.view);
+  return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
 }
 
 function gather(readings: Readings): Gathered {
@@ -125,7 +125,7 @@ function compose(
   hints: Hints,
   without: readonly Check[],
 ): Report {
-  const seen = withoutAccepted(gathered.seen, aside);
+  const seen = withoutAccepted(gathered.seen, aside, hints.isOneLook);
   const { problems, notes, explained } = rate({ ...gathered, seen });
   const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
@@ -147,6 +147,7 @@ function compose(
     retired: rate({ seen, reasons: retired.flatMap(({ reasons }) => reasons) }).problems,
     backgroundLines: {
       retired: retiredLine(retired, problems, seen),
+      federated: federatedNews(seen),
       leftovers: leftoversLine(problems, isListRead, hints),
       accepted: acceptedLine(accepted),
     },

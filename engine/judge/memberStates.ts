@@ -42,7 +42,11 @@ export function statesInList({ down }: Seen): Reason[] {
 export function statesInCluster(cluster: WholeCluster): Reason[] {
   const { view, pools } = cluster;
   const nowMs = pools[0]?.nowMs ?? view.atMs;
-  const rowsIn = (state: MemberState): MemberId[] => idsWith(view, view.columns.state, stateCode(state));
+  // `federated.ts` judges the members that no pool lists.
+  const rowsIn = (state: MemberState): MemberId[] =>
+    idsWith(view, view.columns.state, stateCode(state)).filter(
+      (row) => !cluster.placeOf(row).view.info.isForwarded,
+    );
   const ofRows = (kind: StateKind, rows: readonly MemberId[]): Reason[] =>
     rows.flatMap((row) => stateReason(kind, cluster.placeOf(row), cluster));
 

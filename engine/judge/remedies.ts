@@ -2,7 +2,7 @@
 import { msg } from "../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../base/products.ts";
 import type { Hints } from "../view/report/inputs.ts";
-import type { Step } from "../view/report/parts.ts";
+import { asAlternative, type Step } from "../view/report/parts.ts";
 import { suspectedMerge, suspectedSplit, type Problem } from "../view/report/report.ts";
 import { leadershipOf, placeOf, type Seen } from "../view/seen.ts";
 
@@ -12,7 +12,7 @@ export const PLAIN_NAME = /^\w[\w.-]*$/;
 /** A split may be a separation, and during a merge the rules would admit the other side. */
 export function remediesFor(problem: Problem, problems: readonly Problem[], seen: Seen, hints: Hints): Step {
   if ((suspectedMerge({ problems }) ?? suspectedSplit({ problems })) !== undefined) return [];
-  return [...toOpenPorts(problem, hints), ...toRetire(problem, seen)];
+  return asAlternative([...toOpenPorts(problem, hints), ...toRetire(problem, seen)]);
 }
 
 function toOpenPorts({ kind, finding, step }: Problem, { openPorts }: Hints): Step {

@@ -87,11 +87,14 @@ function ringsIn(view: PoolView): Seen["rings"] {
 }
 
 /** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */
-export function seenInCluster({ pools, view }: WholeCluster): Seen {
+export function seenInCluster(cluster: WholeCluster): Seen {
+  const { pools, view, federated, forwarded } = cluster;
   const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
   const links = pools.find((pool) => !pool.isStale && pool.view.links !== undefined)?.view.links;
   const joined = {
     ...seenIn(view),
+    ...(forwarded.length > 0 && withoutUncounted(cluster)),
+    federated,
     links,
     wan: currentWan(pools),
     lists: currentLists(pools),
@@ -110,7 +113,8 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
     areFollowersRead: false,
   }));
   const asked = lans.filter((pool) => !isSilent(pool)).flatMap((pool) => leadershipIn(pool.view));
-  const servers = [...asked.map((each) => withLeaderName(each, wan)), ...counted];
+  const servers = [...asked.map((each) => withAutopilot(withLeaderName(each, wan), forwarded)), ...counted];
+  const elsewhere = [...remote, ...forwarded.map(({ info }) => info.name)];
 
   return {
     ...joined,
@@ -120,9 +124,21 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
     ),
     withoutClients: remote,
     isOnePartition: lans.some((pool) => isOnePartition(pool.view)),
-    alive: remote.length === 0 ? joined.alive : aliveOutside(remote, view),
+    alive: elsewhere.length === 0 ? joined.alive : aliveOutside(elsewhere, view),
     servers,
   };
+}
+
+/** Another datacenter's failed clients are only named, unless the user wants them counted. */
+function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Seen, "down"> {
+  const names = federated?.areClientsCounted ? [] : forwarded.map(({ info }) => info.name);
+  return { down: seenIn(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
+}
+
+/** A leader that was only named by its address gets its name, and its datacenter's votes. */
+function withAutopilot(servers: Leadership, forwarded: readonly PoolView[]): Leadership {
+  const summary = forwarded.find(({ info }) => info.name === servers.cluster)?.servers?.[0];
+  return summary === undefined || !servers.leader ? servers : { ...servers, ...summary };
 }
 
 /** All sources read the same pool here, so any that answers stands in for the first. */

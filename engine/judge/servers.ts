@@ -1,5 +1,5 @@
 /** What the servers' own answers show: no leader, too few servers, one that isn't ready, or a failed request. */
-import { joinMessages, msg, type Message } from "../base/message.ts";
+import { joinMessages, msg, technical, type Message } from "../base/message.ts";
 import { leadershipOf } from "../view/seen.ts";
 import { noLeaderSentence, type Leadership, type UnreadyServer } from "../view/servers.ts";
 import { distinctDatacenters } from "../view/subject.ts";
@@ -81,6 +81,9 @@ function unreadyServers(servers: Leadership): Reason[] {
   }));
 }
 
+const CHECK_AGAIN = msg`Check again in a minute. If it lasts, read the log of the agent, or of its proxy.`;
+const ASK_ANOTHER = msg`The asked agent is that leader. Check through another agent whether requests reach its RPC port.`;
+
 function failedRequest(servers: Leadership, reasons: readonly Reason[], home: readonly string[]): Reason[] {
   const { cluster, proof, failure } = servers;
   const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
@@ -99,12 +102,10 @@ function failedRequest(servers: Leadership, reasons: readonly Reason[], home: re
       kind: "requestFailed",
       subject: { kind: "datacenter", name: cluster },
       route: [...home, cluster],
-      sentence: joinMessages([what, failure]),
+      sentence: msg`${what}${technical(failure)}`,
       label: msg`failed requests to ${place}`,
       effect: { check, status: "unchecked" },
-      step: [
-        { text: msg`Check again in a minute. If it lasts, read the log of the agent, or of its proxy.` },
-      ],
+      step: [{ text: servers.isProofOwn ? ASK_ANOTHER : CHECK_AGAIN }],
     },
   ];
 }

@@ -104,13 +104,20 @@ function ofFinding(
   )
     return sentence;
   if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
+  if (kind === "noLeader" && subject.kind === "members")
+    return msg`Server ${who} of ${place} knows no leader`;
   if (kind === "forwardingFails" && subject.kind === "link")
     return msg`Requests from ${subject.between[0]} don't reach ${subject.between[1]}`;
 
   const what = msg`${titleOf(finding.kind)} in ${place}`;
   const title = count === 0 ? what : msg`${what}: ${who}`;
   if (finding.certainty === "possible") return msg`${title}?`;
-  if (check === "wan" && count > 0 && isKind(problem, "wanUnreachable", "serversDown", "cutOff"))
+  if (
+    check === "wan" &&
+    seen.poolTypes.includes("wan") &&
+    count > 0 &&
+    isKind(problem, "wanUnreachable", "serversDown", "cutOff")
+  )
     return hasWanPool(seen.kind)
       ? msg`${who} ${count}{is|are} down, or out of reach over the WAN`
       : msg`${who} ${count}{is|are} down, or out of reach`;

@@ -8,6 +8,7 @@ import type { Gap } from "../view/report/inputs.ts";
 import { distinctDatacenters } from "../view/subject.ts";
 import { shownName, stateOf, type MemberId, type PoolView, type Reporter } from "../view/view.ts";
 import type { ClusterPool, WholeCluster } from "../view/wholeCluster.ts";
+import { federatedProblems } from "./federated.ts";
 import { statesInCluster } from "./memberStates.ts";
 import { offWan } from "./offWan.ts";
 import { peersApart } from "./peers/apart.ts";
@@ -27,6 +28,7 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
       ...missingPeers(cluster, gaps),
       ...statesInCluster(cluster),
       ...offWan(cluster),
+      ...federatedProblems(cluster),
     ],
     seen: seenInCluster(cluster),
   };

@@ -21,8 +21,10 @@ const idsByDatacenter = memoize((view: PoolView) => {
 /** The cluster's datacenters: first the one that it is observed from, then the others by name. */
 export function datacentersOf(whole: WholeCluster): Datacenter[] {
   const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  const ownViewOf = (name: string): PoolView | undefined =>
+    lans.find((lan) => ownDatacenter(lan) === name) ?? whole.forwarded.find(({ info }) => info.name === name);
   return ownFirst(whole, idsByDatacenter(whole.view)).map(([name, rows]) => {
-    const view = lans.find((lan) => ownDatacenter(lan) === name) ?? whole.placeOf(rows[0] ?? 0).view;
+    const view = ownViewOf(name) ?? whole.placeOf(rows[0] ?? 0).view;
     return { name, rows, view, ids: idsByDatacenter(view).get(name) ?? [], states: whole.statesIn(view) };
   });
 }
@@ -35,11 +37,12 @@ function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [
 /** How many characters fit beside the verdict in the sidebar. */
 const NAME_LENGTH_MAX = 20;
 
-/** `ams and fra`, from whichever it is read; undefined unless a WAN pool has several datacenters. */
-export function federationName({ own, pools }: WholeCluster): string | undefined {
+/** `ams and fra`, from whichever it is read; undefined unless it has several datacenters. */
+export function federationName({ own, pools, federated }: WholeCluster): string | undefined {
   const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
-  if (wan === undefined) return undefined;
-  const others = [...idsByDatacenter(wan).keys()];
+  const others = wan
+    ? [...idsByDatacenter(wan).keys()]
+    : (federated?.datacenters ?? []).map(({ name }) => name);
   const names = [...new Set([ownDatacenter(own), ...others])]
     .filter((name) => name !== "")
     .sort(compareNames);

@@ -34,6 +34,8 @@ export const COLUMNS = {
   returnedAtMs: { array: Float64Array, holds: "time" },
   /** 1 if it was suspect or failed just before its present state. For a suspect, the last 45 s count. */
   wasDown: { array: Uint8Array, holds: "number" },
+  /** 1 if an agent or a leader has dropped it on purpose. One that restarts only forgets. */
+  wasRemoved: { array: Uint8Array, holds: "number" },
   firstSeenMs: { array: Float64Array, holds: "time" },
   lastSeenMs: { array: Float64Array, holds: "time" },
   /** Index into `ORIGINS`: which pool the member joined first. */

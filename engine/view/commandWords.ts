@@ -44,6 +44,7 @@ export const CLI = {
   acceptOne: term("add `--accept {0}`"),
   via: term(" Behind a bastion, use `--via ssh://BASTION`."),
   cidr: term("--cidr"),
+  notCounted: term("They count only with --federation."),
   ringOrNot: term("Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),
   ringRunbook: term("`lanekeeper unmix plan --ring`"),
   noRing: term(": run the same command with --no-ring"),

@@ -119,10 +119,16 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
       : t`${running} of ${size}{1 server|# servers}`,
   ];
   if (leader === "") counts.push(summary?.mayHaveLeader ? t`no leader seen` : t`no leader`);
-  if (clients.length > 0)
+  if (view.info.isForwarded) counts.push(failedClientsText(clients.length));
+  else if (clients.length > 0)
     counts.push(withMarks(clientsText(group, clients.length), { ...group, ids: clients }));
   else if (view.info.poolType === "wan") counts.push(t`only servers seen`);
   return { counts: counts.join(" · "), leader: leader ? t`leader ${leader}` : "", spare: spareText(mayFail) };
+}
+
+/** The catalog is asked only for those that have failed. */
+function failedClientsText(count: number): string {
+  return count === 0 ? t`only servers seen` : t`${wholeText(count)} ${count}{failed client|failed clients}`;
 }
 
 function spareText(mayFail: number | undefined): string {

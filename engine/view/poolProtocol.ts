@@ -168,6 +168,8 @@ export interface AttachRequest {
    * pool whose Raft is judged with its LAN pool.
    */
   readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
+  /** Set if a watch of Consul's API also reads the other datacenters' members. It says whether their failed clients count. */
+  readonly otherClients?: "named" | "counted" | undefined;
   /** The most deltas per second, 1 to 10. */
   readonly updatesPerSecondMax: number;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */

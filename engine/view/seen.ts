@@ -1,6 +1,7 @@
 /** What a source has looked at, and what it has counted there. */
 import { listed, msg, type Message } from "../base/message.ts";
 import { hasForceLeave, hasRaft, type PoolKind, type PoolType } from "../base/products.ts";
+import type { Federated } from "./federated.ts";
 import { compareNames } from "./nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "./servers.ts";
 
@@ -17,6 +18,7 @@ export interface Seen {
   readonly home?: readonly string[] | undefined;
   /** The datacenters of a watched WAN pool whose LAN pools aren't watched. */
   readonly withoutClients?: readonly string[] | undefined;
+  readonly federated?: Federated | undefined;
   /** The API that gave no list, and so no name of a datacenter. */
   readonly unlistedAt?: string | undefined;
   /** The members are those of one admin partition of Consul Enterprise. */
@@ -27,6 +29,10 @@ export interface Seen {
   readonly servers: readonly Leadership[];
   /** The datacenter of each missing server whose absence is accepted. `servers` still counts it as missing. */
   readonly acceptedServers?: readonly string[];
+  /** The failed clients that an accepted number of leftovers covers. */
+  readonly acceptedLeftovers?: readonly string[];
+  /** They would be an error, and nothing shows that they are old. */
+  readonly isWaveAccepted?: boolean;
   /** The datacenters that are left out, because their absence is accepted. */
   readonly acceptedDatacenters?: readonly string[];
   readonly rings: "none" | "unread" | "read";
@@ -140,12 +146,21 @@ export function hasUntriedLeader(seen: Seen): boolean {
   );
 }
 
+/** Whether only a leader was asked to reach itself, although other agents depend on reaching it. */
+export function isLeaderOwnWitness(seen: Seen): boolean {
+  return (
+    seen.alive > 1 &&
+    ownServers(seen).some(({ isProofOwn, proof }) => isProofOwn === true && proof === "reached")
+  );
+}
+
 /** Gossip forgets a failed member's tags. It is still a client if every server of its datacenter is accounted for. */
 export function isKnownClient(
   { cluster: datacenter, isClient, isServer }: Omit<DownMember, "name" | "state">,
   seen: Seen,
 ): boolean {
-  if (isServer || !seen.clusters.includes(datacenter)) return false;
+  const isFederated = seen.federated?.datacenters.some(({ name }) => name === datacenter) === true;
+  if (isServer || !(seen.clusters.includes(datacenter) || (isFederated && isClient === true))) return false;
   if (isClient === true) return true;
 
   const { size = 0, running = 0, gone = [] } = leadershipOf(datacenter, seen);

@@ -81,6 +81,10 @@ export interface LeaderProof {
   readonly outcome: (typeof PROOF_OUTCOMES)[number];
   readonly reason?: Message;
   readonly fault?: PathFault;
+  /** The asked agent is that leader, so the request crossed no network. */
+  readonly isOwn?: true;
+  /** The IP address of the other server that sent it, because the asked agent leads. */
+  readonly through?: string;
   /** When a broken path first failed, ms on the reader's clock. Absent if its datacenter was gone at the first reading. */
   readonly since?: number;
 }
@@ -133,6 +137,8 @@ export interface ServerSummary {
   readonly rebuilt?: readonly RebuiltServer[];
   /** Absent unless an API was asked to reach the leader. */
   readonly proof?: LeaderProof["outcome"];
+  /** Only the leader itself was asked to. */
+  readonly isProofOwn?: boolean;
   readonly isAutopilotRead?: boolean;
   /** Why the request to the leader failed, or else that to Autopilot. */
   readonly failure?: string;

@@ -34,3 +34,6 @@ export function timingsOf({ kind, poolType }: Pick<PoolInfo, "kind" | "poolType"
 
 /** Enough time for a member to restart or for an election to finish, ms. */
 export const SETTLED_MS = 20_000;
+
+/** Consul lists a failed member for this long, ms. Source: consul agent/consul/config.go, ReconnectTimeout. */
+export const LISTED_MS = 72 * 3_600_000;

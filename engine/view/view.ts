@@ -8,6 +8,7 @@ import type { Message } from "../base/message.ts";
 import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
+import type { Federated } from "./federated.ts";
 import type { Certainty } from "./findingKinds.ts";
 import { peerName } from "./peerName.ts";
 import type { LinkCount, PathFault, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
@@ -49,6 +50,8 @@ export interface PoolInfo {
   readonly attach: Attach;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
+  /** Set if no pool is read: `forwardedView.ts` has made this one from what an agent in another datacenter tells. */
+  readonly isForwarded?: true;
   /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */
   readonly testCluster?: TestClusterInfo | undefined;
 }
@@ -277,6 +280,8 @@ export interface PoolView {
   readonly vitals?: Vitals;
   /** One entry per API that was asked, also for a guest beside it; absent or empty with gossip alone. */
   readonly raft?: readonly ReportedRaft[];
+  /** Only for an API of Consul that reads the other datacenters. Absent in recordings. */
+  readonly federated?: Federated | undefined;
   /** The latest answers of the servers and APIs. Absent in recordings. */
   readonly raftAnswers?: readonly RaftAnswer[];
   /** What those answers add up to. Absent in older recordings. */

@@ -15,6 +15,8 @@ import {
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
 import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "./event.ts";
+import type { Federated } from "./federated.ts";
+import { forwardedView } from "./forwardedView.ts";
 import { withoutMeant, type MeantPool } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
 import { isAnswering, isRaftOnly } from "./poolFacts.ts";
@@ -65,7 +67,7 @@ export interface PoolFinding {
 }
 
 /** Ranks pools by how reliably they know a member's state; the lowest rank wins. */
-const RANKS = { ownLan: 0, wan: 1, otherLan: 2, silent: 3 } as const;
+const RANKS = { ownLan: 0, wan: 1, otherLan: 2, forwarded: 3, silent: 4 } as const;
 
 /** A WAN pool can take this much longer than a LAN pool to notice a failure. */
 const WAN_LAG_MS = 180_000;
@@ -74,6 +76,10 @@ export class WholeCluster {
   readonly own: PoolView;
   /** The first is `own`. */
   readonly pools: readonly ClusterPool[];
+  /** What an API tells of Consul's other datacenters. Undefined if none was asked for that. */
+  readonly federated: Federated | undefined;
+  /** A view for each of those whose own pool isn't read. Their members are in the combined list too. */
+  readonly forwarded: readonly PoolView[];
   /** The combined member list. Members of `own` keep their ids; members of other pools are appended with new ids. */
   readonly view: PoolView;
   /** Those of all pools, so one trouble may have several. The report says which count. */
@@ -90,7 +96,11 @@ export class WholeCluster {
     this.own = own.view;
     this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
 
-    const joined = others.length === 0 ? own.view : this.joinMembers();
+    const source = this.pools.find(({ view, isStale }) => view.federated !== undefined && !isStale)?.view;
+    this.federated = source?.federated;
+    this.forwarded = source === undefined ? [] : forwardedViews(source, this.pools);
+
+    const joined = others.length + this.forwarded.length === 0 ? own.view : this.joinMembers();
     this.findings = this.pools.flatMap((pool) => this.findingsOf(pool));
     this.view =
       others.length === 0 ? joined : { ...joined, findings: this.findings.map(({ shown }) => shown) };
@@ -120,7 +130,9 @@ export class WholeCluster {
   /** The same server in its other pool, LAN or WAN. */
   otherPlaces(place: Place): Place[] {
     const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
-    return all.filter(({ view }) => view.info.poolType !== place.view.info.poolType);
+    return all.filter(
+      ({ view: { info } }) => info.poolType !== place.view.info.poolType && !info.isForwarded,
+    );
   }
 
   /** The state codes of the combined list, indexed by the member ids of `view`. */
@@ -209,7 +221,7 @@ export class WholeCluster {
     const takenNames = new Set(listedIn(own).map(({ id }) => memberName(own, id)));
 
     let combined = own;
-    for (const { view } of this.pools.slice(1)) {
+    for (const view of [...this.pools.slice(1).map((pool) => pool.view), ...this.forwarded]) {
       const rows: MemberId[] = [];
       const copies: Copy[] = [];
       let { count } = combined;
@@ -262,6 +274,7 @@ export class WholeCluster {
 
   private rankOf({ view, id }: Place): number {
     if (this.pools.some((pool) => pool.view === view && pool.isStale)) return RANKS.silent;
+    if (view.info.isForwarded) return RANKS.forwarded;
     if (view.info.poolType === "wan") return RANKS.wan;
     const isAtHome = shownDatacenter(view, id) === ownDatacenter(view) && !isForeign(view, id);
     return isAtHome ? RANKS.ownLan : RANKS.otherLan;
@@ -309,6 +322,16 @@ function toClusterPool(pool: ObservedPool): ClusterPool {
   const isStale =
     isFailing || isRaftOnly(view) || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity);
   return { view, nowMs, isFailing, meant, compared, isStale };
+}
+
+function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolView[] {
+  const views = pools.map(({ view }) => view);
+  const read = views.filter(({ info }) => info.poolType === "lan").map(ownDatacenter);
+  const wan = views.find(({ info }) => info.poolType === "wan");
+
+  return (source.federated?.datacenters ?? [])
+    .filter(({ name, servers, unread }) => !read.includes(name) && servers.length > 0 && !(unread && wan))
+    .map((datacenter) => forwardedView(datacenter, source, wan));
 }
 
 /** The members that aren't reaped. Memoized, because an update to one pool usually leaves the others unchanged. */

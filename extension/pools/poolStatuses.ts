@@ -217,6 +217,7 @@ function hostOf(
     areStoredAsOne: sessions.stored.areOne,
     backgroundOf: ({ pool }) => stories.backgroundOf(sessions.stored.waysOf(pool.id)),
     wantsFederation: () => true,
+    readsOtherDatacenters: true,
     observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),
     memoryOf: (poolId) => sessions.memories.get(poolId),
     adopt(session) {

@@ -262,7 +262,11 @@ export class Sessions implements vscode.Disposable {
     const hasGossip =
       pool.testCluster !== undefined || this.waysOf(pool.id).some(({ api }) => api === undefined);
     const watch = hasGossip ? "besideGossip" : "alone";
-    return this.startSession(pool, { ...this.requestFor(pool, secrets), watch }, continued);
+    return this.startSession(
+      pool,
+      { ...this.requestFor(pool, secrets), watch, otherClients: "counted" },
+      continued,
+    );
   }
 
   private startSession(pool: KnownPool, request: AttachRequest, continued?: PoolSession): PoolSession {

@@ -104,7 +104,7 @@ function memberItem(
   return {
     id: `${parentId}/${member} ${poolId}`,
     label: shownName(view, member),
-    contextValue: `member.${stateOf(view.columns.state[member])}`,
+    contextValue: view.info.isForwarded ? "" : `member.${stateOf(view.columns.state[member])}`,
     poolId,
     member,
     click: openDashboard(whole.own.info.id, { member, of: poolId }),

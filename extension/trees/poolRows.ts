@@ -222,6 +222,8 @@ function countsAt(whole: WholeCluster, report: Report, rows: readonly number[]):
 
 /** The menu of a datacenter: the pool's if it is a whole LAN pool, or a side's if it is one of several in a pool. */
 function datacenterMenu({ name, view }: Datacenter, pools: readonly PoolFacts[]): string {
+  if (view.info.isForwarded) return "";
+
   const foreign = foreignDatacenters(view);
   const pool = pools.find((each) => each.view === view);
   const isHomeOfPool = pool !== undefined && view.info.poolType === "lan" && name === ownDatacenter(view);

@@ -84,7 +84,9 @@ async function chooseMember(
 
   const whole = services.statuses.clusterOf(view.info.id)?.whole;
   const isWhole = whole?.own.info.id === view.info.id;
-  const inCluster = isWhole ? placesOf(whole.view, "failed").map(({ id }) => whole.placeOf(id)) : [];
+  const inCluster = (isWhole ? placesOf(whole.view, "failed").map(({ id }) => whole.placeOf(id)) : []).filter(
+    (place) => !place.view.info.isForwarded,
+  );
   const candidates = [inCluster, placesOf(view, "failed"), placesOf(view, "suspect")];
   const failed = candidates.find((places) => places.length > 0) ?? [];
   if (failed.length <= 1) return failed[0] ?? "sides";

@@ -61,45 +61,51 @@
       {/each}
     </ul>
   {/if}
-  <p class="offers-row">
-    <Button
-      label={t`Ping`}
-      needsPool
-      look="tool"
-      title={t`Send one ping over TCP from this machine`}
-      onclick={() => run("ping")}
-    />
-    <Button
-      label={t`Ping from…`}
-      needsPool
-      look="tool"
-      title={t`Ask another member to ping it`}
-      onclick={() => run("pingFrom")}
-    />
-    {#if member.address !== ""}
-      <Button label={t`Copy Address`} look="tool" onclick={() => dashboard.copy(member.address)} />
+  {#if view.info.isForwarded}
+    <p class="quiet">{t`Read through your agent, from Autopilot and the catalog of ${member.datacenter}.`}</p>
+  {:else}
+    <p class="offers-row">
+      <Button
+        label={t`Ping`}
+        needsPool
+        look="tool"
+        title={t`Send one ping over TCP from this machine`}
+        onclick={() => run("ping")}
+      />
+      <Button
+        label={t`Ping from…`}
+        needsPool
+        look="tool"
+        title={t`Ask another member to ping it`}
+        onclick={() => run("pingFrom")}
+      />
+      {#if member.address !== ""}
+        <Button label={t`Copy Address`} look="tool" onclick={() => dashboard.copy(member.address)} />
+      {/if}
+    </p>
+    {#if dashboard.cluster !== undefined}
+      <TestMemberButtons pool={view.info.id} member={id} isReal={dashboard.cluster.runs === "real"} />
     {/if}
-  </p>
-  {#if dashboard.cluster !== undefined}
-    <TestMemberButtons pool={view.info.id} member={id} isReal={dashboard.cluster.runs === "real"} />
   {/if}
   {@render children?.()}
-  <dl>
-    <dt>{t`Address`}</dt>
-    <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>
-    <dt>{t`Datacenter`}</dt>
-    <dd>{member.datacenter === "" ? t`unknown` : member.datacenter}</dd>
-    <dt>{t`Incarnation`}</dt>
-    <dd>{view.info.attach === "api" ? t`not reported by an API` : member.incarnation}</dd>
-    <dt>{t`RTT`}</dt>
-    <dd>{rttText(member.rttMs)}</dd>
-    <dt>{t`Protocols`}</dt>
-    <dd>{versions}</dd>
-    <dt>{t`First seen`}</dt>
-    <dd>{momentText(member.firstSeenMs, view.atMs)}</dd>
-    <dt>{t`Last seen`}</dt>
-    <dd>{momentText(member.lastSeenMs, view.atMs)}</dd>
-  </dl>
+  {#if !view.info.isForwarded}
+    <dl>
+      <dt>{t`Address`}</dt>
+      <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>
+      <dt>{t`Datacenter`}</dt>
+      <dd>{member.datacenter === "" ? t`unknown` : member.datacenter}</dd>
+      <dt>{t`Incarnation`}</dt>
+      <dd>{view.info.attach === "api" ? t`not reported by an API` : member.incarnation}</dd>
+      <dt>{t`RTT`}</dt>
+      <dd>{rttText(member.rttMs)}</dd>
+      <dt>{t`Protocols`}</dt>
+      <dd>{versions}</dd>
+      <dt>{t`First seen`}</dt>
+      <dd>{momentText(member.firstSeenMs, view.atMs)}</dd>
+      <dt>{t`Last seen`}</dt>
+      <dd>{momentText(member.lastSeenMs, view.atMs)}</dd>
+    </dl>
+  {/if}
   {#if events.length > 0}
     <h3>{t`Events`}</h3>
     {#if refutes > 0}<p class="quiet">{t`It refuted ${refutes}{1 suspicion|# suspicions}.`}</p>{/if}

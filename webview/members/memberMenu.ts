@@ -3,7 +3,10 @@ import type { ChosenMember } from "../../engine/view/commandSheet.ts";
 import type { MemberId } from "../../engine/view/view.ts";
 import type { Place, WholeCluster } from "../../engine/view/wholeCluster.ts";
 
-export function memberMenu({ view, id }: Place): string {
+/** No command works on a member that no pool lists. */
+export function memberMenu({ view, id }: Place): string | undefined {
+  if (view.info.isForwarded) return undefined;
+
   const about = { poolId: view.info.id, member: id, members: [id] };
   return JSON.stringify({ webviewSection: "member", preventDefaultContextMenuItems: true, ...about });
 }

@@ -87,7 +87,7 @@
     {@const place = whole.placeOf(row)}
     {@const problems = report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))}
     <MemberDetails {...place}>
-      {#if problems.length > 0 && problems.every(isListedFailed) && !isServer(whole.view, row) && suspectedMerge(report) === undefined}
+      {#if !place.view.info.isForwarded && problems.length > 0 && problems.every(isListedFailed) && !isServer(whole.view, row) && suspectedMerge(report) === undefined}
         <p>{t`Force-leave a member only if it is gone for good.`}</p>
         <p class="offers-row"><ForceLeave view={place.view} members={[place.id]} /></p>
       {:else}

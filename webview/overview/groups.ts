@@ -35,7 +35,7 @@ const REAPED = stateCode("reaped");
  * The pool's own datacenter first, then the others by name. A datacenter has several groups only if the report speaks of a
  * split or a merge. Without a report, it has all that its lists suggest.
  */
-export function groupsOf({ view, meant }: ClusterPool, report?: Report): Group[] {
+export function groupsOf({ view, meant }: Pick<ClusterPool, "view" | "meant">, report?: Report): Group[] {
   const { datacenters, observers } = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);

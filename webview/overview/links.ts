@@ -53,6 +53,17 @@ export function linksOf(view: PoolView, groups: readonly Group[], report: Report
   return links.map((link) => ({ ...link, key: `${view.info.poolType}\t${pairKey(link.from, link.to)}` }));
 }
 
+/** The links of the datacenters that no pool lists. They have the keys of the WAN pool's. */
+export function forwardedLinks(groups: readonly Group[], report: Report): Link[] {
+  const datacenters = groups.filter(({ key, datacenter }) => key === datacenter);
+  return datacenters.flatMap((to, at) =>
+    datacenters
+      .slice(0, at)
+      .filter((from) => from.view.info.isForwarded ?? to.view.info.isForwarded)
+      .map((from) => ({ ...plainLink(from, to, report), key: `wan\t${pairKey(from, to)}` })),
+  );
+}
+
 export function pairKey({ key: one }: Group, { key: other }: Group): string {
   return one < other ? `${one}\t${other}` : `${other}\t${one}`;
 }

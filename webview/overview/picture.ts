@@ -1,6 +1,7 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
 import { datacenterTexts } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
+import { isByGossip } from "../../engine/view/poolFacts.ts";
 import {
   forgottenPeers,
   markCounts,
@@ -16,7 +17,7 @@ import { t } from "../l10n.ts";
 import { crowdOf, dotKey, dotsOf, type Dot, type MarkedGroup } from "./dots.ts";
 import { groupsOf, hasLeft, type Group } from "./groups.ts";
 import { BOXES_MAX } from "./layout.ts";
-import { linksOf, type Link } from "./links.ts";
+import { forwardedLinks, linksOf, type Link } from "./links.ts";
 import { RoundTrips } from "./roundTrips.ts";
 
 export interface DividedPool extends ClusterPool {
@@ -57,10 +58,10 @@ const ARROWS_MAX = 5;
 
 export function pictureOf(whole: WholeCluster, report: Report, roundTrips = new RoundTrips()): Picture {
   const pools = whole.pools.map((pool) => divide(pool, report));
-  const all = chooseGroups(pools);
+  const all = withForwarded(chooseGroups(pools), whole, report);
   const cards = all.slice(0, CARDS_MAX).map((group) => cardOf(group, whole, report, all.length > BOXES_MAX));
 
-  const links = chooseLinks(pools, cards).map((link) =>
+  const links = chooseLinks(pools, cards, report).map((link) =>
     link.kind === "well" ? { ...link, roundTripMs: roundTrips.of(link) } : link,
   );
 
@@ -101,10 +102,10 @@ function withMarks(group: Group, whole: WholeCluster, report: Report): MarkedGro
 }
 
 /** Each link between the boxes once, from the first pool that has it. */
-function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[]): Link[] {
+function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], report: Report): Link[] {
   const keys = new Set(cards.map(({ key }) => key));
   const byKey = new Map<string, Link>();
-  for (const link of pools.flatMap(({ links }) => links))
+  for (const link of [...pools.flatMap(({ links }) => links), ...forwardedLinks(cards, report)])
     if (!byKey.has(link.key) && keys.has(link.from.key) && keys.has(link.to.key)) byKey.set(link.key, link);
 
   const links = [...byKey.values()];
@@ -147,6 +148,24 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
     .flatMap(({ groups }) => groups)
     .filter(({ datacenter, view }) => sources.get(datacenter) === view)
     .sort((a, b) => isHome(b) - isHome(a) || compareNames(a.datacenter, b.datacenter));
+}
+
+/** What an API tells of a datacenter has more than its list of the WAN pool. Only a guest there has suspicions too. */
+function withForwarded(groups: readonly Group[], { forwarded }: WholeCluster, report: Report): Group[] {
+  const isBetter = (group: Group): boolean =>
+    isLan(group) ||
+    isByGossip(group.view) ||
+    groups.filter((each) => each.datacenter === group.datacenter).length > 1;
+  const added = forwarded
+    .filter(({ info }) => !groups.some((group) => group.datacenter === info.name && isBetter(group)))
+    .flatMap((view) => groupsOf({ view, meant: [] }, report));
+  if (added.length === 0) return [...groups];
+
+  const kept = groups.filter((group) => !added.some(({ datacenter }) => datacenter === group.datacenter));
+  const isHome = ({ datacenter }: Group): number => Number(datacenter === groups[0]?.datacenter);
+  return [...kept, ...added].sort(
+    (a, b) => isHome(b) - isHome(a) || compareNames(a.datacenter, b.datacenter),
+  );
 }
 
 function isLan({ view }: { readonly view: PoolView }): boolean {

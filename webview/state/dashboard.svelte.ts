@@ -264,7 +264,8 @@ class Dashboard {
     else if (push.kind === "result") this.result = push.result;
     else if (push.kind === "selection") this.selection.restore(push.members);
     else if (push.kind === "select") {
-      const view = this.federation.views.find(({ info }) => info.id === push.pool) ?? pool.view;
+      const views = [...this.federation.views, ...(this.whole?.forwarded ?? [])];
+      const view = views.find(({ info }) => info.id === push.pool) ?? pool.view;
       const [id] = push.members;
       if (view !== undefined && id !== undefined) this.openMember(this.whole?.rowOf({ view, id }));
     }

@@ -48,6 +48,26 @@ function about(description: string, schema: Schema): Schema {
 }
 
 const place = about("FILE:LINE", text);
+
+const otherDatacenter = record(
+  {
+    name: text,
+    unread: about("why nothing else is known", { enum: ["stranger", "unproved", "refused", "failed"] }),
+    servers: list(
+      record({
+        name: text,
+        address: text,
+        state: { enum: ["alive", "failed", "left"] },
+        voter: flag,
+        leader: flag,
+      }),
+    ),
+    mayFail: whole,
+    failedClients: texts,
+    areClientsRead: about("false if ACLs may hide failed clients", flag),
+  },
+  ["unread", "servers", "mayFail", "failedClients", "areClientsRead"],
+);
 const lintFinding = record({
   rule: about("id, as `lanekeeper rules` lists it", text),
   code: text,
@@ -250,39 +270,43 @@ export const OUTPUT_SCHEMA = {
     ),
     checkPool: about(
       "check-pool --format json",
-      record({
-        version,
-        verdict: { enum: ["healthy", "problem", "unknown"] },
-        assessment,
-        summary: text,
-        findings: list(
-          record({
-            id: text,
-            ...findingFields,
-            kind: { enum: FINDING_KINDS.map(toPublicKind) },
-            toBeCertain: text,
-            members: texts,
-          }),
-        ),
-        gaps: about("what couldn't be checked or explained", texts),
-        scope: about("how much of the pool was checked", texts),
-        poolSize: whole,
-        members: about(
-          "the members that were checked closely, with their answers to this machine",
-          list(record({ name: text, address: text, state, tcp: pings, udp: pings, paddedUdp: pings })),
-        ),
-        pairs: list(
-          record({
-            from: text,
-            to: text,
-            result: { enum: ["reached", "notReached", "listedAsFailed", "notListed", "unknown"] },
-            pings: whole,
-            answered: whole,
-          }),
-        ),
-        pairsTried: about("ordered pairs for which a member reported on a ping", whole),
-        cost: record({ requests: whole, bytes: whole, durationMs: whole }),
-      }),
+      record(
+        {
+          version,
+          verdict: { enum: ["healthy", "problem", "unknown"] },
+          assessment,
+          summary: text,
+          findings: list(
+            record({
+              id: text,
+              ...findingFields,
+              kind: { enum: FINDING_KINDS.map(toPublicKind) },
+              toBeCertain: text,
+              members: texts,
+            }),
+          ),
+          gaps: about("what couldn't be checked or explained", texts),
+          scope: about("how much of the pool was checked", texts),
+          poolSize: whole,
+          members: about(
+            "the members that were checked closely, with their answers to this machine",
+            list(record({ name: text, address: text, state, tcp: pings, udp: pings, paddedUdp: pings })),
+          ),
+          pairs: list(
+            record({
+              from: text,
+              to: text,
+              result: { enum: ["reached", "notReached", "listedAsFailed", "notListed", "unknown"] },
+              pings: whole,
+              answered: whole,
+            }),
+          ),
+          pairsTried: about("ordered pairs for which a member reported on a ping", whole),
+          cost: record({ requests: whole, bytes: whole, durationMs: whole }),
+          otherDatacenters: about("through Consul's API", list(otherDatacenter)),
+        },
+        ["otherDatacenters"],
+      ),
     ),
     checkJoin: about(
       "check-join --format json",

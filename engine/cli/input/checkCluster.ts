@@ -28,6 +28,7 @@ import { WatchedCluster } from "./watchedCluster.ts";
 export interface CheckPoolOptions extends PoolAccess {
   readonly onePool?: boolean;
   readonly accept?: readonly Condition[];
+  readonly federation?: boolean;
   readonly verbose?: boolean;
   readonly failOn?: "error" | "warning";
   readonly output: "text" | "json";
@@ -116,13 +117,14 @@ function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): b
 /** Undefined if there is no API: the pings read the members' lists by themselves. */
 function openWithApis(
   access: ClusterAccess,
-  { onePool, accept }: CheckPoolOptions,
+  { onePool, accept, federation }: CheckPoolOptions,
 ): Promise<WatchedCluster> | undefined {
   if (access.spareApis.length === 0 && access.ways.every(({ api }) => api === undefined)) return undefined;
   return WatchedCluster.open(access, {
     isOnePool: onePool === true,
     arePeers: true,
     accepted: accept,
+    otherClients: federation === true ? "counted" : "named",
     wantsFederation: ({ api }) => api?.kind === "consulHttp",
     // A guest only shows which APIs are of its cluster, so it leaves the other members to the pings.
     attach: (request) => attachPool(request.api === undefined ? { ...request, confirmedCidrs: [] } : request),

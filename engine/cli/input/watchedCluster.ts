@@ -16,7 +16,8 @@ import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
 
-export interface WatchOptions extends Pick<SessionHost<LocalSession>, "requiresWan" | "isOnePool"> {
+export interface WatchOptions
+  extends Pick<SessionHost<LocalSession>, "requiresWan" | "isOnePool">, Pick<AttachRequest, "otherClients"> {
   /** Whether to read the WAN pool, and by gossip the other datacenters, along with this pool. */
   readonly wantsFederation?: (request: AttachRequest) => boolean;
   /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
@@ -70,7 +71,11 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   ) {
     const watch = access.ways.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
     this.named = requestsOf(access).map((request) =>
-      this.start(addressOfRequest(request), { ...request, watch }, options),
+      this.start(
+        addressOfRequest(request),
+        { ...request, watch, otherClients: options.otherClients },
+        options,
+      ),
     );
   }
 
@@ -112,6 +117,10 @@ export class WatchedCluster implements SessionHost<LocalSession> {
 
   get requiresWan(): boolean {
     return this.options.requiresWan === true;
+  }
+
+  get readsOtherDatacenters(): boolean {
+    return this.options.otherClients !== undefined;
   }
 
   get isOnePool(): boolean {

@@ -214,9 +214,16 @@ function twoEnvironments(group: RaftGroup, _: Pool, { evidence }: Pools): Sign |
 }
 
 /** Six servers expect three, and fall into two whole sets. One set may be about to replace the other. */
-function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined {
-  const found = findClusters(servers);
-  if (found?.clusters.every(({ isWhole }) => isWhole) !== true) return undefined;
+function moreThanExpected({ servers, listed: all }: RaftGroup, pool: Pool): Sign | undefined {
+  // A set that loses a server is still there, as long as most of it runs.
+  const found = [servers, all]
+    .map((some) => findClusters(some))
+    .find((each) =>
+      each?.clusters.every(
+        ({ isWhole, members }) => isWhole && 2 * members.filter(isPresent).length > members.length,
+      ),
+    );
+  if (found === undefined) return undefined;
   const sets = found.clusters.map(({ members }) => members);
 
   // One set in 10.1.0.0/24 and one in 10.2.0.0/24, unless we saw one of them join server by server.
@@ -235,7 +242,7 @@ function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined 
   const foreign = new Set(sets.slice(1).flatMap((set) => set.map(({ name }) => name)));
   return {
     certainty: "possible",
-    evidence: msg`${servers.length} servers in ${listed(found.clusters.map(({ name }) => name))}: each group is a whole set by itself`,
+    evidence: msg`${sets.flat().length} servers in ${listed(found.clusters.map(({ name }) => name))}: each group is a whole set by itself`,
     isByLooks: !areTwoSites || !subnets.every(hasClients),
     foreign: servers.filter(({ name }) => foreign.has(name)),
   };

@@ -1,6 +1,6 @@
 /** Why writes fail although a leader is named: requests don't reach it, it commits nothing, or it keeps changing. */
 import { portIn } from "../../base/hostPort.ts";
-import { listed, msg, type Message } from "../../base/message.ts";
+import { listed, msg, technical, type Message } from "../../base/message.ts";
 import type { PathFault, RaftAnswer } from "../../view/servers.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
@@ -53,7 +53,7 @@ function isToBlame({ servers, answer }: Path): boolean {
 
 function toLeader(tally: Tally, path: Path): Found {
   const { servers, answer } = path;
-  const who = answer.member || answer.apiHost || msg`the agent`;
+  const who = answer.proof?.through ?? (answer.member || answer.apiHost || msg`the agent`);
   const leader = answer.leader && servers.raft?.leader;
   const others = leader || msg`the servers of ${placeOf(servers)}`;
   return {
@@ -75,9 +75,9 @@ function toOthers(tally: Tally, home: Servers, first: Path, all: readonly Path[]
 }
 
 const WHY_BROKEN: Readonly<Record<PathFault, (port: string) => Message>> = {
-  network: (port) => msg`TCP port ${port} is blocked, or servers are down or overloaded`,
+  network: (port) => msg`servers are down or overloaded, or TCP port ${port} is blocked`,
   tls: () => msg`a certificate is rejected, or their TLS settings differ`,
-  unstated: (port) => msg`TCP port ${port} is blocked, servers are down, or a certificate is rejected`,
+  unstated: (port) => msg`servers are down, TCP port ${port} is blocked, or a certificate is rejected`,
 };
 
 function between(tally: Tally, { servers, answer }: Path, who: Message, others: Message) {
@@ -90,7 +90,7 @@ function between(tally: Tally, { servers, answer }: Path, who: Message, others: 
     others,
     port,
     fault,
-    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: ${WHY_BROKEN[fault](String(port))}. ${reason}`,
+    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: ${WHY_BROKEN[fault](String(port))}.${technical(reason)}`,
     evidence: [reason],
     toBeCertain: msg`Ask another agent: if it fails too, the trouble is at the far end.`,
   };

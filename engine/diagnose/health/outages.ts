@@ -3,6 +3,7 @@
  * removed comes back without a vote.
  */
 import type { ServerSummary } from "../../view/servers.ts";
+import { datacentersIn } from "../../view/subject.ts";
 import type { Outage } from "../evidence/signals.ts";
 import type { Finding } from "../model/finding.ts";
 
@@ -12,11 +13,7 @@ export function isOver({ isConfirmed }: Outage, { leader, running, size }: Serve
 }
 
 function isOutageIn(cluster: string, { kind, subject }: Finding): boolean {
-  return (
-    (kind === "quorumLost" || kind === "noLeader") &&
-    subject.kind === "datacenter" &&
-    subject.name === cluster
-  );
+  return (kind === "quorumLost" || kind === "noLeader") && datacentersIn(subject).join() === cluster;
 }
 
 /** The outages that go on after an examination, at most one for each cluster. */

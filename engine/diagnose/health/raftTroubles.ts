@@ -5,14 +5,14 @@ import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
-import { aboutDatacenter } from "../evidence/subjects.ts";
+import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import { namesOf } from "../model/words.ts";
 import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
 import type { RaftCluster } from "./raftCluster.ts";
 import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
 import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
-import type { Tally } from "../model/tally.ts";
+import { sortedNames, type Tally } from "../model/tally.ts";
 
 /** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
 export function noLeader(tally: Tally): Found[] {
@@ -35,6 +35,9 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
   const { ports } = raftProductOf(tally.pool.kind).api;
   const names = down.map(({ name }) => name);
   const asked = running.filter((server) => !raft.unheard.includes(server));
+  if (cause === "portBlocked" && raft.mayHaveLeader && asked.length === 1)
+    return [ofOneServer(tally, servers, raft)];
+
   const haveAllAnswered = running.length > 0 && raft.unheard.length === 0;
   // The list of a server that was removed looks whole, so the one that is down may have the missing vote.
   const mayLackVote = cause === "portBlocked" && raft.missing.length > 0;
@@ -47,7 +50,7 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
       members: mayLackVote ? names : [],
       affected: names,
       ...(mayLackVote && { missing: "stopped", ...whomToStart(tally, servers) }),
-      about: raft.peers.map(peerName).sort().join(",") || servers.cluster,
+      about: aboutPeers(servers),
       sentence: joinMessages([
         SENTENCES[raft.answers[0]?.wrongEntry ? "ownEntry" : cause](servers, raft),
         mayLackVote ? whoIsDown(tally, servers) : "",
@@ -61,6 +64,34 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
       port: rpcPort(tally, servers),
     },
   ];
+}
+
+function aboutPeers({ raft, cluster }: Servers): string {
+  return raft?.peers.map(peerName).sort().join(",") || cluster;
+}
+
+/** kv-1 knows no leader, and kv-2 and kv-3 run. It may be cut off from them on the RPC port alone. */
+function ofOneServer(tally: Tally, servers: Servers, { unheard, answers }: RaftCluster): Found {
+  const asked = servers.running.filter((server) => !unheard.includes(server));
+  const who = namesOf(asked);
+  const [other = ""] = sortedNames(unheard);
+  return {
+    kind: "noLeader",
+    subject: aboutMembers(asked),
+    cause: "portBlocked",
+    areOthersUnasked: true,
+    certainty: "likely",
+    members: sortedNames(asked),
+    about: aboutPeers(servers),
+    who,
+    others: other,
+    sentence: msg`${who} knows no leader, so writes through it fail. ${namesOf(unheard)} ${unheard.length}{is alive in gossip, and wasn't|are alive in gossip, and weren't} asked. Unless they have a leader, every write fails.`,
+    evidence: answers.map(
+      ({ from, peers }) => msg`${from}: no leader, and ${peers.length}{one peer|# peers}.`,
+    ),
+    toBeCertain: msg`Ask ${other} who leads. If it knows no leader either, every write fails.`,
+    port: rpcPort(tally, servers),
+  };
 }
 
 const SENTENCES = {

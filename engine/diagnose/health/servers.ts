@@ -98,7 +98,9 @@ export function summaryOf(servers: Servers): ServerSummary {
   };
 }
 
-function proofOf({ attempts }: Servers): Pick<ServerSummary, "proof" | "isAutopilotRead" | "failure"> {
+function proofOf({
+  attempts,
+}: Servers): Pick<ServerSummary, "proof" | "isProofOwn" | "isAutopilotRead" | "failure"> {
   const [worst] = PROOF_OUTCOMES.flatMap((outcome) =>
     attempts.flatMap(({ proof }) => (proof?.outcome === outcome ? proof : [])),
   );
@@ -111,6 +113,7 @@ function proofOf({ attempts }: Servers): Pick<ServerSummary, "proof" | "isAutopi
   return {
     // Only the leader answers for Autopilot.
     proof: isAutopilotRead && !hasFailed ? "reached" : worst.outcome,
+    ...(attempts.every(({ proof }) => proof?.isOwn) && { isProofOwn: true }),
     isAutopilotRead,
     ...(failure !== undefined && { failure: textOf(failure) }),
   };

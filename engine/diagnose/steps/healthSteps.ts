@@ -12,6 +12,7 @@ import {
 } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { gossipPort, reconnectPeers, startPeer, transportsOf } from "../../view/peerSteps.ts";
+import { asAlternative } from "../../view/report/parts.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
 import type { Situation } from "../model/finding.ts";
@@ -35,7 +36,10 @@ const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server
 function whileMissing(situation: Situation, ...step: Parts): Parts {
   const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
-    return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)];
+    return [
+      ...step,
+      ...asAlternative(recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)),
+    ];
   return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
 }
 
@@ -96,7 +100,7 @@ export const HEALTH_STEPS = {
     ...whileMissing(situation, start(situation)),
     ...(situation.deadPeer === undefined
       ? []
-      : removePeer(msg`If ${peerName(situation.deadPeer)} is gone for good:`, situation)),
+      : asAlternative(removePeer(msg`If ${peerName(situation.deadPeer)} is gone for good:`, situation))),
   ],
   startUnlessRecovered: (situation) => [
     ...whileMissing(situation, startUnlessRecovered(situation)),
@@ -146,6 +150,16 @@ export const HEALTH_STEPS = {
     detail(msg`If they do, run ${CLI.diagnose} on a server's log.`),
     KEEP_SERVERS,
   ],
+  askOtherServer: (situation) => {
+    const { who = "", others = "", port = 0, program } = situation;
+    return [
+      say(
+        msg`Ask ${others} who leads. If it names a leader, check TCP port ${port} between ${who} and the other servers. On ${others}:`,
+        withTarget(listPeers(program), situation),
+      ),
+      KEEP_SERVERS,
+    ];
+  },
   holdFirstElection: ({ port = 0 }) => [
     say(
       msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them.`,
@@ -169,7 +183,7 @@ export const HEALTH_STEPS = {
     say(
       fault === "unstated"
         ? msg`Check TCP port ${port} from ${who} to ${others}. The servers' logs have the first error.`
-        : msg`Check TCP port ${port} from ${who} to ${others}, then whether the servers run, and their load.`,
+        : msg`Check whether the servers run, then TCP port ${port} from ${who} to ${others}, and their load.`,
     ),
     KEEP_SERVERS,
   ],

@@ -242,7 +242,8 @@ async function attachAgent(
   if (request.watch === "listOnly")
     return startPolling(request, new ConsulAgent(http, request.poolType, "listOnly"));
 
-  const consul = await startPolling(request, new ConsulAgent(http, request.poolType, serversBeside(http)));
+  const agent = new ConsulAgent(http, request.poolType, serversBeside(http), request.otherClients);
+  const consul = await startPolling(request, agent);
   // A list that was refused doesn't show whose API this is.
   const isNomad =
     http.isNomad || (consul.ok && consul.value.snapshot().count === 0 && (await http.hasRegions()));

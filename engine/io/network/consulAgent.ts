@@ -18,16 +18,18 @@ import {
 } from "../../observe/client/connection/apiProblems.ts";
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolProblem, PoolType, RaftPeer } from "../../view/view.ts";
+import { CatalogReader } from "./catalogReader.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import type { ApiAgent } from "./apiPool.ts";
 import { FailedRequests } from "./failedRequests.ts";
 import { MeshReader } from "./meshReader.ts";
 import type { OtherServers } from "./otherServers.ts";
-import { RaftReader } from "./raftReader.ts";
+import { RaftReader, type RaftFacts } from "./raftReader.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
@@ -38,6 +40,7 @@ export class ConsulAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
   private readonly raft: RaftReader;
   private readonly mesh: MeshReader;
+  private readonly catalog: CatalogReader | undefined;
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
@@ -50,9 +53,12 @@ export class ConsulAgent implements ApiAgent {
     private readonly http: ConsulHttp,
     private readonly poolType: PoolType,
     private readonly scope?: OtherServers | "listOnly",
+    private readonly otherClients?: AttachRequest["otherClients"],
   ) {
-    this.raft = new RaftReader(http, this.failed, "consul", scope === "listOnly" ? undefined : scope);
+    const servers = scope === "listOnly" ? undefined : scope;
     this.mesh = new MeshReader(http, this.failed);
+    this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh);
+    this.catalog = servers && poolType === "lan" ? new CatalogReader(http, this.failed) : undefined;
   }
 
   get reporter(): string {
@@ -75,25 +81,29 @@ export class ConsulAgent implements ApiAgent {
     if (!list.ok) return this.raft.readWithoutList(now, status, list.error);
 
     const { members } = list.value;
+    const name = self.ok ? this.memberName(self.value) : undefined;
     const ownPeers = self.ok ? namedPeers(self.value, members) : [];
     const federated = () => this.otherDatacenters(now, self, members);
     const lost = () => this.lostDatacenters(now);
     const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
     this.mesh.learn(self.ok ? self.value : undefined, members);
-    const raft =
+    const raft: RaftFacts =
       this.scope === "listOnly"
         ? { problems: [] }
-        : await this.mesh.addTo(
-            await this.raft.read({ now, status, members, ownPeers, federated, lost }),
+        : await this.withMesh(
+            await this.raft.read({ now, status, members, self: name, ownPeers, federated, lost }),
             now,
           );
+    const catalog = await this.catalog?.read(now, raft);
 
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
       reporter: this.http.url,
-      self: self.ok ? this.memberName(self.value) : undefined,
+      self: name,
       members: members === this.lastList ? undefined : members,
       ...(leftGracefully && { leftGracefully }),
+      hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
+      catalog,
       partial,
       // The clock counts the joins of one segment only.
       clock:
@@ -117,7 +127,7 @@ export class ConsulAgent implements ApiAgent {
     const self = this.lastRound?.self;
     this.lastRound = { at: now, self };
     return [
-      { reporter: this.http.url, self, ...(await this.mesh.addTo(raft, now)) },
+      { reporter: this.http.url, self, ...(await this.withMesh(raft, now)) },
       ...(raft.otherReports ?? []),
     ];
   }
@@ -147,6 +157,11 @@ export class ConsulAgent implements ApiAgent {
   end(): void {
     this.http.end();
     this.raft.end();
+  }
+
+  private withMesh({ datacenters, ...raft }: RaftFacts, now: Instant): Promise<RaftFacts> {
+    const federated = datacenters && { datacenters, areClientsCounted: this.otherClients === "counted" };
+    return this.mesh.addTo({ ...raft, federated }, now);
   }
 
   private async list(): Promise<

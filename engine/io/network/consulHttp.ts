@@ -14,6 +14,7 @@ import {
   readClusterHealth,
   readClusterNames,
   readCoordinates,
+  readFailedNodes,
   readHasRaftData,
   readIsServer,
   readLeader,
@@ -32,13 +33,12 @@ import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
 import { httpRefusal, isFailure, notConsul } from "../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../observe/client/connection/keyringJson.ts";
-import { readClusterId, readPeerings } from "../../observe/client/raft/meshJson.ts";
+import { readClusterId, readPeerings, type ListedPeering } from "../../observe/client/raft/meshJson.ts";
 import { isWellFormed, type RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
-import type { Peering } from "../../view/servers.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
 import { wallMs } from "../clock.ts";
 import { readAgain, secretFiles } from "../files/secretFiles.ts";
@@ -60,6 +60,15 @@ export interface ConsulMemberList {
   readonly members: readonly ListedMember[] | null;
   /** Whether ACLs hid members, as the agent says; undefined if it does not say. */
   readonly isFiltered: boolean | undefined;
+  /** Whether it came on a connection that was open at the previous list. A restart of the agent closes them all. */
+  readonly hasAgentRun: boolean | undefined;
+}
+
+/** The nodes whose agents the leader's gossip has lost. */
+export interface FailedNodes {
+  readonly names: readonly string[];
+  /** Whether the answer shows that ACLs hid none. To a request without a token, it never does. */
+  readonly isWhole: boolean;
 }
 
 /** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
@@ -73,6 +82,8 @@ const FORWARDED_TIMEOUT_MS = 9_000;
 const LEADER_PATHS = { consul: "/v1/catalog/node/none?consistent&", nomad: "/v1/status/leader?" };
 /** Answers with 429 while a server is unhealthy. So does a rate limit, but without the servers. */
 const HEALTH_PATH = "/v1/operator/autopilot/health";
+const FAILED_NODES_PATH = "/v1/health/state/critical?stale&filter=CheckID%3D%3DserfHealth&";
+const ROOTS_PATH = "/v1/connect/ca/roots?stale";
 /** Long, because listing keys queries all members and waits for unresponsive ones. */
 const KEYRING_TIMEOUT_MS = 60_000;
 
@@ -107,6 +118,10 @@ export class ConsulHttp {
   private wasRefused = false;
   private statusNeedsToken = false;
   private leaderNeedsToken = false;
+  /** For each connection, how many member lists had been read before its first answer. */
+  private readonly connections = new WeakMap<object, number>();
+  private lists = 0;
+  private tellsOfFilters = false;
 
   constructor(
     private readonly base: URL,
@@ -120,6 +135,10 @@ export class ConsulHttp {
 
   get host(): string {
     return this.base.hostname.replace(/^\[|\]$/g, "");
+  }
+
+  get hasToken(): boolean {
+    return this.token !== undefined;
   }
 
   get region(): string | undefined {
@@ -201,7 +220,15 @@ export class ConsulHttp {
       this.hasSegments = true;
       return this.members(false);
     }
-    return ok({ members: read.value, isFiltered: this.isFiltered(answer.value, read.value ?? []) });
+
+    const { connection } = answer.value;
+    const hasAgentRun = connection && this.connections.get(connection) !== this.lists;
+    this.lists += 1;
+    return ok({
+      members: read.value,
+      isFiltered: this.isFiltered(answer.value, read.value ?? []),
+      hasAgentRun,
+    });
   }
 
   /** The list of a Nomad server. The same object as before if the body has the same bytes. */
@@ -275,21 +302,44 @@ export class ConsulHttp {
     return this.read(this.inRegion(`${HEALTH_PATH}?`), readClusterHealth, ASIDE_TIMEOUT_MS);
   }
 
-  /** The same for another region of Nomad. The agent forwards the token there. */
-  autopilotIn(region: string, withToken: boolean): Promise<Result<ClusterHealth, PoolProblem>> {
-    const path = `${HEALTH_PATH}?${clusterQuery("nomad", region)}`;
+  /** The same for another datacenter or region. The agent forwards the token there. */
+  autopilotIn(
+    product: RaftKind,
+    cluster: string,
+    withToken: boolean,
+  ): Promise<Result<ClusterHealth, PoolProblem>> {
+    const path = `${HEALTH_PATH}?${clusterQuery(product, cluster)}`;
     const login = withToken ? this.loginHeaders() : this.proxyHeaders();
     return this.read(path, readClusterHealth, FORWARDED_TIMEOUT_MS, login);
   }
 
   /** All peerings, or the one with this name. Only the leader answers. */
-  peerings(name?: string): Promise<Result<readonly Peering[], PoolProblem>> {
+  peerings(name?: string): Promise<Result<readonly ListedPeering[], PoolProblem>> {
     const path = name === undefined ? "/v1/peerings?" : `/v1/peering/${name}?`;
     return this.read(this.inPartition(path), readPeerings, ASIDE_TIMEOUT_MS);
   }
 
   clusterId(): Promise<Result<string, PoolProblem>> {
-    return this.read("/v1/connect/ca/roots?stale", readClusterId, ASIDE_TIMEOUT_MS);
+    return this.read(ROOTS_PATH, readClusterId, ASIDE_TIMEOUT_MS);
+  }
+
+  /** The same of another datacenter, without the token. */
+  clusterIdIn(datacenter: string): Promise<Result<string, PoolProblem>> {
+    const path = `${ROOTS_PATH}&${clusterQuery("consul", datacenter)}`;
+    return this.read(path, readClusterId, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+  }
+
+  failedNodes(): Promise<Result<FailedNodes, PoolProblem>> {
+    return this.readFailedNodes(this.inPartition(FAILED_NODES_PATH), ASIDE_TIMEOUT_MS, this.loginHeaders());
+  }
+
+  failedNodesIn(datacenter: string, withToken: boolean): Promise<Result<FailedNodes, PoolProblem>> {
+    const login = withToken ? this.loginHeaders() : this.proxyHeaders();
+    return this.readFailedNodes(
+      FAILED_NODES_PATH + clusterQuery("consul", datacenter),
+      FORWARDED_TIMEOUT_MS,
+      login,
+    );
   }
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
@@ -344,13 +394,30 @@ export class ConsulHttp {
     return read.ok ? read.value : undefined;
   }
 
+  private async readFailedNodes(
+    path: string,
+    timeoutMs: number,
+    login: Record<string, string>,
+  ): Promise<Result<FailedNodes, PoolProblem>> {
+    const answer = await this.ask(path, timeoutMs, login);
+    if (!answer.ok) return answer;
+    const names = this.parse(path, answer.value, readFailedNodes);
+    if (!names.ok) return names;
+
+    const { headers } = answer.value;
+    const wouldTell =
+      "x-consul-token" in login && this.tellsOfFilters && headers[POLICY_HEADER] !== undefined;
+    return ok({ names: names.value, isWhole: wouldTell && headers[FILTERED_HEADER] !== "true" });
+  }
+
   private isFiltered({ headers }: HttpAnswer, members: readonly ListedMember[]): boolean | undefined {
     if (headers[FILTERED_HEADER] === "true") return true;
     if (!("x-consul-token" in this.loginHeaders()) || headers[POLICY_HEADER] === undefined) return undefined;
 
     // We may not know which member answered, so all must be new enough to send the header.
     const running = members.filter(({ status }) => status === "alive");
-    return running.every(({ tags }) => isAtLeast(buildOf(tags), FILTERED_HEADER_SINCE)) ? false : undefined;
+    this.tellsOfFilters = running.every(({ tags }) => isAtLeast(buildOf(tags), FILTERED_HEADER_SINCE));
+    return this.tellsOfFilters ? false : undefined;
   }
 
   /** Whether a proxy demands the token. Only a request that isn't forwarded shows it: a stranger can refuse any other. */
@@ -417,7 +484,8 @@ export class ConsulHttp {
     const answer = await this.client.get(path, login, timeoutMs);
     this.wasRefused ||= !answer.ok;
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
-    const { status, body, headers } = answer.value;
+    const { status, body, headers, connection } = answer.value;
+    if (connection && !this.connections.has(connection)) this.connections.set(connection, this.lists);
     if (status === 200 || (status === 429 && path.startsWith(HEALTH_PATH) && body.includes('"Servers"')))
       return answer;
 

@@ -40,6 +40,8 @@ export interface HttpAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
+  /** The same object for all answers on one connection. */
+  readonly connection?: object | undefined;
 }
 
 export interface HttpLimits {
@@ -193,6 +195,7 @@ export class HttpClient {
   }
 
   private collect(response: IncomingMessage, end: (result: Result<HttpAnswer, HostError>) => void): void {
+    const connection = response.socket;
     const chunks: Buffer[] = [];
     let size = 0;
     response.on("data", (chunk: Buffer) => {
@@ -209,19 +212,24 @@ export class HttpClient {
     response.on("end", () =>
       end(
         response.complete
-          ? this.unpack(response, Buffer.concat(chunks))
+          ? this.unpack(response, Buffer.concat(chunks), connection)
           : fail({ kind: "cutOff", message: msg`the answer was cut off` }),
       ),
     );
   }
 
-  private unpack({ statusCode = 0, headers }: IncomingMessage, bytes: Buffer): Result<HttpAnswer, HostError> {
+  private unpack(
+    { statusCode = 0, headers }: IncomingMessage,
+    bytes: Buffer,
+    connection: object,
+  ): Result<HttpAnswer, HostError> {
     const { bodyBytesMax: maxOutputLength } = this.limits;
     try {
       const isPacked = headers["content-encoding"] === "gzip" && bytes.length > 0;
       return ok({
         status: statusCode,
         headers,
+        connection,
         body: isPacked ? gunzipSync(bytes, { maxOutputLength }) : bytes,
       });
     } catch (error) {

@@ -3,16 +3,19 @@ import { ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { isFailure, peeringsUnknown } from "../../observe/client/connection/apiProblems.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
+import type { ListedPeering } from "../../observe/client/raft/meshJson.ts";
+import { PeeringDials } from "../../observe/client/raft/peeringDials.ts";
 import type { ConsulSelf } from "../../protocol/products/agentJson.ts";
 import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { Peering } from "../../view/servers.ts";
 import type { PoolProblem } from "../../view/view.ts";
+import type { Home } from "./consulDatacenter.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
 import type { FailedRequests } from "./failedRequests.ts";
 
-type Answer = Result<readonly Peering[], PoolProblem>;
-type Facts = Pick<AgentReading, "raft" | "proof" | "problems" | "peerings" | "clusterId">;
+type Answer = Result<readonly ListedPeering[], PoolProblem>;
+type Facts = Pick<AgentReading, "raft" | "proof" | "problems" | "peerings" | "clusterId" | "isUndecided">;
 
 const PEERING_SINCE = [1, 13, 0] as const;
 const PEERINGS_EVERY_MS = 10_000;
@@ -20,10 +23,12 @@ const PEERINGS_EVERY_MS = 10_000;
 const RARELY_MS = 300_000;
 const BY_NAME_MAX = 20;
 
-export class MeshReader {
-  private has = { connect: false, peering: false };
+export class MeshReader implements Home {
+  private has = { connect: false, peering: false, acls: true };
   private readonly dueAt = { id: -Infinity, peerings: -Infinity, list: -Infinity };
   private clusterId: string | undefined;
+  private readonly dials = new PeeringDials();
+  private readingId: Promise<void> | undefined;
   private peerings: readonly Peering[] = [];
   /** Why the last request for the peerings failed. */
   private failure: PoolProblem | undefined;
@@ -38,13 +43,30 @@ export class MeshReader {
     const servers = members.filter(({ tags }) => tagValue(tags, "role") === "consul");
     const isTooOld =
       servers.length > 0 && !servers.some(({ tags }) => isAtLeast(buildOf(tags), PEERING_SINCE));
-    this.has = { connect: !self?.disabled.connect, peering: !self?.disabled.peering && !isTooOld };
+    this.has = {
+      connect: !self?.disabled.connect,
+      peering: !self?.disabled.peering && !isTooOld,
+      acls: servers.length === 0 || servers.some(({ tags }) => tagValue(tags, "acls") !== "0"),
+    };
+  }
+
+  hasAcls(): boolean {
+    return this.has.acls;
+  }
+
+  async meshId(now: Instant): Promise<string | undefined> {
+    if (this.has.connect && this.clusterId === undefined && now >= this.dueAt.id) {
+      this.dueAt.id = now + RARELY_MS;
+      this.readingId = this.readId(now);
+    }
+    await this.readingId;
+    return this.clusterId;
   }
 
   /** Adds the mesh to what a round has read about Raft. */
   async addTo<Round extends Facts>(round: Round, now: Instant): Promise<Round> {
     const isLeaderReached = round.proof?.outcome === "reached";
-    if (isLeaderReached) await this.readId(now);
+    if (isLeaderReached) await this.meshId(now);
     const withId = { ...round, clusterId: this.clusterId };
     if (!this.has.peering) return { ...withId, peerings: [] };
 
@@ -53,8 +75,13 @@ export class MeshReader {
     await this.readPeerings(now);
 
     const { peerings, failure } = this;
-    if (failure === undefined) return { ...withId, peerings };
+    if (failure === undefined)
+      return { ...withId, peerings, isUndecided: round.isUndecided || this.dials.isUndecided };
     if (failure.cause === "disabled") return { ...withId, peerings: [] };
+
+    // This request takes the leader's RPC port even from the leader itself, which no other does.
+    if (round.proof?.isOwn && failure.kind === "timeout")
+      return { ...withId, proof: { outcome: "failed", reason: failure.message, isOwn: true } };
 
     // A proxy or a token that has never shown any peering is only a limit of this source.
     const isLoss = isFailure(failure) || peerings.length > 0;
@@ -62,9 +89,6 @@ export class MeshReader {
   }
 
   private async readId(now: Instant): Promise<void> {
-    if (!this.has.connect || this.clusterId !== undefined || now < this.dueAt.id) return;
-    this.dueAt.id = now + RARELY_MS;
-
     const id = await this.failed.ask("clusterId", now, () => this.http.clusterId());
     if (id.ok) this.clusterId = id.value;
   }
@@ -79,7 +103,7 @@ export class MeshReader {
       async () => (await this.askByName(now)) ?? this.askForList(now),
     );
     this.failure = answer.ok ? undefined : answer.error;
-    if (answer.ok) this.peerings = answer.value;
+    if (answer.ok) this.peerings = this.dials.update(now, answer.value);
   }
 
   private askForList(now: Instant): Promise<Answer> {
@@ -95,7 +119,7 @@ export class MeshReader {
     const unused = this.peerings.filter(({ state }) => state === "pending" || state === "ended");
     if (unused.length === 0 || this.peerings.length > BY_NAME_MAX || now >= this.dueAt.list) return undefined;
 
-    const current: Peering[] = [];
+    const current: ListedPeering[] = [];
     for (const peering of this.peerings) {
       const answer = unused.includes(peering) ? ok([peering]) : await this.http.peerings(peering.name);
       if (!answer.ok) return undefined;

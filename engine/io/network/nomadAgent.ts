@@ -43,7 +43,7 @@ export class NomadAgent implements ApiAgent {
     const federated = () => Promise.resolve(ok(runningRegions(members).filter((name) => name !== region)));
     const [stats, raft] = await Promise.all([
       this.failed.ask("self", now, () => this.http.nomadStats()),
-      this.raft.read({ now, status, members, federated }),
+      this.raft.read({ now, status, members, self, federated }),
     ]);
 
     // Nomad's gossip takes over 30 s to miss a server, so one that has crashed stopped answering the leader long ago.

@@ -75,7 +75,9 @@ export class NomadRegion {
     const { http, failed, name } = this;
     const [proof, autopilot] = await Promise.all([
       failed.ask(`proof/${name}`, now, () => fromAnyServer(() => http.askLeaderIn("nomad", name))),
-      failed.ask(`health/${name}`, now, () => fromAnyServer(() => http.autopilotIn(name, this.mayGetToken))),
+      failed.ask(`health/${name}`, now, () =>
+        fromAnyServer(() => http.autopilotIn("nomad", name, this.mayGetToken)),
+      ),
     ]);
 
     this.autopilot = autopilot;

@@ -1,21 +1,34 @@
 /**
- * Asks a cluster's servers who leads, when the agent that the user named can't say.
+ * Asks a cluster's servers what the agent that the user named can't say: who leads, or whether they reach that agent.
  *
  * Invariants: only servers in the allowed ranges are asked, on the named agent's port and against its CA. They get only
- * the status routes, and never a token or a login.
+ * the status routes and one empty read, and never a token or a login.
  */
 import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
+import type { RaftKind } from "../../base/products.ts";
+import type { Result } from "../../base/result.ts";
+import type { Instant } from "../../base/time.ts";
 import { clusterName, isServer } from "../../diagnose/evidence/member.ts";
+import { isFailure } from "../../observe/client/connection/apiProblems.ts";
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { agentFacts } from "../../protocol/products/agentFacts.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../view/view.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 
 const SERVERS_MAX = 16;
+/** Most servers offer their API on loopback only. If none has answered, they aren't tried for this long. */
+const CLOSED_MS = 300_000;
+
+/** What became of a request to the leader that the server at `ip` has sent for us. */
+export interface Relayed {
+  readonly ip: string;
+  readonly answer: Result<unknown, PoolProblem>;
+}
 
 export class OtherServers {
   /** The IP addresses of Raft's peers, as the last answer had them. */
@@ -24,6 +37,10 @@ export class OtherServers {
   private readonly open = new Set<ConsulHttp>();
   /** The name that has verified a server's certificate. Each wrong try leaves a line in that server's log. */
   private provenName: { readonly serverName: string | undefined } | undefined;
+
+  /** The server that has last reached the leader for us. */
+  private relayIp: string | undefined;
+  private relayDueAt: Instant = -Infinity;
 
   constructor(
     private readonly named: ConsulHttp,
@@ -38,14 +55,7 @@ export class OtherServers {
   }
 
   async ask(): Promise<RaftReport[]> {
-    const { seed, confirmedCidrs, asksServers } = this.request;
-    if (asksServers === false || confirmedCidrs.length === 0) return [];
-
-    const mayContact = contactable(seed.host, confirmedCidrs);
-    const ips = [...new Set(this.peerIps)].filter(
-      (ip) => ip !== seed.host && mayContact({ ip, port: seed.port }),
-    );
-    const answers = await Promise.all(ips.slice(0, SERVERS_MAX).map((ip) => this.askServer(ip)));
+    const answers = await Promise.all(this.allowedIps().map((ip) => this.askServer(ip)));
     const reports = answers.filter((report) => report !== undefined);
 
     // Servers may be replaced while the named agent is away.
@@ -53,22 +63,67 @@ export class OtherServers {
     return reports;
   }
 
+  /** It has failed only if no follower gets through. Undefined if none could be asked. */
+  async askLeader(now: Instant, kind: RaftKind, leader: string): Promise<Relayed | undefined> {
+    if (now < this.relayDueAt) return undefined;
+
+    const all = this.allowedIps().filter((ip) => ip !== ipOf(leader));
+    const ips = this.relayIp !== undefined && all.includes(this.relayIp) ? [this.relayIp] : all;
+    const tries = (await Promise.all(ips.map((ip) => this.relay(ip, kind, leader)))).flat();
+    const reached = tries.find(({ answer }) => answer.ok);
+    this.relayIp = reached?.ip;
+
+    if (all.length > 0 && this.provenName === undefined) this.relayDueAt = now + CLOSED_MS;
+    return reached ?? tries[0];
+  }
+
   end(): void {
     for (const http of this.open) http.end();
   }
 
+  private allowedIps(): string[] {
+    const { seed, confirmedCidrs, asksServers } = this.request;
+    if (asksServers === false || confirmedCidrs.length === 0) return [];
+
+    const mayContact = contactable(seed.host, confirmedCidrs);
+    const ips = [...new Set(this.peerIps)].filter(
+      (ip) => ip !== seed.host && mayContact({ ip, port: seed.port }),
+    );
+    return ips.slice(0, SERVERS_MAX);
+  }
+
+  /** A server that names another leader, or that refuses the request, says nothing about the path. */
+  private async relay(ip: string, kind: RaftKind, leader: string): Promise<Relayed[]> {
+    if ((await this.askServer(ip))?.status?.leader !== leader) return [];
+
+    const answer = await this.askAt(ip, this.provenName?.serverName, (http) => http.askLeader(kind));
+    return answer.ok || isFailure(answer.error) ? [{ ip, answer }] : [];
+  }
+
+  private async askAt<Value>(
+    ip: string,
+    serverName: string | undefined,
+    ask: (http: ConsulHttp) => Promise<Value>,
+  ): Promise<Value> {
+    const http = this.named.withoutLoginAt(formatAddress({ ip, port: this.request.seed.port }), serverName);
+    this.open.add(http);
+    const answer = await ask(http);
+    this.open.delete(http);
+    http.end();
+    return answer;
+  }
+
   private async askServer(ip: string): Promise<RaftReport | undefined> {
     for (const serverName of this.certificateNames()) {
-      const http = this.named.withoutLoginAt(formatAddress({ ip, port: this.request.seed.port }), serverName);
-      this.open.add(http);
-      const status = await http.status(ASIDE_TIMEOUT_MS);
-      this.open.delete(http);
-      http.end();
+      const { url, status } = await this.askAt(ip, serverName, async (http) => ({
+        url: http.url,
+        status: await http.status(ASIDE_TIMEOUT_MS),
+      }));
 
       if (!status.ok && status.error.kind === "tls") continue;
       if (!status.ok || !this.isOfThisCluster(ip, status.value)) return undefined;
       this.provenName = { serverName };
-      return { reporter: http.url, self: undefined, apiHost: ip, status: status.value };
+      return { reporter: url, self: undefined, apiHost: ip, status: status.value };
     }
     return undefined;
   }

@@ -4,9 +4,12 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { chunks } from "../../base/collections.ts";
+import { ipOf } from "../../base/hostPort.ts";
 import type { RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
+import { rpcAddressOf } from "../../diagnose/evidence/raft.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import {
   datacentersUnknown,
@@ -18,12 +21,15 @@ import {
 } from "../../observe/client/connection/apiProblems.ts";
 import { Followers, SECOND_READING_MS } from "../../observe/client/raft/followers.ts";
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
+import { agentFacts } from "../../protocol/products/agentFacts.ts";
 import type { ClusterHealth } from "../../protocol/products/agentJson.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
+import type { FederatedDatacenter } from "../../view/federated.ts";
 import type { LeaderProof, PeerHealth } from "../../view/servers.ts";
 import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import { BalancerCheck } from "./balancerCheck.ts";
+import { ConsulDatacenter, type Home } from "./consulDatacenter.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import type { FailedRequests } from "./failedRequests.ts";
 import { SOCKETS_MAX } from "./http.ts";
@@ -32,14 +38,18 @@ import { NomadRegion } from "./nomadRegion.ts";
 import type { OtherServers } from "./otherServers.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
-type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
-  Pick<AgentReading, "problems" | "otherReports" | "isUndecided">;
+export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
+  Pick<AgentReading, "problems" | "otherReports" | "isUndecided"> & {
+    readonly datacenters?: readonly FederatedDatacenter[] | undefined;
+  };
 
 /** What the rest of a round has shown. */
 export interface Round {
   readonly now: Instant;
   readonly status: Answer<RaftStatus>;
   readonly members: readonly ListedMember[];
+  /** The agent's own name, if it says. */
+  readonly self: string | undefined;
   /** The peers in the agent's own statistics, which it gives without a leader too. */
   readonly ownPeers?: readonly RaftPeer[];
   /** The other datacenters or regions. */
@@ -56,6 +66,8 @@ export class RaftReader {
   private otherLeaders = new Map<string, LeaderProbe>();
   /** Nomad's other regions, whose Autopilot is read too. */
   private readonly regions = new Map<string, NomadRegion>();
+  /** Consul's other datacenters. */
+  private readonly datacenters = new Map<string, ConsulDatacenter>();
   /** The regions in the first member list, also those that were down. */
   private firstRegions: ReadonlySet<string | undefined> | undefined;
   /** What Autopilot last found wrong. It stands until Autopilot is read again. */
@@ -67,18 +79,26 @@ export class RaftReader {
   private lastGist: string | undefined;
   private rounds = 0;
   private hadLeader = true;
+  /** The leader's address, while that is the asked agent itself. */
+  private selfAsLeader: string | undefined;
+  /** Which way the last request to the leader took. */
+  private path: Pick<LeaderProof, "isOwn" | "through"> = {};
 
-  /** Without `otherServers`, this reads only the agent's own Raft, and a round never pauses. */
+  /**
+   * Without `otherServers`, this reads only the agent's own Raft, and a round never pauses. With `home`, it reads the
+   * members of Consul's other datacenters too.
+   */
   constructor(
     private readonly http: ConsulHttp,
     private readonly failed: FailedRequests,
     private readonly kind: RaftKind,
     private readonly otherServers?: OtherServers,
+    private readonly home?: Home,
   ) {
     this.balancer = new BalancerCheck(http, kind);
     this.ownLeader = new LeaderProbe(
       () => http.status(ASIDE_TIMEOUT_MS),
-      (now) => failed.ask("proof", now, () => http.askLeader(kind)),
+      (now) => this.askOwnLeader(now),
     );
   }
 
@@ -107,6 +127,9 @@ export class RaftReader {
   /** Ends a round that has a member list. */
   async read(round: Round): Promise<RaftFacts> {
     const status = round.status.ok ? round.status.value : undefined;
+    this.selfAsLeader = status && this.isSelf(status.leader, round) ? status.leader : undefined;
+    this.otherServers?.learn(round.members, status);
+
     const [proof, voters] = await Promise.all([
       this.prove(round.now, round.status),
       this.readVoters(round, status),
@@ -131,7 +154,6 @@ export class RaftReader {
     if (this.otherServers === undefined)
       return { ...own, isUndecided: this.isUndecided(hasFailed) || this.followers.isUndecided };
 
-    this.otherServers.learn(round.members, status);
     const several = this.balancer.problem;
     const [ofServers, federated] = await Promise.all([
       status?.leader && !several ? [] : this.otherServers.ask(),
@@ -142,6 +164,7 @@ export class RaftReader {
       ...(several && { isOfSeveral: true }),
       isUndecided: this.isUndecided(hasFailed || federated.hasFailed),
       otherReports: [...ofServers, ...federated.reports],
+      datacenters: federated.datacenters,
       problems: [...(several ? [several] : own.problems), ...federated.problems],
     };
   }
@@ -207,7 +230,26 @@ export class RaftReader {
   private async prove(now: Instant, status: Answer<RaftStatus>): Promise<LeaderProof> {
     await this.ownLeader.send(now, status);
     await this.ownLeader.firstResult();
-    return this.ownLeader.proofFor(status);
+    return { ...this.ownLeader.proofFor(status), ...this.path };
+  }
+
+  /** A leader answers itself without the network, so another server has to try too. */
+  private async askOwnLeader(now: Instant): Promise<Answer<unknown>> {
+    const { http, failed, kind, selfAsLeader } = this;
+    const own = await failed.ask("proof", now, () => http.askLeader(kind));
+    const relayed =
+      own.ok && selfAsLeader ? await this.otherServers?.askLeader(now, kind, selfAsLeader) : undefined;
+
+    this.path = relayed ? { through: relayed.ip } : { ...(selfAsLeader && { isOwn: true }) };
+    return relayed?.answer ?? own;
+  }
+
+  private isSelf(address: string, { members, self }: Round): boolean {
+    const agent = members.find(({ name }) => name === self);
+    if (agent === undefined) return address !== "" && ipOf(address) === this.http.host;
+
+    const facts = { ip: agent.ip, agent: agentFacts(Object.fromEntries(agent.tags)) };
+    return isServer(facts) && rpcAddressOf(facts) === address;
   }
 
   private isUndecided(hasFailed: boolean): boolean {
@@ -273,7 +315,8 @@ export class RaftReader {
     this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
     const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
     if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
-    for (const name of this.regions.keys()) if (!this.otherLeaders.has(name)) this.regions.delete(name);
+    for (const readers of [this.regions, this.datacenters])
+      for (const name of readers.keys()) if (!this.otherLeaders.has(name)) readers.delete(name);
 
     const probes = names === undefined ? [] : [...this.otherLeaders.values()];
     this.sweep ??= sendAll(probes, now).finally(() => (this.sweep = undefined));
@@ -303,7 +346,10 @@ export class RaftReader {
         ...(names !== undefined && this.regions.get(cluster)?.facts),
       });
     }
-    return { reports, problems, hasFailed };
+
+    const isRead = this.home !== undefined && names?.ok === true;
+    const datacenters = isRead ? [...this.datacenters.values()].map(({ facts }) => facts) : undefined;
+    return { reports, problems, hasFailed, datacenters };
   }
 
   private probeOf(cluster: string): LeaderProbe {
@@ -316,10 +362,9 @@ export class RaftReader {
       this.regions.set(cluster, region);
       return region.probe;
     }
-    return new LeaderProbe(
-      (now) => failed.ask(`leader/${cluster}`, now, () => http.statusIn(kind, cluster)),
-      (now) => failed.ask(`proof/${cluster}`, now, () => http.askLeaderIn(kind, cluster)),
-    );
+    const datacenter = new ConsulDatacenter(http, failed, cluster, this.home);
+    this.datacenters.set(cluster, datacenter);
+    return datacenter.probe;
   }
 }
 

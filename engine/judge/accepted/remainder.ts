@@ -1,4 +1,5 @@
 /** What is left to report once the accepted conditions are set aside. */
+import { compareNames } from "../../view/nameOrder.ts";
 import type { Seen } from "../../view/seen.ts";
 import { fullName } from "../../view/subject.ts";
 import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../reason.ts";
@@ -22,7 +23,7 @@ export function stillOpen({ reasons, seen }: Gathered, accepted: readonly SetAsi
 }
 
 /** What was seen, without the accepted members, datacenters and links, so that they mark no row. */
-export function withoutAccepted(seen: Seen, accepted: readonly SetAside[]): Seen {
+export function withoutAccepted(seen: Seen, accepted: readonly SetAside[], isOneLook = false): Seen {
   if (accepted.length === 0) return seen;
 
   const home = homeOf(seen);
@@ -46,8 +47,13 @@ export function withoutAccepted(seen: Seen, accepted: readonly SetAside[]): Seen
   const gone = new Map(
     servers.flatMap(({ cluster, gone = [] }) => gone.map((name) => [fullName(name, cluster), cluster])),
   );
+  const leftovers = accepted.flatMap(({ condition, reasons }) =>
+    condition.kind === "leftovers" ? reasons : [],
+  );
   return {
     ...seen,
+    acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
+    isWaveAccepted: isOneLook && leftovers.some(({ kind }) => kind === "manyLeftovers"),
     clusters: seen.clusters.filter(isShown),
     remote: seen.remote.filter(isShown),
     withoutClients: seen.withoutClients?.filter(isShown),

@@ -2,6 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { howToConfirm } from "../../diagnose/steps/findingText.ts";
 import { CLI } from "../../view/commandWords.ts";
+import type { FederatedDatacenter } from "../../view/federated.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import { gapsIn, toAssessment, toCheckVerdict } from "../../view/report/released.ts";
@@ -24,6 +25,31 @@ export function checkJson({ scope, poolSize, members, pairs, pairsTried, cost }:
     pairs,
     pairsTried,
     cost,
+    otherDatacenters: report.seen.federated?.datacenters.map(toPublicDatacenter),
+  };
+}
+
+function toPublicDatacenter({
+  name,
+  unread,
+  servers,
+  mayFail,
+  failedClients,
+  areClientsRead,
+}: FederatedDatacenter) {
+  if (unread !== undefined) return { name, unread };
+  return {
+    name,
+    servers: servers.map(({ node, address, state, voter, leader }) => ({
+      name: node,
+      address,
+      state,
+      voter,
+      leader,
+    })),
+    mayFail,
+    failedClients,
+    areClientsRead,
   };
 }
 

@@ -1,5 +1,14 @@
 /** The report of a pool's health check as a document, for the terminal and the dashboard. */
-import { list, paragraph, table, unbroken, type Block, type Document } from "../../base/document.ts";
+import {
+  list,
+  paragraph,
+  section,
+  table,
+  title,
+  unbroken,
+  type Block,
+  type Document,
+} from "../../base/document.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
@@ -7,6 +16,7 @@ import { findingParts } from "../../diagnose/steps/findingText.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { Background } from "../../view/background.ts";
 import { toPage, type PingResult } from "../../view/checkResult.ts";
+import { federatedLine } from "../../view/federated.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { gapsIn } from "../../view/report/released.ts";
 import { explainedBlocks, findingsIn, reportDocument, type Report } from "../../view/report/report.ts";
@@ -52,7 +62,7 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
           ...report,
           rows: report.rows.filter(({ status, problems }) => status !== "unchecked" || problems.length > 0),
         };
-  const backgroundLines = { retired: "", leftovers: "", accepted: "" };
+  const backgroundLines = { retired: "", federated: "", leftovers: "", accepted: "" };
   return {
     atMs,
     examined,
@@ -83,6 +93,10 @@ function documentOf(run: CheckRun, report: Report, isVerbose: boolean): Document
     ...findingParts(findingsIn(report)),
     list(gapsIn(report).map(({ sentence }) => sentence)),
     ...explainedBlocks(report),
+    ...section(
+      title(t`Other datacenters`),
+      (report.seen.federated?.datacenters ?? []).map((each) => federatedLine(each)),
+    ),
     matrix,
     paragraph(...run.scope, cost),
   ];

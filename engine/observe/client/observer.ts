@@ -29,12 +29,13 @@ import {
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import {
-  ListedStates,
   answerOfKnown,
+  ListedStates,
   memberAt,
-  stateOfRow,
   stateIn,
+  stateOfRow,
   type AgentReading,
+  type CatalogReading,
 } from "./members/answer.ts";
 import {
   supersedes,
@@ -43,6 +44,7 @@ import {
   type MemberEvent,
   type MemberReport,
 } from "./members/belief.ts";
+import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { datacenterOf } from "./members/viewTable.ts";
 import { SeenIdentities } from "./members/seenIdentities.ts";
@@ -73,6 +75,7 @@ export class Observer {
   readonly findings: LiveFindings;
   private readonly identities = new SeenIdentities();
   private readonly absences = new Absences();
+  private readonly removals: Removals;
   private readonly origins: Origins;
   private poolProblems: readonly PoolProblem[] = [];
   private readonly limit: MemberLimit;
@@ -87,6 +90,7 @@ export class Observer {
   ) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
+    this.removals = new Removals(this.viewBuilder);
     this.contact = new Contact(this.viewBuilder);
     this.findings = new LiveFindings(this.viewBuilder, this.contact);
     this.raft = new KnownRaft(this.viewBuilder, this.findings);
@@ -138,7 +142,9 @@ export class Observer {
   /** A member announced that it is leaving, or was force-left. */
   handleLeave(nowMs: number, by: string, { node, prune }: Omit<LeaveIntent, "time">): void {
     const id = this.viewBuilder.table.find(node);
-    if (id !== undefined) this.apply(nowMs, id, by, { kind: "leave", prune });
+    if (id === undefined) return;
+    if (prune) this.viewBuilder.setRemoved(id);
+    this.apply(nowMs, id, by, { kind: "leave", prune });
   }
 
   /** Records how a request of the guest to a member ended. */
@@ -178,8 +184,9 @@ export class Observer {
     const wasPartial = this.reporters.lastOf(reporter).partial !== undefined;
     const isPartial = partial !== undefined;
     this.findings.signals.departures.confirmed = rest.leftGracefully;
-    if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial);
+    if (members !== undefined) this.handleList(nowMs, reporter, members, rest.hasAgentRun);
     else this.reporters.repeatAnswer(reporter, nowMs);
+    this.handleUnlisted(nowMs, reporter, rest.catalog, isPartial);
 
     const selfId = self === undefined ? undefined : this.viewBuilder.table.find(self);
     if (selfId !== undefined) this.reporters.setMember(reporter, selfId);
@@ -351,7 +358,7 @@ export class Observer {
     nowMs: number,
     reporter: string,
     members: readonly ListedMember[],
-    isPartial: boolean,
+    hasAgentRun = this.reporters.isAnswering(reporter),
   ): void {
     const answer = new ListedStates(this.viewBuilder.table.count + members.length);
     this.limit.begin();
@@ -367,13 +374,29 @@ export class Observer {
     }
 
     const { states, incarnations } = answer.trimmed(this.viewBuilder.table.count);
+    this.removals.handleList(this.reporters.lastOf(reporter).states, states, hasAgentRun);
     this.reporters.setAnswer(reporter, nowMs, states, incarnations);
+  }
 
-    // A member that is missing from a partial list may only be hidden.
-    if (isPartial) return;
-    states.forEach((code, id) => {
-      if (code === 0) this.apply(nowMs, id, reporter, { kind: "api", state: "reaped" });
-    });
+  /** A member that the agent doesn't list is failed if the catalog says so, and else gone. */
+  private handleUnlisted(
+    nowMs: number,
+    reporter: string,
+    catalog: CatalogReading | undefined,
+    isPartial: boolean,
+  ): void {
+    const { table } = this.viewBuilder;
+    const names = (catalog?.failed ?? []).filter((name) => this.limit.takesIn(name));
+    const failed = new Set(names.map((name) => table.idOf(name, nowMs)));
+    this.removals.handleCatalog(failed, catalog?.hasLeaderRun === true);
+
+    const { states } = this.reporters.lastOf(reporter);
+    for (let id = 0; id < table.count; id += 1) {
+      // A member that is missing from a partial list may only be hidden.
+      if (states[id] || (isPartial && !failed.has(id))) continue;
+      const state = failed.has(id) ? "failed" : "reaped";
+      if (this.viewBuilder.state(id) !== state) this.apply(nowMs, id, reporter, { kind: "api", state });
+    }
   }
 
   /** Returns whether the member's address or tags changed, as does `setIdentity`. */
@@ -489,6 +512,9 @@ export class Observer {
     // The detectors depend on who lists whom, and on how long an address claim has lasted.
     if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
 
+    // A member that restarts refutes what the pool has of it, and so gets a new incarnation.
+    const isSameRun = self !== undefined && before.incarnations[self] === after.incarnations[self];
+    this.removals.handleList(before.states, after.states, isSameRun && this.reporters.isAnswering(reporter));
     this.reporters.setAnswer(reporter, nowMs, after.states, after.incarnations);
     this.contact.expectNext(nowMs);
 

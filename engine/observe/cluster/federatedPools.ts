@@ -131,9 +131,11 @@ export class FederatedPools<Own extends Session> {
   }
 
   private withoutReader(named: Own): Search<Own>[] {
-    return [...this.searches.values()].filter(
-      (search) => search.named === named && this.readersOf(search.wanted).length === 0,
-    );
+    return [...this.searches.values()]
+      .filter((search) => search.named === named && this.readersOf(search.wanted).length === 0)
+      .filter(
+        (search) => this.whyUnread(search)?.cause !== "notOffered" || !this.sessions.readsOtherDatacenters,
+      );
   }
 
   private whyUnread(search: Search<Own>): Unread | undefined {

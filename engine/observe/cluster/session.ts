@@ -63,6 +63,8 @@ export interface SessionHost<Own extends Session> {
   wantsFederation(named: Own): boolean;
   /** The user has asked for the WAN pool, so it is also a problem if no server may be asked for it. */
   readonly requiresWan?: boolean;
+  /** Its APIs read the other datacenters by themselves, so a client's needs no WAN pool. */
+  readonly readsOtherDatacenters?: boolean;
   /** The user has declared all members to be one pool. */
   readonly isOnePool?: boolean;
   /** Whether the addresses were typed in one command, or even as one cluster. In the editor, they are unrelated. */

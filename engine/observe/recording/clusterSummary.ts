@@ -72,6 +72,7 @@ function redacted({ atMs, views, report, story, events }: ClusterState, redactor
       // The user may have accepted a name that no list has, and that therefore has no pseudonym.
       backgroundLines: {
         retired: "",
+        federated: "",
         leftovers: "",
         accepted:
           report.accepted.length === 0

@@ -33,6 +33,7 @@ const NOT_RECORDED = {
   named: undefined,
   kube: undefined,
   links: undefined,
+  federated: undefined,
   passingLinks: undefined,
   raftAnswers: undefined,
 };

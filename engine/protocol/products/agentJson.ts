@@ -248,6 +248,17 @@ export function readClusterNames(text: string): Result<readonly string[], string
   return names?.every((name) => typeof name === "string") ? ok(names) : fail(t`the body is no list of names`);
 }
 
+/** `/v1/health/state/critical`: the nodes whose agents have failed. Consul before 1.5 ignores a filter for them. */
+export function readFailedNodes(text: string): Result<readonly string[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const checks = asList(json.value ?? [])?.map(asRecord);
+  if (checks === undefined) return fail(t`the body is no list of checks`);
+
+  const ofAgents = checks.filter((check) => field(check, "CheckID") === "serfHealth");
+  return ok(ofAgents.flatMap((check) => asText(field(check, "Node")) || []).sort());
+}
+
 /** `/v1/coordinate/nodes`: by node name, seconds. Entries that are no coordinates are left out. */
 export function readCoordinates(
   text: string,

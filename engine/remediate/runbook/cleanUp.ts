@@ -132,7 +132,9 @@ function failedRows(whole: WholeCluster): MemberId[] {
 
 function chosenRows(whole: WholeCluster, chosen: readonly ChosenMember[]): MemberId[] {
   const rows = chosen.flatMap(({ poolId, member: id }) => {
-    const view = whole.pools.find((pool) => pool.view.info.id === poolId)?.view;
+    const view = [...whole.pools.map((pool) => pool.view), ...whole.forwarded].find(
+      ({ info }) => info.id === poolId,
+    );
     return view === undefined || id >= view.count ? [] : (whole.rowOf({ view, id }) ?? []);
   });
   return [...new Set(rows)];
@@ -170,6 +172,8 @@ function whyLeftOut(
   if (hasRaft(seen.kind) && member.isServer)
     return t`Removing a server changes Raft, so use ${CLI.leaveOne} for one server at a time.`;
   if (states.length > 0 && !states.includes("failed")) return t`A member that has left needs no force-leave.`;
+  if (places.every(isOnlyInCatalog))
+    return t`Only Consul's catalog has them, and no agent that was asked. Ask a server of their datacenter.`;
   if (listersOf(row, whole).length === 0) return t`No agent that lists them answers now.`;
   if (hasRaft(seen.kind) && !isKnownClient(member, seen))
     return t`Gossip has forgotten which are servers. Add the URL of an agent that lists them.`;
@@ -179,6 +183,10 @@ function whyLeftOut(
   return undefined;
 }
 
+function isOnlyInCatalog({ view, id }: Place): boolean {
+  return view.info.attach === "api" && view.reporters.every(({ states }) => !states[id]);
+}
+
 /** What a pool and each of its agents say about a member, without the lists from before it went down. */
 function currentStates(place: Place): MemberState[] {
   const lists = withListsSince(place.view, place.id).reporters.filter(({ problem }) => problem === undefined);
@@ -186,7 +194,7 @@ function currentStates(place: Place): MemberState[] {
 }
 
 function listersOf(row: MemberId, whole: WholeCluster): string[] {
-  const places = whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view));
+  const places = whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view) && !view.info.isForwarded);
   return [...new Set(places.flatMap(agentsThatList))];
 }
 

@@ -97,6 +97,8 @@ export interface Hints {
   readonly leaveAll?: string | undefined;
   /** The command that writes the rules that open the cluster's ports. Without it, none are offered. */
   readonly openPorts?: string | undefined;
+  /** It is a single check, which can't tell when a member failed. */
+  readonly isOneLook?: boolean;
   /** What to do if something couldn't be read. */
   readonly toSettle?: Step;
   /** What to do about trouble that may pass by itself. */

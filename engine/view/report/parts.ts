@@ -45,6 +45,8 @@ export interface StepPart {
   readonly commands?: readonly Message[];
   /** It protects data, so it is never cut. An `urgent` one is shown even if another trouble leads the report. */
   readonly caution?: "always" | "urgent";
+  /** It is for when the first step fails, or another way to take it. A page to a person leaves it out. */
+  readonly isAlternative?: true;
   /** Its commands are Lanekeeper's, and lack the arguments that reach the cluster. */
   readonly needsSource?: true;
   /** Those arguments, if they aren't the ones that the user typed. */
@@ -53,6 +55,11 @@ export interface StepPart {
   readonly offersForceLeave?: boolean;
   /** Its command writes the rules that open ports, also to these failed members. A page has a button instead. */
   readonly opensPortsFor?: readonly string[];
+}
+
+/** Cautions stay on every page. */
+export function asAlternative<Part extends StepPart>(parts: readonly Part[]): Part[] {
+  return parts.map((part) => (part.caution === undefined ? { ...part, isAlternative: true } : part));
 }
 
 export function isUrgent({ caution }: StepPart): boolean {

@@ -15,7 +15,7 @@ export function problemsAt(report: Report, datacenter: string, view: PoolView): 
   return [
     ...report.problems.filter((each) => placed.includes(each) || (takesUnplaced && isUnplaced(each.subject))),
     ...unreadAt(report, datacenter, view),
-    ...(view.info.poolType === "wan" ? cutsBefore(report, datacenter) : []),
+    ...(view.info.poolType === "wan" || view.info.isForwarded ? cutsBefore(report, datacenter) : []),
     ...acceptedAt(report, datacenter),
   ];
 }
@@ -54,6 +54,7 @@ function isUnplaced(subject: Subject): boolean {
 
 /** Why the pool's member list is out of date, or not whole. */
 export function unreadIn(report: Report, view: PoolView): Problem[] {
+  if (view.info.isForwarded) return [];
   return shareOf(report, view).problems.filter(
     ({ subject, check, status }) =>
       subject.kind === "source" &&

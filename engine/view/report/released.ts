@@ -4,7 +4,7 @@
  */
 import { t, type Message } from "../../base/message.ts";
 import { isOnlyInformation } from "../findingKinds.ts";
-import { isKind } from "../problemKinds.ts";
+import { isListedDown } from "../problemKinds.ts";
 import { releasedKind, releasedName } from "../publicNames.ts";
 import { RELEASED_KINDS, type ReleasedKind } from "./parts.ts";
 import { hasMerge, hasProblem, mergesIn, type CheckRow, type Problem, type Report } from "./report.ts";
@@ -117,8 +117,10 @@ export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "me
   return report.seen.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;
 }
 
-/** Whether the WAN pool was asked for, and has never answered. */
-export function isWanUnreached({ problems }: Report): boolean {
+/** Whether the federation was asked for, and neither the WAN pool nor all its datacenters have answered. */
+export function isWanUnreached({ problems, seen: { federated, poolTypes } }: Report): boolean {
+  const isAnyUnread = federated?.areClientsCounted && federated.datacenters.some(({ unread }) => unread);
+  if (isAnyUnread && !poolTypes.includes("wan")) return true;
   return problems.some(({ kind, check }) => kind === "unreached" && check === "wan");
 }
 
@@ -133,7 +135,6 @@ export function toDiagnoseVerdict(report: Report): DiagnoseVerdict {
   const hasError = reasons.some(({ status, finding }) => status === "error" && !finding?.isByLooks);
   if (found.length > 0 || hasError) return "problem";
 
-  const isMemberDown = (problem: Problem): boolean =>
-    isKind(problem, "failed", "leftovers", "suspect") && problem.names.length > 0;
+  const isMemberDown = (problem: Problem): boolean => isListedDown(problem) && problem.names.length > 0;
   return reasons.every(isMemberDown) ? "apart" : "unknown";
 }

@@ -24,7 +24,7 @@ import { hasNature, isKind, type ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import { datacentersIn, type Subject } from "../subject.ts";
 import type { PoolProblem, PoolView } from "../view.ts";
-import type { PoolFinding } from "../wholeCluster.ts";
+import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "./parts.ts";
 
@@ -43,14 +43,16 @@ export interface Report {
   readonly accepted: readonly Accepted[];
   /** What the old name of a rebuilt server causes. It marks no row. */
   readonly retired: readonly Problem[];
-  /** One line each for retired servers, the leftovers, and what is accepted. It is "" if there is nothing to say. */
-  readonly backgroundLines: Readonly<Record<"retired" | "leftovers" | "accepted", Message>>;
+  /** One line each for retired servers, other datacenters, the leftovers, and what is accepted. It is "" if there is nothing to say. */
+  readonly backgroundLines: Readonly<Record<"retired" | "federated" | "leftovers" | "accepted", Message>>;
   readonly step: Step;
   /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
   readonly steps: ReadonlyMap<Problem, Step>;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
   readonly seen: Seen;
+  /** The lists of a live cluster, in which an incident looks up its members. */
+  readonly whole?: WholeCluster;
   /** For a cluster of several pools, the part of this report that concerns each, by its id. */
   readonly shares: ReadonlyMap<string, Report>;
 }
@@ -213,7 +215,7 @@ export function reportDocument({ status, headline, rows, backgroundLines, step, 
     rows.flatMap(({ check, status, facts, moreErrors }) =>
       [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, seen))),
     ),
-    [backgroundLines.retired, backgroundLines.leftovers, backgroundLines.accepted]
+    [backgroundLines.retired, backgroundLines.federated, backgroundLines.leftovers, backgroundLines.accepted]
       .filter((line) => line !== "")
       .map((line) => paragraph(line)),
     step.flatMap(({ text, commands = [] }) => [

@@ -1,7 +1,7 @@
 /** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import { areAllNamed, hasUntriedLeader, type Seen } from "../seen.ts";
+import { areAllNamed, hasUntriedLeader, isLeaderOwnWitness, type Seen } from "../seen.ts";
 import { isLeaderRead } from "../servers.ts";
 
 function unreadLeaders({ kind, servers }: Seen): Message | false {
@@ -21,7 +21,10 @@ const PARTS = {
   followers: ({ servers }) =>
     servers.some((each) => isLeaderRead(each) && !each.areFollowersRead) &&
     msg`whether every server follows the leader`,
-  requests: (seen) => hasUntriedLeader(seen) && msg`whether requests reach the leader`,
+  requests: (seen) =>
+    hasUntriedLeader(seen)
+      ? msg`whether requests reach the leader`
+      : isLeaderOwnWitness(seen) && msg`whether other agents reach the leader`,
   clients: ({ kind, poolTypes }) =>
     PRODUCTS[kind].onlyServersGossip
       ? msg`the clients (\`nomad node status\`)`
@@ -34,8 +37,12 @@ const PARTS = {
   strangers: (seen) => seen.isAnonymous && !areAllNamed(seen) && msg`whether all peers belong to one cluster`,
   partitions: ({ mayHavePartitions = false }) =>
     mayHavePartitions && msg`whether each Kafka partition has an owner`,
-  otherDatacenters: ({ kind, poolTypes }) =>
-    hasWanPool(kind) && !poolTypes.includes("wan") && msg`other datacenters`,
+  otherDatacenters: ({ kind, poolTypes, federated }) =>
+    hasWanPool(kind) &&
+    !poolTypes.includes("wan") &&
+    (federated?.datacenters.every(({ unread }) => unread === undefined)
+      ? msg`the WAN pool`
+      : msg`other datacenters`),
   probes: ({ hasProbes }) => !hasProbes && msg`blocked ports`,
   logs: ({ hasLogs }) => !hasLogs && msg`the logs`,
 } satisfies Record<string, (seen: Seen) => Message | false>;

@@ -71,7 +71,8 @@ async function printCheck(
 
   const { run, readings, answering = addresses } = checked.value;
   const isJson = options.output === "json";
-  const report = makeReport(readings, isJson ? {} : await hintsOf(checked.value, answering, options));
+  const hints = isJson ? {} : await hintsOf(checked.value, answering, options);
+  const report = makeReport(readings, { ...hints, isOneLook: true });
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
   const text = isJson ? jsonText(checkJson(run, report)) : hideSecrets(checkReportText(run, report, layout));
   streams().stdout.write(`${text}\n`);

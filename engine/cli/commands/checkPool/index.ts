@@ -39,6 +39,10 @@ export function addCommand(program: Command): void {
     .addOption(ringOption())
     .addOption(onePoolOption())
     .addOption(acceptOption())
+    .option(
+      "--federation",
+      "also count the failed clients of Consul's other datacenters, for the exit code and leftovers=N",
+    )
     .addOption(
       new Option(
         "--fail-on <level>",
@@ -49,7 +53,7 @@ export function addCommand(program: Command): void {
       new Option(
         "--ok-to-stop",
         "ask whether the server at this URL can be stopped without costing the quorum; exit with 0 for yes, 1 for no, and 2 if that couldn't be read",
-      ).conflicts(["failOn", "verbose"]),
+      ).conflicts(["failOn", "verbose", "federation"]),
     )
     .option(
       "--wait <duration>",

@@ -67,6 +67,7 @@ export async function runDashboard(
     isOneCluster: true,
     accepted: options.accept,
     requiresWan: options.federation === true,
+    otherClients: options.federation === true || cluster !== undefined ? "counted" : undefined,
     keepsTrying: true,
     wantsFederation: () => options.federation === true || cluster !== undefined,
   });

@@ -1,7 +1,7 @@
 /** A message for each way in which reading an agent's API fails: what happened, where, and what to do. */
 
 import { portIn } from "../../../base/hostPort.ts";
-import { joinMessages, listed, msg, term, type Message } from "../../../base/message.ts";
+import { joinMessages, listed, msg, technical, term, type Message } from "../../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
 import type { PathFault } from "../../../view/servers.ts";
 import type { PoolProblem } from "../../../view/view.ts";
@@ -167,7 +167,7 @@ export function httpRefusal(
   }
   if (status === 401 || status === 403) {
     const advice = status === 401 ? giveLogin(hostPort(url)) : giveToken(hostPort(url));
-    return problem("forbidden", msg`${url} refuses ${path} (${joinMessages([status, text], ": ")}).`, advice);
+    return problem("forbidden", msg`${url} refuses ${path}${httpError(status, text)}.`, advice);
   }
   if (status === 407) {
     return problem(
@@ -187,10 +187,14 @@ export function httpRefusal(
   return { ...problem("notAgent", message, advice), ...(status !== 408 && { cause: "absent" }) };
 }
 
+function httpError(status: number, text: string): Message {
+  return technical(msg`(${joinMessages([status, text], ": ")})`);
+}
+
 function serverError(url: string, path: string, status: number, body: string): PoolProblem {
   // The reason comes last, after a prefix for each agent that passed the request on.
   const text = body.trim().slice(0, 400);
-  const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
+  const message = msg`${url} could not answer ${path}${httpError(status, text)}.`;
   if (status === 500 && RPC_FAILURE.test(text))
     return {
       ...problem("stalled", message, checkServerPort(hostPort(url))),

@@ -129,6 +129,9 @@ export interface AgentReading extends RaftReport {
   readonly whyNoList?: PoolProblem;
   /** The servers that are listed as left, and are known not to have crashed. Absent if the list shows that by itself. */
   readonly leftGracefully?: readonly string[];
+  /** Whether the agent hasn't restarted since its previous list. If absent, it counts as so unless a request has failed. */
+  readonly hasAgentRun?: boolean | undefined;
+  readonly catalog?: CatalogReading | undefined;
   /** A request has failed or a follower is late, and another round will show whether that lasts. */
   readonly isUndecided?: boolean;
   /** What other servers say about Raft, those of other datacenters too. */
@@ -149,6 +152,13 @@ export interface AgentReading extends RaftReport {
   readonly pods?: PodList;
   /** If several agents were asked in this round: what each says. `members` then has the members of all. */
   readonly views?: readonly AgentView[];
+}
+
+/** What Consul's catalog adds to an agent's list. */
+export interface CatalogReading {
+  readonly failed: readonly string[];
+  /** Whether one leader has been in office for so long that it has dropped all that it doesn't know of. */
+  readonly hasLeaderRun: boolean;
 }
 
 export interface AgentView extends RaftReport, Pick<AgentReading, "partial"> {

@@ -90,6 +90,7 @@ export class ViewBuilder {
       columns.wasDown[id] = Number(isDown(this.state(id)) || (state === "suspect" && wasJustDown));
       columns.stateSinceMs[id] = sinceMs;
     }
+    if (state === "alive") columns.wasRemoved[id] = 0;
     columns.state[id] = stateCode(state);
     columns.incarnation[id] = incarnation;
     this.touched(id, nowMs);
@@ -107,6 +108,11 @@ export class ViewBuilder {
     columns.datacenter[id] = datacenterId;
     this.changeRow(id);
     return true;
+  }
+
+  setRemoved(id: MemberId): void {
+    this.table.columns.wasRemoved[id] = 1;
+    this.changeRow(id);
   }
 
   setVersions(id: MemberId, versions: readonly number[]): void {

@@ -32,6 +32,11 @@ export class KnownRaft {
     const isOutdated = held !== undefined && nowMs - held.readAtMs >= KNOWN_MS;
     if (read.length > 0 || isOutdated) this.viewBuilder.set("raft", read);
     if (isOutdated) this.findings.touch();
+
+    const federated = reports[0]?.federated;
+    if (JSON.stringify(federated) !== JSON.stringify(this.viewBuilder.get("federated")))
+      this.viewBuilder.set("federated", federated);
+
     this.ofApis = reports;
     this.publish(nowMs);
   }

@@ -4,22 +4,33 @@ import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { Peering } from "../../../view/servers.ts";
 
+export interface ListedPeering extends Peering {
+  /** This leader has dialled it, and has never had an answer. */
+  readonly isUnanswered?: true;
+}
+
 /** `/v1/peerings`, or `/v1/peering/NAME`. */
-export function readPeerings(text: string): Result<readonly Peering[], string> {
+export function readPeerings(text: string): Result<readonly ListedPeering[], string> {
   const json = parseJson(text);
   if (!json.ok) return json;
 
   const peerings = (asList(json.value ?? []) ?? [json.value]).map(asRecord).map((peering) => {
     const remote = asText(field(asRecord(field(peering, "Remote")), "Datacenter")) ?? "";
-    return {
-      name: asText(field(peering, "Name")) ?? "",
-      state: stateOf(asText(field(peering, "State")) ?? "", remote !== ""),
-    };
+    const state = stateOf(asText(field(peering, "State")) ?? "", remote !== "");
+    const stream = asRecord(field(peering, "StreamStatus"));
+    const isUnanswered =
+      state === "connecting" && hasTime(field(stream, "LastSend")) && !hasTime(field(stream, "LastReceive"));
+    return { name: asText(field(peering, "Name")) ?? "", state, ...(isUnanswered && { isUnanswered }) };
   });
   // Consul allows only such names, so they are safe in a path and in a command.
   return peerings.every(({ name }) => /^\w[\w-]{0,63}$/.test(name))
     ? ok(peerings)
     : fail(t`the body is no list of peerings`);
+}
+
+/** For "never", older versions have Go's zero time in place of null. */
+function hasTime(value: unknown): boolean {
+  return typeof value === "string" && !value.startsWith("0001-");
 }
 
 function stateOf(state: string, isRemoteKnown: boolean): Peering["state"] {

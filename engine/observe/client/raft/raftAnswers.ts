@@ -9,6 +9,7 @@ import {
 } from "../../../diagnose/evidence/member.ts";
 import { leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../../../diagnose/evidence/raft.ts";
 import type { RaftStatus } from "../../../protocol/products/statusCalls.ts";
+import type { Federated } from "../../../view/federated.ts";
 import { isAnswered, type RaftAnswer, type RaftPeer } from "../../../view/servers.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
 import { Elections } from "./elections.ts";
@@ -27,6 +28,7 @@ export interface RaftReport extends Pick<
   readonly status?: RaftStatus | undefined;
   /** The term of the leader that `status` names. */
   readonly term?: number | undefined;
+  readonly federated?: Federated | undefined;
 }
 
 /**
