@@ -7,6 +7,8 @@ export interface Background {
   readonly accepted: readonly Condition[];
   /** The clients of open waves, as `name.datacenter`. They aren't leftovers, even if this process didn't see them fail. */
   readonly inWaves: readonly string[];
+  /** Those of them that stand for a larger wave, of which an alert has kept only the first names. */
+  readonly samples?: readonly string[];
 }
 
 export const NO_BACKGROUND: Background = { accepted: [], inWaves: [] };

@@ -44,6 +44,10 @@ export function mayExplain(trouble: Trouble, claim: Claim): boolean {
   if (trouble.kind === "datacenterUnreachable")
     return claim.topic === "servers" && whereIs(claim.subject).includes(trouble.datacenter);
 
+  // The leader itself can only say that a request to it has failed.
+  if (trouble.kind === "askedLeaderUnreachable")
+    return claim.topic === "servers" && whereIs(claim.subject).includes(trouble.datacenter);
+
   const isOutage = ["quorumLost", "noLeader", "leaderUnreachable"].includes(trouble.kind);
   return tellsOf(claim, trouble) || (isOutage && tellsOf(claim, { ...trouble, kind: "sourceLost" }));
 }

@@ -16,7 +16,7 @@ export interface History {
 /** What the user has given the watcher. Single checks get the URL, and what is accepted. */
 export interface Source {
   readonly asked: string;
-  /** `--federation` reads a server's WAN list too. `--cidr` lets the watcher ask the other servers. */
+  /** `--federation` reads the other datacenters too. `--cidr` lets the watcher ask the other servers. */
   readonly reach: "url" | "federation" | "cidr";
   readonly acceptedLeftovers: number;
   readonly acceptedDatacenter: string | undefined;
@@ -67,9 +67,10 @@ class Drawing {
     const churn = this.chance(0.3) ? this.churn() : [];
     const episodes = [...churn, ...this.comeback(), ...this.troubles()];
 
+    const forClient = seed % 2 === 0 ? "url" : "federation";
     const source: Source = {
       asked,
-      reach: identify(asked).role === "server" ? this.pick(["url", "federation", "cidr"]) : "url",
+      reach: identify(asked).role === "server" ? this.pick(["url", "federation", "cidr"]) : forClient,
       acceptedLeftovers: this.chance(0.7) ? leftovers.length + churn.length : 0,
       acceptedDatacenter: retired.map(identify)[0]?.datacenter,
     };

@@ -6,16 +6,6 @@ import { isLongRun, itInLongRun } from "../support/longRun.ts";
 
 const KNOWN = kindsBySeed(readFileSync("test/histories/known.txt", "utf8"));
 
-/** One seed for each fault that real clusters have shown too. Remove its row when it is mended. */
-const PINNED = [
-  { seed: 116, kind: "earlyEnd datacenterUnreachable", fault: "a restart of the asked agent ends an outage" },
-  {
-    seed: 155,
-    kind: "missedPage askedLeaderUnreachable",
-    fault: "a leader that nobody reaches vouches for itself",
-  },
-];
-
 const COUNT = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 30 : 3;
 
 it(`the first ${COUNT} histories have exactly their known failures`, { timeout: 1_800_000 }, async () => {
@@ -29,11 +19,6 @@ it(`the first ${COUNT} histories have exactly their known failures`, { timeout: 
       news.length > 0 ? await histories(`${seed}`, ...news) : `Seed ${seed} is mended. Update known.txt`;
     expect(kinds, why).toEqual(known);
   }
-});
-
-itInLongRun("the pinned faults are still found", async () => {
-  const found = kindsBySeed(await histories(...PINNED.map(({ seed }) => `${seed}`)));
-  for (const { seed, kind, fault } of PINNED) expect(found.get(seed), fault).toContain(kind);
 });
 
 itInLongRun("a failure is cut down to the acts that it needs", async () => {

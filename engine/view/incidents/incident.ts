@@ -1,6 +1,7 @@
 /** One trouble, from its first symptom until it has recovered, and the events that tell of it. */
 import type { Message } from "../../base/message.ts";
 import type { Problem } from "../report/report.ts";
+import type { Headcount } from "./missing.ts";
 import type { Reading } from "./recovery.ts";
 import type { Symptom, Topic } from "./symptom.ts";
 
@@ -23,7 +24,7 @@ export interface Incident {
   readonly unreadSinceMs?: number | undefined;
 }
 
-export interface Tracked extends Symptom {
+export interface Tracked extends Symptom, Headcount {
   readonly needs: readonly Reading[];
   readonly goodSinceMs?: number | undefined;
   /** An earlier process saw it, and this one hasn't yet. */
@@ -43,4 +44,6 @@ export type IncidentEvent =
       readonly incident: Incident;
       readonly endedAtMs: number;
       readonly isAccepted?: boolean;
+      /** Its members weren't seen to come back: they were removed, or the product no longer keeps them. */
+      readonly isUnlisted?: boolean;
     };

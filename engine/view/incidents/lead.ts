@@ -11,14 +11,17 @@
  * `shownReport.ts` applies it.
  */
 import { msg } from "../../base/message.ts";
-import { hasNature, isKind, isLeftovers, isProblemKind, PROBLEMS } from "../problemKinds.ts";
+import { hasNature, isKind, isLeftovers, PROBLEMS } from "../problemKinds.ts";
+import { problemKindOf } from "../publicNames.ts";
 import { linkMark } from "../report/linkMarks.ts";
 import { placesOf, rowFor } from "../report/places.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
-import type { Incident } from "./incident.ts";
+import { fullName, whereIs } from "../subject.ts";
+import { type Incident, type Tracked } from "./incident.ts";
+import { fateOf, unlistedDatacenters } from "./missing.ts";
 import { recoveryOf, steadySinceMs } from "./recovery.ts";
 import { arePlacedAlike, isOutage, symptomOf } from "./symptom.ts";
-import { belongsTo, isAccepted } from "./track.ts";
+import { belongsTo, isAccepted, isUnlisted } from "./track.ts";
 import { GOOD_MS, isOfWanGossip, WAIT_MS } from "./waits.ts";
 
 export interface Lead {
@@ -102,12 +105,27 @@ function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | u
   if (states.includes("unread"))
     return symptoms.every(({ goodSinceMs }) => goodSinceMs !== undefined)
       ? undefined
-      : { state: "unread", problem, incident };
+      : { state: "unread", problem: withAcceptance(problem, symptoms, report), incident };
+  if (isUnlisted(incident, report)) return undefined;
 
   // What an earlier watch has left open may have ended days ago.
   if (symptoms.every(({ isInherited }) => isInherited) || !isCrossed(problem, report)) return undefined;
   const goodSinceMs = Math.max(...symptoms.map((each) => each.goodSinceMs ?? nowMs));
   return { state: "recovering", problem, incident, goodSinceMs };
+}
+
+/** No repair can end an incident whose members are gone for good, so the user needs a way to say that. */
+function withAcceptance(problem: Problem, symptoms: readonly Tracked[], report: Report): Problem {
+  const names = symptoms
+    .filter((symptom) => fateOf(symptom, report) === "forgotten")
+    .flatMap((symptom) => {
+      const datacenters = unlistedDatacenters(symptom, report);
+      return datacenters.length > 0
+        ? datacenters
+        : symptom.names.map((name) => fullName(name, whereIs(symptom.subject)[0]));
+    });
+  if (names.length === 0) return problem;
+  return { ...problem, toAccept: [...new Set(names)].map((name) => ({ kind: "name", name })) };
 }
 
 /** The incident at its worst, as a problem. */
@@ -120,8 +138,7 @@ function remembered({ symptoms, label }: Incident, { seen }: Report): Problem | 
 
   const { names } = symptom;
   const subject = symptom.subject.kind === "members" ? { ...symptom.subject, names } : symptom.subject;
-  const known = isProblemKind(symptom.kind) ? symptom.kind : "unknownFinding";
-  const kind = known === "wanUnreachable" && subject.kind !== "members" ? "datacenterCut" : known;
+  const kind = problemKindOf(symptom);
   const isPossible = hasNature({ kind }, "cut") && !isOutage(symptom);
   return {
     kind,

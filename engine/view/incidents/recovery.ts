@@ -7,6 +7,7 @@ import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf, type Seen } from "../seen.ts";
 import { isLeaderRead, type Leadership } from "../servers.ts";
 import { stateOf } from "../view.ts";
+import { fateOf, unlistedDatacenters, type Headcount } from "./missing.ts";
 import {
   arePlacedAlike,
   isOneTrouble,
@@ -53,7 +54,8 @@ export function readingsBehind(
   if (isPeering({ kind })) return [["peerings", ""]];
 
   const facts = [...NEEDED[finding === undefined ? check : PROBLEMS[kind].check], live?.view.info.poolType];
-  const places = placesOf(subject);
+  // That a datacenter reaches no other is about all of them.
+  const places = kind === "forwardingFails" && subject.kind !== "link" ? [] : placesOf(subject);
   return readingsIn(seen).filter(
     ([fact, place]) =>
       facts.includes(fact) && (place === "" || places.length === 0 || places.includes(place)),
@@ -61,17 +63,23 @@ export function readingsBehind(
 }
 
 export function recoveryOf(
-  symptom: Symptom & { readonly needs: readonly Reading[] },
+  symptom: Symptom & Headcount & { readonly needs: readonly Reading[] },
   report: Report,
 ): "bad" | "unread" | "good" {
   const isSilent = hasProblem(report, "silent", "waiting");
   if (symptom.topic !== "blind" && isSilent) return "unread";
   if (isSilent || report.problems.some((problem) => keepsOpen(problem, symptom))) return "bad";
+  // It goes on under the name of its cause.
+  if (report.explained.some((problem) => isSame(symptom, symptomOf(problem)))) return "bad";
+  if (doRequestsFail(symptom, report)) return "bad";
+
+  const fate = fateOf(symptom, report);
+  if (fate === "forgotten") return "unread";
 
   const current = readingsIn(report.seen);
+  const gone = fate === "accounted" ? [] : unlistedDatacenters(symptom, report);
   const isRead = ([fact, place]: Reading): boolean =>
-    current.some(([other, at]) => other === fact && (place === "" || at === place)) ||
-    isRemoved(place, current, report);
+    current.some(([other, at]) => other === fact && (place === "" || at === place)) || gone.includes(place);
   return symptom.needs.every(isRead) ? "good" : "unread";
 }
 
@@ -122,11 +130,10 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   return problem.finding === undefined && symptom.names.every((name) => other.names.includes(name));
 }
 
-/** Whether the federation was read, and no longer has this datacenter. */
-function isRemoved(place: string, current: readonly Reading[], { seen, problems }: Report): boolean {
-  if (["", ...seen.clusters, ...seen.remote].includes(place)) return false;
-  const isFederationRead = current.some(([fact]) => fact === "wan" || fact === "requests");
-  return isFederationRead && !problems.some(({ status }) => status === "unchecked");
+/** The cut may have got another name, such as that no other datacenter is reached. */
+function doRequestsFail({ subject, harms }: Symptom, { seen }: Report): boolean {
+  const far = subject.kind === "link" && harms.includes("cut") ? subject.between[1] : undefined;
+  return far !== undefined && leadershipOf(far, seen).proof === "broken";
 }
 
 function readingsIn(seen: Seen): Reading[] {

@@ -22,6 +22,7 @@ import {
   backgroundOf,
   inherit,
   isAccepted,
+  isUnlisted,
   opensIncident,
   problemOf,
   startTracking,
@@ -62,6 +63,8 @@ interface IncidentEntry {
   readonly isEndUnseen?: boolean;
   /** It hasn't recovered: the user has accepted it. */
   readonly isAccepted?: boolean;
+  /** It hasn't recovered: its members are no longer listed. */
+  readonly isUnlisted?: boolean;
 }
 
 /** A longer time without a reading counts as not watched. */
@@ -229,7 +232,10 @@ function followed(
 ): IncidentEntry {
   const incident = open.find(({ id }) => id === entry.incident);
   const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
-  if (incident === undefined || symptoms.length === 0) return { ...entry, state: "over" };
+  if (incident === undefined || symptoms.length === 0) {
+    const end = events.find((each) => each.incident.id === entry.incident);
+    return { ...entry, state: "over", ...(end?.kind === "ended" && end.isUnlisted && { isUnlisted: true }) };
+  }
 
   const worst = problemOf(incident, report);
   // The servers are back, but have no leader yet. That is too new to be among the symptoms.
@@ -242,6 +248,7 @@ function followed(
       state: "recovering",
       toMs: Math.max(entry.fromMs, entry.state === "recovering" ? (entry.toMs ?? toMs) : toMs),
       isAccepted: isAccepted(incident, report),
+      ...(isUnlisted(incident, report) && { isUnlisted: true }),
       ...(wasAway && { isEndUnseen: true }),
     };
   if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
@@ -306,6 +313,8 @@ export function entryText(entry: StoryEntry): Message {
   const { label, state, isEndUnseen } = entry;
   if (entry.isAccepted === true && (state === "recovering" || state === "over"))
     return msg`${label}; accepted`;
+  if (entry.isUnlisted === true && (state === "recovering" || state === "over"))
+    return msg`${label}; no longer listed`;
   return {
     lasting: msg`${label}; ongoing`,
     unread: msg`${label}; can't tell whether it is over`,

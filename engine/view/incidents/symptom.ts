@@ -1,7 +1,8 @@
 /** What an incident remembers of a problem, and how two of those relate. It is plain data, so it can be stored. */
 import { forbidsCut, isAboutHealth } from "../findingKinds.ts";
-import { hasNature, isProblemKind, PROBLEMS } from "../problemKinds.ts";
-import { storedKind, type StoredKind } from "../publicNames.ts";
+import { hasNature, PROBLEMS } from "../problemKinds.ts";
+import { problemKindOf, storedKind, type StoredKind } from "../publicNames.ts";
+import type { Check } from "../report/parts.ts";
 import { placesOf } from "../report/places.ts";
 import { isOrWasMerge, type Problem } from "../report/report.ts";
 import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../subject.ts";
@@ -19,12 +20,13 @@ export interface Symptom {
   readonly subject: Subject;
   /** The members that it names, without the `.datacenter` of a WAN pool. */
   readonly names: readonly string[];
+  /** Set if `names` are only the first of so many. */
+  readonly sampleOf?: number | undefined;
   /** What it costs, such as `outage/ams` or `server/ams/srv-1`. A new harm makes an incident worse. */
   readonly harms: readonly string[];
 }
 
 const NAMES_MAX = 20;
-/** A restarted watch knows a wave only by these names. */
 const WAVE_NAMES_MAX = 5_000;
 
 export function symptomOf(problem: Problem): Symptom {
@@ -60,15 +62,16 @@ function topicOf(problem: Problem): Topic {
   if (check === "merges") return "nearMerge";
 
   const isService = stopsWrites(problem) || costsServers(problem);
-  return isService || hasNature(problem, "split") || isOfWan(storedKind(problem)) ? "servers" : "members";
+  const isOfWan = checkOf({ kind: storedKind(problem), subject: problem.subject }) === "wan";
+  return isService || hasNature(problem, "split") || isOfWan ? "servers" : "members";
 }
 
 function stopsWrites(problem: Problem): boolean {
   return problem.tone === "outage" || hasNature(problem, "outage");
 }
 
-function isOfWan(kind: StoredKind): boolean {
-  return isProblemKind(kind) && PROBLEMS[kind].check === "wan";
+function checkOf(symptom: Pick<Symptom, "kind" | "subject">): Check {
+  return PROBLEMS[problemKindOf(symptom)].check;
 }
 
 function costsServers({ kind }: Problem): boolean {
@@ -134,7 +137,9 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
   if (known.topic === "merge") return isOneMerge(known, next);
 
-  if (isOfWan(known.kind) && isOfWan(next.kind) && areOneCut(known.subject, next.subject)) return true;
+  const check = checkOf(known) === checkOf(next) ? checkOf(known) : undefined;
+  if (check === "rings") return arePlacedAlike(known, next);
+  if (check === "wan" && areOneCut(known.subject, next.subject)) return true;
   if ((known.subject.kind === "link" && next.subject.kind === "link") || !arePlacedAlike(known, next))
     return false;
 

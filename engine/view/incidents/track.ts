@@ -12,8 +12,10 @@ import { hasNature } from "../problemKinds.ts";
 import type { Check } from "../report/parts.ts";
 import { isOrWasMerge, type Problem, type Report } from "../report/report.ts";
 import { fullName, whereIs } from "../subject.ts";
+import { LISTED_MS } from "../timings.ts";
 import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
+import { fateOf, headcountOf } from "./missing.ts";
 import { readingsBehind, recoveryOf } from "./recovery.ts";
 import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
 import {
@@ -58,13 +60,16 @@ export function startTracking(watch: string, accepted: readonly Condition[] = []
 /** What the next report has to know of the earlier ones. */
 export function backgroundOf({ open, accepted = [] }: Tracking): Background {
   const waves = open.flatMap(({ symptoms }) => symptoms).filter(({ kind }) => isWaveKind(kind));
+  const namesIn = (some: readonly Symptom[]): string[] => [
+    ...new Set(
+      some.flatMap(({ names, subject }) => names.map((name) => fullName(name, whereIs(subject)[0]))),
+    ),
+  ];
+  const samples = namesIn(waves.filter(({ sampleOf }) => sampleOf !== undefined));
   return {
     accepted: accepted.map(({ condition }) => condition),
-    inWaves: [
-      ...new Set(
-        waves.flatMap(({ names, subject }) => names.map((name) => fullName(name, whereIs(subject)[0]))),
-      ),
-    ],
+    inWaves: namesIn(waves),
+    ...(samples.length > 0 && { samples }),
   };
 }
 
@@ -86,7 +91,8 @@ export function track(
 
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
-    const own = incidentFor(problem, symptom, sinceMs, incidents);
+    const own =
+      incidentFor(problem, symptom, sinceMs, incidents) ?? incidentOfEffect(problem, report, incidents);
     if (own === undefined && isExplained(problem, incidents)) continue;
 
     const isAftermath =
@@ -96,12 +102,15 @@ export function track(
     const isStaleList =
       mayBeStaleList(symptom) &&
       (earlier.some((each) => each.isStaleList) || wasAskedAgentCutOff(problem, incidents));
-    if (nowMs - sinceMs < (isAftermath || isStaleList ? WAIT_MS.aftermath : waitFor(problem, symptom, own))) {
+    if (
+      nowMs - sinceMs <
+      (isAftermath || isStaleList ? WAIT_MS.aftermath : waitFor(problem, symptom, own, report))
+    ) {
       pending.push({ ...symptom, sinceMs, isAftermath, isStaleList });
       continue;
     }
 
-    const tracked = { ...symptom, needs: readingsBehind(problem, report) };
+    const tracked = { ...symptom, ...headcountOf(symptom, report), needs: readingsBehind(problem, report) };
     const start = { id: `${watch} ${nowMs}-${open.size}`, watch, startedAtMs: sinceMs };
     const event = own === undefined ? begin(start, tracked, problem) : addTo(own, tracked, problem);
     open.set(event.incident.id, event.incident);
@@ -143,10 +152,16 @@ export function problemOf(
 }
 
 /** Whether the incident is missing from the report because the user has accepted it, and not because it is over. */
-export function isAccepted(incident: Incident, { accepted }: Report): boolean {
-  return accepted.some(({ problems }) =>
-    problems.some((problem) => incident.symptoms.some((known) => isSame(known, symptomOf(problem)))),
+export function isAccepted({ symptoms }: Incident, report: Report): boolean {
+  const accepted = report.accepted.flatMap(({ problems }) => problems).map(symptomOf);
+  return symptoms.some(
+    (known) => accepted.some((each) => isSame(known, each)) || fateOf(known, report) === "accepted",
   );
+}
+
+/** Whether its members have only dropped out of the lists. That is no recovery. */
+export function isUnlisted({ symptoms }: Incident, report: Report): boolean {
+  return symptoms.some((symptom) => ["removed", "forgotten"].includes(fateOf(symptom, report)));
 }
 
 /** Takes over the incidents of an earlier process, or of a source that has turned out to be of this cluster. */
@@ -205,6 +220,24 @@ function incidentFor(
   );
 }
 
+/** A lost source often pages before its cause is found. That incident then gets the better name. */
+function incidentOfEffect(
+  cause: Problem,
+  report: Report,
+  incidents: readonly Incident[],
+): Incident | undefined {
+  if (isOrWasMerge(cause)) return undefined;
+
+  const symptom = symptomOf(cause);
+  const effects = [...report.problems, ...report.explained]
+    .filter(({ explainedBy }) => explainedBy !== undefined && isOneTrouble(symptomOf(explainedBy), symptom))
+    .map(symptomOf);
+  return incidents.find(
+    ({ topic, symptoms }) =>
+      topic === "blind" && symptoms.every((known) => effects.some((each) => isSame(known, each))),
+  );
+}
+
 /** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. A merge can last hours. */
 function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
   if (explainedBy === undefined || isOrWasMerge(explainedBy)) return false;
@@ -232,13 +265,15 @@ function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEve
   const hasDoubled = clients !== undefined && clients >= 2 * (known.pagedClients ?? clients);
   const pagedClients = hasDoubled ? clients : (known.pagedClients ?? clients);
 
-  const kind = hasDoubled || isWorse(symptom, known.symptoms) ? "worsened" : "changed";
+  const topic = known.topic === "blind" ? symptom.topic : known.topic;
+  const kind =
+    hasDoubled || topic !== known.topic || isWorse(symptom, known.symptoms) ? "worsened" : "changed";
   // "Quorum lost" says more than "no leader", but the last server to come back doesn't rename the outage.
   const saysMore =
     isOutage(symptom) && known.symptoms.every(({ names }) => names.length < symptom.names.length);
   const label = kind === "worsened" || saysMore ? problem.label : known.label;
   const symptoms = [...known.symptoms.slice(0, SYMPTOMS_MAX - 1), symptom];
-  return { kind, incident: { ...known, label, symptoms, pagedClients }, problem };
+  return { kind, incident: { ...known, topic, label, symptoms, pagedClients }, problem };
 }
 
 function clientsIn({ kind, names }: Symptom): number | undefined {
@@ -252,15 +287,24 @@ function failureOf({ status, kind, cause }: Problem): string | undefined {
 
 function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
   const endedAtMs = Math.max(...incident.symptoms.map(({ goodSinceMs = nowMs }) => goodSinceMs));
-  return { kind: "ended", incident, endedAtMs, isAccepted: isAccepted(incident, report) };
+  return {
+    kind: "ended",
+    incident,
+    endedAtMs,
+    isAccepted: isAccepted(incident, report),
+    isUnlisted: isUnlisted(incident, report),
+  };
 }
 
 /** Drops the symptoms that have been good for long enough. One that returns after that is news again. */
 function readAgain(incident: Incident, report: Report, nowMs: number): Incident {
   const states = incident.symptoms.map((symptom) => recoveryOf(symptom, report));
+  // By now, even an agent that had run throughout would have dropped them.
+  const isExpired = (symptom: Tracked): boolean =>
+    nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
   const symptoms = incident.symptoms.flatMap((symptom, at): Tracked | [] => {
     if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
-    if (states[at] === "unread") return { ...symptom, goodSinceMs: undefined };
+    if (states[at] === "unread") return isExpired(symptom) ? [] : { ...symptom, goodSinceMs: undefined };
 
     const { goodSinceMs = nowMs, isInherited, topic } = symptom;
     const usualMs = topic === "merge" ? GOOD_MS.merge : GOOD_MS.trouble;

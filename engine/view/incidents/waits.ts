@@ -1,6 +1,8 @@
 /** How long a problem must last before it counts as a part of an incident, and how long it must be gone. */
 import { countsServers } from "../findingKinds.ts";
 import type { Problem, Report } from "../report/report.ts";
+import { leadershipOf } from "../seen.ts";
+import { whereIs } from "../subject.ts";
 import type { Incident } from "./incident.ts";
 import { recoveryOf } from "./recovery.ts";
 import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts";
@@ -12,6 +14,8 @@ export const WAIT_MS = {
   state: 20_000,
   silence: 15_000,
   lostSource: 25_000,
+  /** A lost source waits for what may explain it. */
+  cause: 45_000,
   aftermath: 90_000,
 } as const;
 
@@ -24,7 +28,7 @@ export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
   return symptom.topic === "members" || symptom.topic === "blind";
 }
 
-/** Whether an outage in the same place has just ended. A cut also leaves its traces in all of the WAN pool. */
+/** Whether an outage in the same place has just ended. A cut also leaves its traces in all of the WAN pool, but not in Raft. */
 export function followsRepair(
   problem: Problem,
   symptom: Symptom,
@@ -32,7 +36,8 @@ export function followsRepair(
   report: Report,
 ): boolean {
   const isNear = (known: Symptom): boolean =>
-    arePlacedAlike(known, symptom) || (known.harms.includes("cut") && isOfWanGossip(problem));
+    arePlacedAlike(known, symptom) ||
+    (known.harms.includes("cut") && isOfWanGossip(problem) && problem.kind !== "notFollowing");
   return incidents.some(({ symptoms }) => {
     const outages = symptoms.filter((known) => isOutage(known) && isNear(known));
     return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
@@ -60,16 +65,28 @@ export function isOfWanGossip({ kind, live }: Problem): boolean {
 }
 
 export function waitFor(
-  { kind, status, finding, live }: Problem,
+  problem: Problem,
   { topic }: Symptom,
   own: Incident | undefined,
+  report: Report,
 ): number {
+  const { kind, status, finding, live } = problem;
   if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
-  if (status === "unchecked") return kind === "silent" ? WAIT_MS.silence : WAIT_MS.lostSource;
+  if (kind === "silent") return WAIT_MS.silence;
+  if (status === "unchecked")
+    return topic === "blind" && mayHaveCause(problem, report) ? WAIT_MS.cause : WAIT_MS.lostSource;
 
   // The WAN pool loses the servers of a dead datacenter one by one, so its first count is too high.
   const isRecount =
     own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
   if (isRecount) return WAIT_MS.state;
   return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
+}
+
+/** Whether the source is lost beside a trouble that explains it, or in a datacenter to which requests have begun to fail. */
+function mayHaveCause({ explainedBy, subject }: Problem, { seen }: Report): boolean {
+  return (
+    explainedBy !== undefined ||
+    whereIs(subject).some((name) => leadershipOf(name, seen).failure !== undefined)
+  );
 }

@@ -1,5 +1,5 @@
 /** An incident in one line, for a page or a terminal. */
-import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, withoutTechnical, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import { durationText } from "../formatting.ts";
 import type { Problem, Report } from "../report/report.ts";
@@ -16,7 +16,11 @@ export function withStep(problem: Problem, report: Report): Message {
 }
 
 /** It begins with the place, because the sentence may name only members. */
-export function sentenceOf({ tone, status, subject, names, label, sentence, cause }: Problem): Message {
+export function sentenceOf(problem: Problem): Message {
+  return withoutTechnical(placedSentence(problem));
+}
+
+function placedSentence({ tone, status, subject, names, label, sentence, cause }: Problem): Message {
   if (status === "unchecked")
     return joinMessages([msg`Lanekeeper may miss an outage.`, sentence, cause?.message ?? ""]);
   // The sentence of a merge only counts the newcomers.
@@ -29,11 +33,9 @@ export function sentenceOf({ tone, status, subject, names, label, sentence, caus
 
 export function stepOf(problem: Problem, report: Report): Message {
   if (problem.step === undefined && problem.cause?.advice) return problem.cause.advice;
+  const parts = (report.steps.get(problem) ?? []).filter(({ isAlternative }) => isAlternative !== true);
   return joinMessages(
-    (report.steps.get(problem) ?? []).flatMap(({ text, commands = [] }) => [
-      text,
-      ...commands.map((line) => msg`\`${line}\``),
-    ]),
+    parts.flatMap(({ text, commands = [] }) => [text, ...commands.map((line) => msg`\`${line}\``)]),
   );
 }
 
@@ -41,10 +43,16 @@ export function unreadSentence({ label, startedAtMs, unreadSinceMs = startedAtMs
   return msg`Not read since ${utcText(unreadSinceMs)}, so it may still last: ${label}`;
 }
 
-export function endSentence({ incident, endedAtMs, isAccepted }: IncidentEvent & { kind: "ended" }): Message {
+export function endSentence({
+  incident,
+  endedAtMs,
+  isAccepted,
+  isUnlisted,
+}: IncidentEvent & { kind: "ended" }): Message {
   const { topic, label, startedAtMs } = incident;
   const duration = durationText(endedAtMs - startedAtMs);
   if (isAccepted === true) return msg`Accepted after ${duration}: ${label}`;
+  if (isUnlisted === true) return msg`No longer listed after ${duration}, and not seen to recover: ${label}`;
   return topic === "blind"
     ? msg`Lanekeeper reads the source again, after ${duration}. It had reported: ${label}`
     : msg`Over after ${duration}: ${label}`;

@@ -81,6 +81,7 @@ export class Api {
     return {
       ...this.handle(agent, { route, query, hasToken }),
       headers: { "x-consul-default-acl-policy": "deny" },
+      connection: agent.process,
     };
   }
 

@@ -5,6 +5,8 @@ import { identify, type Act, type Cut, type Identity } from "../acts.ts";
 export interface Host extends Identity {
   state: "running" | "frozen" | "crashed" | "left";
   startedAtS: number;
+  /** A new object for each start. */
+  process: object;
   isRpcClosed: boolean;
 }
 
@@ -21,6 +23,7 @@ export class Network {
       ...identify(name),
       state: "crashed",
       startedAtS: 0,
+      process: {},
       isRpcClosed: false,
     };
     this.hosts.set(name, host);
@@ -42,7 +45,7 @@ export class Network {
       const state = NEXT_STATE[host.state][act.kind];
       if (state === undefined) continue;
       host.state = state;
-      if (act.kind === "start") host.startedAtS = this.nowS;
+      if (act.kind === "start") Object.assign(host, { startedAtS: this.nowS, process: {} });
       changed.push(host);
     }
     return changed;

@@ -3,6 +3,8 @@ export interface Reply {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string;
+  /** The same object until the agent restarts. */
+  readonly connection?: object;
   /** How long the agent holds the request first, unless things change meanwhile. */
   readonly afterS?: number;
 }

@@ -17,7 +17,11 @@ export interface Page {
 
 interface Alert {
   readonly labels: object;
-  readonly annotations: { readonly summary: string; readonly incident: string; readonly lanekeeper: string };
+  readonly annotations: {
+    readonly summary: string;
+    readonly incident: string;
+    readonly watcher_state: string;
+  };
   readonly endsAt: string;
 }
 
@@ -42,10 +46,10 @@ export class Receiver {
       return;
     }
 
-    const { incident, summary: text, lanekeeper } = annotations;
+    const { incident, summary: text, watcher_state: state } = annotations;
     const page = known ?? { incident, atS, endedAtS: atS, text, updates: [] };
     page.endedAtS = atS + leftS;
-    page.updates.push({ atS, claims: (JSON.parse(lanekeeper) as { symptoms: Claim[] }).symptoms });
+    page.updates.push({ atS, claims: (JSON.parse(state) as { symptoms: Claim[] }).symptoms });
     this.latest.set(key, page);
     if (known === undefined) this.pages.push(page);
   }

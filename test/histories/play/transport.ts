@@ -51,14 +51,14 @@ class Exchange extends EventEmitter {
   }
 
   private poll(sent: string | undefined, waitedS: number): void {
-    const { status, headers = {}, body, afterS = 0 } = this.ask(sent);
+    const { status, headers = {}, body, afterS = 0, connection: socket } = this.ask(sent);
 
     if (waitedS < afterS) this.timer = setTimeout(() => this.poll(sent, waitedS + 1), 1_000);
     else if (status === 0) {
       const code = waitedS === 0 ? "ECONNREFUSED" : "ECONNRESET";
       this.emit("error", Object.assign(new Error(code), { code }));
     } else {
-      const response = Object.assign(new Readable(), { statusCode: status, headers, complete: true });
+      const response = Object.assign(new Readable(), { statusCode: status, headers, socket, complete: true });
       response.push(body);
       response.push(null);
       this.respond(response);

@@ -2,7 +2,7 @@
 import { jsonText } from "../../../base/json.ts";
 import { msg } from "../../../base/message.ts";
 import { isMerge } from "../../../view/findingKinds.ts";
-import type { Incident } from "../../../view/incidents/incident.ts";
+import { type Incident, type Tracked } from "../../../view/incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
 import { alarmKind, fromPublicKind } from "../../../view/publicNames.ts";
 import { placesOf } from "../../../view/report/places.ts";
@@ -50,11 +50,13 @@ export const ALARM_FORMATS = {
     body: ({ text, labels, finding, incident, owner, startsAtMs, endsAtMs }) => [
       {
         labels,
+        // The default templates print these by name, so `about` puts the words first.
         annotations: {
-          summary: text,
+          about: text,
           certainty: finding?.certainty,
           incident: incident?.id,
-          lanekeeper: incident && storedText(incident, owner),
+          summary: text,
+          watcher_state: incident && storedText(incident, owner),
         },
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
@@ -87,9 +89,21 @@ export const ALARM_FORMATS = {
   },
 } as const satisfies Readonly<Record<string, AlarmFormat>>;
 
-/** `earlierAlerts.ts` reads it back. */
+const STORED_NAMES_MAX = 30;
+
+/** `earlierAlerts.ts` reads it back. People see it too, so of a wave it has only the latest count, and the first names. */
 function storedText(incident: Incident, owner: Owner | undefined): string {
-  return jsonText({ version: 1, ...incident, owner });
+  const wave = incident.symptoms.filter(({ kind }) => kind === "clientsDown").at(-1);
+  const symptoms = incident.symptoms
+    .filter((each) => each.kind !== "clientsDown" || each === wave)
+    .map(shortened);
+  return jsonText({ version: 1, ...incident, symptoms, owner });
+}
+
+function shortened(symptom: Tracked): Tracked {
+  const { names } = symptom;
+  if (names.length <= STORED_NAMES_MAX) return symptom;
+  return { ...symptom, names: names.slice(0, STORED_NAMES_MAX), sampleOf: names.length };
 }
 
 export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;

@@ -1,4 +1,4 @@
-/** The watcher keeps nothing on disk. What it needs after a restart is in the annotation `lanekeeper` of its alerts. */
+/** The watcher keeps nothing on disk. What it needs after a restart is in the annotation `watcher_state` of its alerts. */
 import * as v from "valibot";
 import { asList } from "../../../base/foreignJson.ts";
 import { subject } from "../../../observe/recording/lineSchemas.ts";
@@ -21,6 +21,9 @@ const symptom = v.object({
   kind: v.pipe(v.string(), v.transform(fromStoredKind)),
   subject,
   names: texts,
+  sampleOf: v.optional(v.number()),
+  servers: v.optional(v.number()),
+  clients: v.optional(v.number()),
   harms: texts,
   needs: v.array(v.tuple([v.picklist(FACTS), v.string()])),
 });
@@ -45,10 +48,16 @@ const releasedLabels = {
   finding: v.string(),
 };
 
+const state = v.pipe(v.string(), v.parseJson(), stored);
+
 /** Source: Alertmanager's api/v2/openapi.yaml, gettableAlert. */
 const alert = v.object({
   labels: v.strictObject({ ...releasedLabels, cluster: v.string() }),
-  annotations: v.object({ summary: v.string(), lanekeeper: v.pipe(v.string(), v.parseJson(), stored) }),
+  annotations: v.union([
+    v.object({ summary: v.string(), watcher_state: state }),
+    // Release 0.3.
+    v.object({ summary: v.string(), lanekeeper: state }),
+  ]),
   startsAt: v.pipe(v.string(), v.transform(Date.parse), v.finite()),
 });
 
@@ -61,7 +70,8 @@ export function parseEarlierAlerts(answer: unknown): EarlierAlert[] {
     if (!parsed.success) return [];
 
     const { labels, annotations, startsAt } = parsed.output;
-    const { owner, ...incident } = annotations.lanekeeper;
+    const { owner, ...incident } =
+      "watcher_state" in annotations ? annotations.watcher_state : annotations.lanekeeper;
     return {
       labels,
       owner,

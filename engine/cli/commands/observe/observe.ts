@@ -76,6 +76,7 @@ async function observe(
     wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
     accepted: options.accept,
     requiresWan: options.federation === true,
+    otherClients: options.federation === true ? "counted" : undefined,
     isOnePool: options.onePool === true,
     keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
     ...(isJoining && { attach: (request) => joinPool(request, options) }),

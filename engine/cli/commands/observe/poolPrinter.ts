@@ -311,6 +311,7 @@ function printReport({ title, words, isCompared, cluster }: ShownPool, options: 
     ...words.hints(own),
     ...separation(own, words),
     ...wan,
+    isOneLook: options.once === true,
     ...(options.hasOpenRunbook === true && { openPorts: undefined }),
     onePool,
   });

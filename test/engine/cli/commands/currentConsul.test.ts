@@ -23,7 +23,9 @@ afterEach(() => vi.unstubAllEnvs());
 describe("a secured Consul 1.21", () => {
   it("shows its whole list and its leader to a token that reads agent, node and operator", async () => {
     const { stdout, stderr } = await run("reading", "observe", "--once");
-    expect(stdout).toMatch(/^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*Leader +srv$/m);
+    expect(stdout).toMatch(
+      /^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*Leader +srv; to test whether others reach it/m,
+    );
     expect(stderr).toBe("");
   });
 

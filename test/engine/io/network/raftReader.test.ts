@@ -166,6 +166,22 @@ it("asks other servers only when its own fails, only in the ranges, and without 
   );
 });
 
+it("has another server send the read to a leader that is asked itself, and else says that it is its own", async () => {
+  const READ = "/v1/catalog/node/none?consistent";
+  const named = await serve(NAMED);
+  const others = [await serve(SECOND, named.port), await serve(THIRD, named.port)];
+  for (const server of [named, ...others]) server.routes[READ] = [];
+  expect((await watchOf(named.port)(0)).proof).toEqual({ outcome: "reached", isOwn: true });
+
+  const read = watchOf(named.port, {}, [`${LOOPBACK}.1.0/24`]);
+  expect((await read(0)).proof).toEqual({ outcome: "reached", through: SECOND });
+  for (const server of others) server.routes[READ] = 500;
+  expect((await read(5)).proof).toMatchObject({ outcome: "failed", through: SECOND });
+  expect(others.flatMap(({ requests }) => requests).some(({ headers }) => "x-consul-token" in headers)).toBe(
+    false,
+  );
+});
+
 it("reports no Raft for a WAN pool that is read beside its LAN pool", async () => {
   const server = await serve(NAMED);
   server.routes[`${MEMBERS}?wan=1`] = server.routes[MEMBERS];

@@ -366,6 +366,7 @@ describe("the servers and the subjects of findings", () => {
     unready: [{ name: "planted-restarted", why: "noVote" }],
     rebuilt: [{ name: "planted-old", successor: "planted-new" }],
     proof: "failed",
+    isProofOwn: true,
     isAutopilotRead: true,
     failure: "planted-agent could not answer",
     peerings: [{ name: "planted-peer", state: "failing" }],

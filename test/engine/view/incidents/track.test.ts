@@ -200,10 +200,19 @@ describe("an incident ends only on evidence", () => {
     expect(play(stalled, reportOn(view), reportOn(led(FRA)))).toEqual(["opened", "unread", "ended"]);
   });
 
-  it("not while its datacenter is unread, unless that has left the federation", () => {
+  it("not while its datacenter is unread or unlisted, unless its servers have left the federation", () => {
     const down = reportOn(FRA, WAN, withFinding(AMS, "serversDown", /s2/));
     const alone = reportOn(FRA, poolOf("wan", { fra: SERVERS.fra }));
-    expect(play(down, HEALTHY, reportOn(FRA, WAN), alone)).toEqual(["opened", "unread", "", "ended"]);
+    const left = poolOf("wan", { ...SERVERS, ams: "ams-s1:left ams-s2:left ams-s3:left" });
+    left.columns.stateSinceMs.fill(0);
+    const retired = reportOn(FRA, left);
+    expect(play(down, HEALTHY, reportOn(FRA, WAN), alone, retired)).toEqual([
+      "opened",
+      "unread",
+      "",
+      "",
+      "ended",
+    ]);
   });
 
   it("not because the slow member has died", () => {
@@ -268,4 +277,11 @@ it("a token that never showed all members is a limit, and one that stops doing s
     reporters: FRA.reporters.map((each) => ({ ...each, partial: "ACLs" })),
   });
   expect(play(filtered, HEALTHY, filtered)).toEqual(["", "", "opened"]);
+});
+
+it("gives a lost source's incident the name of its cause, and one end", () => {
+  const lost = reportOn(FRA, WAN, silent(AMS));
+  const subject = { kind: "datacenter", name: "ams" } as const;
+  const dead = reportOn(FRA, withFinding(WAN, "wanUnreachable", NOBODY, { subject }), silent(AMS));
+  expect(play(lost, dead, reportOn(FRA, WAN, AMS))).toEqual(["opened", "worsened", "ended"]);
 });
