@@ -107,12 +107,15 @@ function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leave
       },
     ];
 
+  const where = down.some((each) => each.isOnlyInCatalog)
+    ? msg`on the leader of ${placeOf(seen)}`
+    : msg`in ${placeOf(seen)}`;
   const start = msg`Start ${count}{its agent|their agents} again, or read ${count}{its log|their logs}.`;
   if (count > COMMANDS_MAX && leaveAll !== undefined)
     return run(msg`${start} If they are gone for good, this prints the commands that remove them:`, leaveAll);
   return [
     {
-      text: msg`${start} ${count}{If it|For each that} is gone for good, run this in ${placeOf(seen)}:`,
+      text: msg`${start} ${count}{If it|For each that} is gone for good, run this ${where}:`,
       commands: names.slice(0, COMMANDS_MAX).map((name) => `${forceLeave} ${name}`),
       offersForceLeave: count > COMMANDS_MAX,
     },

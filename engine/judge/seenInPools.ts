@@ -4,7 +4,14 @@ import { hasWanPool, productOfRole } from "../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import { isInPool } from "../view/memberStates.ts";
 import { namedPeers, unnamedPeers } from "../view/namedPeers.ts";
-import { isByGossip, isOnePartition, isRaftOnly, leadershipIn, mayLackMembers } from "../view/poolFacts.ts";
+import {
+  isByGossip,
+  isOnePartition,
+  isOnlyInCatalog,
+  isRaftOnly,
+  leadershipIn,
+  mayLackMembers,
+} from "../view/poolFacts.ts";
 import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../view/ring.ts";
 import { rpcAddressOf } from "../view/role.ts";
 import { peerCount, placesOf, type DownMember, type Seen } from "../view/seen.ts";
@@ -73,6 +80,7 @@ function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
     state,
     cluster: shownDatacenter(view, id),
     isServer: isServer(view, id),
+    ...(isOnlyInCatalog(view, id) && { isOnlyInCatalog: true }),
   }));
 }
 

@@ -53,6 +53,11 @@ export function seenForMs({ columns }: PoolView, id: MemberId, nowMs: number): n
   return sinceMs > (columns.firstSeenMs[id] ?? 0) ? nowMs - sinceMs : undefined;
 }
 
+/** Whether only Consul's catalog has this member, and no agent that was asked. */
+export function isOnlyInCatalog({ info, reporters }: PoolView, id: MemberId): boolean {
+  return info.attach === "api" && info.kind === "consul" && reporters.every(({ states }) => !states[id]);
+}
+
 /** Whether the API gives no member list, while servers still say who leads. */
 export function isRaftOnly({ problems }: Pick<PoolView, "problems">): boolean {
   return problems.some(({ kind }) => kind === "raftOnly");

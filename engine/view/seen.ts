@@ -76,6 +76,8 @@ export interface DownMember {
   /** Its tags say that it is a client. A member without tags is neither. */
   readonly isClient?: boolean;
   readonly isLeftover?: boolean;
+  /** The asked agent has forgotten it, and so refuses a force-leave. */
+  readonly isOnlyInCatalog?: boolean;
 }
 
 export const NOTHING_SEEN: Seen = {

@@ -14,7 +14,7 @@ import { isServer, shownDatacenter } from "../../view/datacenters.ts";
 import { isAboutHealth } from "../../view/findingKinds.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { isAnswering, mayLackMembers, seenForMs } from "../../view/poolFacts.ts";
+import { isAnswering, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/poolFacts.ts";
 import { withListsSince } from "../../view/remediation.ts";
 import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
@@ -172,7 +172,7 @@ function whyLeftOut(
   if (hasRaft(seen.kind) && member.isServer)
     return t`Removing a server changes Raft, so use ${CLI.leaveOne} for one server at a time.`;
   if (states.length > 0 && !states.includes("failed")) return t`A member that has left needs no force-leave.`;
-  if (places.every(isOnlyInCatalog))
+  if (places.every((place) => isOnlyInCatalog(place.view, place.id)))
     return t`Only Consul's catalog has them, and no agent that was asked. Ask a server of their datacenter.`;
   if (listersOf(row, whole).length === 0) return t`No agent that lists them answers now.`;
   if (hasRaft(seen.kind) && !isKnownClient(member, seen))
@@ -181,10 +181,6 @@ function whyLeftOut(
   if (trouble !== undefined) return t`Settle this first: ${trouble.sentence}`;
   if (/[\r\n]/.test(memberName(view, row))) return t`A name with a line break can't be copied safely.`;
   return undefined;
-}
-
-function isOnlyInCatalog({ view, id }: Place): boolean {
-  return view.info.attach === "api" && view.reporters.every(({ states }) => !states[id]);
 }
 
 /** What a pool and each of its agents say about a member, without the lists from before it went down. */
