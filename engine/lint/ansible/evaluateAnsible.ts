@@ -78,7 +78,7 @@ export class AnsibleEvaluator {
     const machines = findMachines(project, (plain ?? NOTHING).leftovers);
     const evaluation = machines === undefined ? givenUp([...project.used]) : this.readMachines(machines);
 
-    const doubts = [...project.doubts];
+    const doubts = [...project.doubts].flat();
     for (const { at } of doubts) project.read(at.path);
     this.last = { ...evaluation, outline, used: [...project.used], doubts, leftovers: project.leftovers };
     return this.last;

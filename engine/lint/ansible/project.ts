@@ -1,11 +1,10 @@
 /** Finds Ansible's files in a workspace: inventories, playbooks, roles and the folders of variables. */
 import { addTo, memoize } from "../../base/collections.ts";
 import { folderOf } from "../fileNames.ts";
-import type { Unread } from "../model/facts.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
 import { buildInventory, readInventoryFile, type Inventory, type InventoryEntry } from "./inventory.ts";
-import { layerOf, rootOf, type Layer } from "./variables.ts";
+import { layerOf, rootOf, type Doubt, type Layer } from "./variables.ts";
 
 /** Only roles, plays and templates with one of these words are evaluated. */
 export const ABOUT_GOSSIP =
@@ -118,7 +117,7 @@ export class Project {
   /** The files that the evaluation has read. Its result is valid until one of them changes. */
   readonly used = new Set<Source>();
   /** The places that weren't read, and made a value unknown. */
-  readonly doubts = new Set<Unread>();
+  readonly doubts = new Set<Doubt>();
   /** The variables that tasks have set or loaded. They outlast their play. */
   readonly leftovers = new Set<string>();
   /** Layers that may outrank all others; only in a wary evaluation. */
@@ -130,6 +129,8 @@ export class Project {
   /** By the folder above `group_vars`, then by `group_vars/NAME`. */
   private readonly variableFiles = new Map<string, Map<string, string[]>>();
   private readonly byRolePart = new Map<string, string[]>();
+  /** By the name of a role that isn't evaluated. */
+  private readonly skippedFacts = new Map<string, Set<string>>();
   private facts: ReadonlySet<string> | undefined;
 
   constructor(
@@ -152,6 +153,10 @@ export class Project {
         if (isRole && this.roles.get(nameOf(role))?.includes(role) !== true)
           addTo(this.roles, nameOf(role), role);
         addTo(this.byRolePart, path.replace(/(\/(?:defaults|vars)\/main)(?:\/.+|\.ya?ml)$/, "$1"), path);
+        if (!this.relevant.has(role)) {
+          const before = this.skippedFacts.get(nameOf(role)) ?? [];
+          this.skippedFacts.set(nameOf(role), new Set([...before, ...factsOf(source)]));
+        }
       }
 
       const [, above, kind, name] = VARIABLES.exec(path) ?? [];
@@ -237,11 +242,7 @@ export class Project {
 
   /** The variables that are set by those roles of a playbook that aren't evaluated. */
   factsOfSkippedRoles(playbook: Source): string[] {
-    const names = new Set(mentionsOf(playbook));
-    return this.sources.flatMap((source) => {
-      const { role } = classify(source);
-      return role === undefined || this.relevant.has(role) || !names.has(nameOf(role)) ? [] : factsOf(source);
-    });
+    return [...new Set(mentionsOf(playbook))].flatMap((name) => [...(this.skippedFacts.get(name) ?? [])]);
   }
 
   private layersOf(paths: readonly string[] = []): Layer[] {

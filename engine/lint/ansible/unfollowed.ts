@@ -20,8 +20,18 @@ const VARIABLES_FILE =
 /** A plugin, a setting or a computed name, which may give any variable another value. */
 const SETS_ANY = /^(?:vars_plugins\w*|hash_behaviour|precedence) *=|\bset_fact:\s+["']\{\{/m;
 
-/** One layer for each file that may set variables. `followed` are the files that an evaluation has read. */
+/**
+ * What the files may set, in two layers at most: every variable of every task is looked up in them, so their number
+ * must not grow with the workspace. `followed` are the files that an evaluation has read.
+ */
 export function unfollowedLayers(project: Project, followed: ReadonlySet<Source>): Layer[] {
+  const layers = layersOfFiles(project, followed);
+  const named = { variables: new Map(layers.flatMap(({ variables }) => [...variables])) };
+  const unread = layers.flatMap((layer) => layer.unread ?? []);
+  return unread.length === 0 ? [named] : [{ variables: new Map(), unread }, named];
+}
+
+function layersOfFiles(project: Project, followed: ReadonlySet<Source>): Layer[] {
   const open = project.sources.filter((source) => !project.hasKnownHosts(source));
   const data = open.filter(isData);
   return open.flatMap((source) => {
@@ -85,7 +95,7 @@ function layerOf(source: Source, names: ReadonlyMap<string, number>): Layer {
   const variables = [...names].map(([name, start]) => {
     const at = source.where(start, start + name.length);
     const what = t`\`${name}\` may come from here, in a way that Lanekeeper doesn't follow`;
-    return [name, { value: UNKNOWN, unread: { at, what } }] as const;
+    return [name, { value: UNKNOWN, unread: [{ at, what }] }] as const;
   });
   return { variables: new Map(variables) };
 }

@@ -18,15 +18,18 @@ export interface Written {
 }
 
 export interface Layer {
-  readonly variables: ReadonlyMap<string, Written | { readonly value: Value; readonly unread?: Unread }>;
+  readonly variables: ReadonlyMap<string, Written | { readonly value: Value; readonly unread?: Doubt }>;
   /** The part of a file that it was read from. */
   readonly at?: Location;
   /** Why its variables can't be read. It may then have any of them. */
-  readonly unread?: Unread;
+  readonly unread?: Doubt;
 }
 
+/** The places that weren't read, and together make a value unknown. */
+export type Doubt = readonly Unread[];
+
 export function opaque(at: Location, what: string): Layer {
-  return { variables: new Map(), unread: { at, what } };
+  return { variables: new Map(), unread: [{ at, what }] };
 }
 
 export function isEncrypted({ text }: Source): boolean {
@@ -90,7 +93,7 @@ export class Scope implements Variables {
     private readonly fallback: (name: string) => Value,
     readonly budget: Budget,
     /** Collects the places that made a value unknown. */
-    private readonly doubts = new Set<Unread>(),
+    private readonly doubts = new Set<Doubt>(),
   ) {}
 
   /** The same host with other layers. */
@@ -134,8 +137,8 @@ export class Scope implements Variables {
     const provided = variable === undefined ? this.fallback(name) : undefined;
     // A fact about the host outranks files of variables.
     if (provided instanceof Unknown && provided.absence === undefined) return provided;
-    const above = this.layers.slice(index + 1).flatMap(({ unread }) => unread ?? []);
-    for (const unread of above) this.doubts.add(unread);
+    const above = this.layers.slice(index + 1).filter(({ unread }) => unread !== undefined);
+    for (const { unread = [] } of above) this.doubts.add(unread);
     if (above.length > 0) return UNKNOWN;
     if (variable === undefined) return provided ?? UNKNOWN;
     if (!("value" in variable)) return this.valueOf(variable);
