@@ -12,6 +12,7 @@ import type { FileFacts, Unread } from "../model/facts.ts";
 import { canonicalHost, isLoopbackHost } from "../model/host.ts";
 import type { Location, Source } from "../model/source.ts";
 import { overlaps } from "../parse/tree.ts";
+import { ALONE, type FileContext } from "../sources/fileContext.ts";
 import { readAgent } from "../sources/readAgent.ts";
 import { fileKind, readFacts } from "../sources/readFacts.ts";
 import { findMachines, type Machine } from "./plays.ts";
@@ -232,20 +233,22 @@ function distinctVersions(files: readonly WrittenFile[]): WrittenFile[] {
 }
 
 /** A cache key, made of the file's destination, its text, and the origin of each piece. */
-function keyOf({ destination, content, from }: WrittenFile): string {
+function keyOf({ destination, content, from, isBroken }: WrittenFile): string {
   const place = (at: Location | undefined): string =>
     at ? `${at.path}:${at.span.start}:${at.span.end}` : "";
   const places = content.pieces.map(
     ({ origin, at, text }) => `${text.length}${place(origin)}@${at?.span.start}-${at?.span.end}`,
   );
-  return [destination, place(from), places.join(), content.string].join("\n");
+  return [destination, isBroken, place(from), places.join(), content.string].join("\n");
 }
 
 /** Parses the file under its path on the host, which determines its language and the files it is grouped with. */
-function readWritten({ destination, content, from }: WrittenFile): FileFacts {
+function readWritten({ destination, content, from, isBroken }: WrittenFile): FileFacts {
   const hasKind = !["unnamed", undefined].includes(fileKind(destination));
   const path = (hasKind ? destination : `${destination}/${nameOf(from.path)}`).replace(/^\/|\.j2$/g, "");
-  const { facts } = readFacts(renderedSource(`${path}.j2`, content, from));
+  // Syntax is reported in the template. If that has an error, what follows from it must stay quiet here too.
+  const context: FileContext = isBroken === true ? ALONE : { ...ALONE, readBy: "linter" };
+  const { facts } = readFacts(renderedSource(`${path}.j2`, content, from), false, context);
   // If no tag can add settings, a missing setting is really absent.
   const isWhole = !content.string.includes("{%") && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(content.string);
   const fragments = facts.fragments.map((one) =>

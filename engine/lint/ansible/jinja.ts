@@ -4,6 +4,7 @@
  */
 import { parse, tokenize } from "@huggingface/jinja";
 import { memoizeByText } from "../../base/collections.ts";
+import { nextTag } from "../parse/jinjaTags.ts";
 import type { Span } from "../parse/tree.ts";
 
 /** The nodes of the library's trees that are evaluated. It doesn't export their types. */
@@ -99,47 +100,6 @@ export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
   }
 
   return tree.finish() ?? allUnknown;
-}
-
-interface Tag {
-  readonly opening: string;
-  readonly inside: string;
-  readonly span: Span;
-  readonly stripsBefore: boolean;
-  /** Where the text goes on, after the white space that the tag removes. */
-  readonly next: number;
-}
-
-const OPENING = /\{[{%#]/g;
-const TOKEN = /"(?:[^"\\]|\\[^]){0,4000}"|'(?:[^'\\]|\\[^]){0,4000}'|%\}|[{}]/g;
-const SPACE = /\s*/y;
-
-function nextTag(text: string, from: number): Tag | "unclosed" | undefined {
-  OPENING.lastIndex = from;
-  const match = OPENING.exec(text);
-  if (match === null) return undefined;
-  const { 0: opening, index: start } = match;
-  const close = opening === "{#" ? text.indexOf("#}", start + 2) : closingOf(text, start + 2, opening);
-  if (close === -1) return "unclosed";
-  const written = text.slice(start + 2, close);
-  const end = close + 2;
-  SPACE.lastIndex = end;
-  const trimsLine = opening !== "{{" && !written.endsWith("+") && text[end] === "\n";
-  const next = end + (written.endsWith("-") ? (SPACE.exec(text)?.[0].length ?? 0) : Number(trimsLine));
-  const inside = written.replace(/^[-+]|[-+]$/g, "").trim();
-  return { opening, inside, span: { start, end }, stripsBefore: written.startsWith("-"), next };
-}
-
-/** The offset of the closing delimiter, outside strings and mappings; -1 if there is none. */
-function closingOf(text: string, from: number, opening: string): number {
-  let depth = 0;
-  TOKEN.lastIndex = from;
-  for (let token = TOKEN.exec(text); token !== null; token = TOKEN.exec(text)) {
-    if (depth === 0 && text.startsWith(opening === "{{" ? "}}" : "%}", token.index)) return token.index;
-    if (token[0] === "{") depth += 1;
-    else if (token[0] === "}") depth -= 1;
-  }
-  return -1;
 }
 
 class TreeBuilder {

@@ -3,6 +3,7 @@ import { folderOf } from "../fileNames.ts";
 import type { Location, Source } from "../model/source.ts";
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
+import { readFacts } from "../sources/readFacts.ts";
 import { parseTemplate } from "./jinja.ts";
 import { ABOUT_GOSSIP, joinPath, nameOf, type Project } from "./project.ts";
 import { configOfPublishedRole } from "./publishedRoles.ts";
@@ -41,6 +42,8 @@ export interface WrittenFile {
   readonly layers: readonly Layer[];
   /** The unknown conditions under which it is written; empty if it certainly is. */
   readonly condition: string;
+  /** Whether its template has a syntax error. */
+  readonly isBroken?: boolean;
 }
 
 /** What a task inherits from the roles, includes and blocks around it. */
@@ -69,6 +72,7 @@ const MODULE =
 
 const templateOf = memoize(({ text }: Source) => parseTemplate(text));
 const strippedTemplateOf = memoize(({ text }: Source) => parseTemplate(text, true));
+const hasSyntaxError = memoize((source: Source) => readFacts(source).facts.problems.length > 0);
 
 export class TaskWalker {
   readonly files: WrittenFile[] = [];
@@ -286,7 +290,7 @@ export class TaskWalker {
     } else if (module === "copy") {
       const from = file.where(0, file.text.length);
       const copied = new Text([{ text: file.text, at: from }]);
-      this.files.push({ destination, content: copied, from, layers, condition });
+      this.files.push({ destination, content: copied, from, layers, condition, isBroken: hasSyntaxError(file) });
     } else {
       const stripsBlocks = truthOf(args.get("lstrip_blocks") ?? false) === true;
       this.writeTemplate(file, destination, scope, around, stripsBlocks);
@@ -307,6 +311,7 @@ export class TaskWalker {
       from: file.where(0, file.text.length),
       layers: scope.layers,
       condition,
+      isBroken: hasSyntaxError(file),
     });
   }
 

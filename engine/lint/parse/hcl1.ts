@@ -92,6 +92,10 @@ class Hcl1Parser {
     const { lexer } = this;
     if (lexer.kind === "{") return entry(keys, this.object());
 
+    // A tag in the place of a name may write whole entries.
+    const isPainted = keys.some(({ text, span }) => this.text[span.start] !== '"' && this.hasPaint(text));
+    if (isPainted && lexer.kind !== "=" && !this.startsWith(":")) return undefined;
+
     if (lexer.kind !== "=" && !this.startsWith(":")) {
       this.problems.add(
         t`\`${first.text}\` needs = and a value, or a block in { }.`,
@@ -102,7 +106,7 @@ class Hcl1Parser {
     }
     if (lexer.kind !== "=") this.problem(t`HCL has = between a name and its value, not :.`);
 
-    const last = this.assigned(keys);
+    const last = isPainted ? keys.at(-1) : this.assigned(keys);
     const assign = lexer.start;
     lexer.advance();
     const value = this.value(first);
@@ -240,7 +244,7 @@ class Hcl1Parser {
       }
       if (needsComma) this.problem(t`A comma is missing before this item.`);
       // Upstream requires no comma after a nested list.
-      needsComma = lexer.kind !== "[";
+      needsComma = lexer.kind !== "[" && (lexer.kind === "string" || !this.hasPaint(lexer.text()));
       if (lexer.kind === "[") items.push(this.list());
       else if (lexer.kind === "{") items.push(this.object());
       else items.push(this.scalar());
@@ -295,8 +299,12 @@ class Hcl1Parser {
   }
 
   private problem(message: string): void {
-    if (this.paint !== undefined && this.lexer.text().includes(this.paint)) return;
+    if (this.lexer.kind !== "string" && this.hasPaint(this.lexer.text())) return;
     this.problems.add(message, this.lexer.start, this.lexer.end);
+  }
+
+  private hasPaint(word: string): boolean {
+    return this.paint !== undefined && word.includes(this.paint);
   }
 }
 

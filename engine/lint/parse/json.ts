@@ -37,6 +37,7 @@ const NUMBER = 11;
 const LINE_COMMENT = 12;
 const BLOCK_COMMENT = 13;
 const WHITESPACE = 15;
+const UNKNOWN = 16;
 const END = 17;
 
 const DEPTH_MAX = 200;
@@ -51,10 +52,13 @@ const SCAN_ERRORS: readonly Message[] = [
   msg`A string can't hold this character; write it as an escape.`,
 ];
 
-/** Reads one JSON object. */
-export function parseJsonConfig(text: string, reader: JsonReader = "go"): Parsed {
+/**
+ * Reads one JSON object. A word that contains the character `paint` is the output of a template's tag: a value after a
+ * colon, and elsewhere any names, items and commas.
+ */
+export function parseJsonConfig(text: string, reader: JsonReader = "go", paint?: string): Parsed {
   const problems = new Problems();
-  const parser = new JsonParser(text, problems, reader);
+  const parser = new JsonParser(text, problems, reader, paint);
   const root = parser.root();
   return { root, roots: [root], comments: parser.comments, problems: problems.list, isTemplate: false };
 }
@@ -72,6 +76,7 @@ class JsonParser {
     private readonly text: string,
     private readonly problems: Problems,
     private readonly reader: JsonReader,
+    private readonly paint: string | undefined,
   ) {
     this.scanner = createScanner(text, false);
   }
@@ -84,6 +89,7 @@ class JsonParser {
       this.advance();
     }
 
+    this.skipPaint();
     if (this.token === END) {
       // For Consul, an empty file has no settings.
       if (this.text !== "") this.problems.add(t`The object is missing.`, 0, this.text.length);
@@ -95,6 +101,7 @@ class JsonParser {
     if (value.kind !== "object" && value.kind !== "null" && value.kind !== "unknown") {
       this.problems.add(t`A config file holds one object, in { }.`, start, start + 1);
     }
+    this.skipPaint();
     if (this.token !== END && this.reader === "go")
       this.problem(t`Nothing may follow the end of the object.`);
     return value.kind === "object" ? value : empty;
@@ -117,7 +124,7 @@ class JsonParser {
       case NULL:
         return this.taken({ kind: "null", span });
       default:
-        this.problem(t`\`${shorten(this.slice())}\` isn't a valid value. Put text in quotes.`);
+        if (!this.isPaint()) this.problem(t`\`${shorten(this.slice())}\` isn't a valid value. Put text in quotes.`);
         return this.taken({ kind: "unknown", span, text: this.slice() });
     }
   }
@@ -153,7 +160,8 @@ class JsonParser {
     this.depth++;
     if (this.depth > DEPTH_MAX) this.skipDeep();
     for (let needsComma = false; !this.endsBlock(); needsComma = true) {
-      if (needsComma) this.comma(close);
+      if (needsComma && !this.isPaint()) this.comma(close);
+      while (this.isPaint()) this.skipPaintedElement();
       if (this.endsBlock()) break;
       element();
     }
@@ -162,6 +170,23 @@ class JsonParser {
     const end = this.end;
     this.advance();
     return end;
+  }
+
+  private skipPaintedElement(): void {
+    this.advance();
+    if (this.isAt(COLON)) {
+      this.advance();
+      this.value();
+    }
+    if (this.isAt(COMMA)) this.advance();
+  }
+
+  private skipPaint(): void {
+    while (this.isPaint()) this.advance();
+  }
+
+  private isPaint(): boolean {
+    return this.paint !== undefined && this.token === UNKNOWN && this.slice().includes(this.paint);
   }
 
   private comma(close: number): void {

@@ -29,6 +29,8 @@ export interface ShellCommand {
   readonly words: ShellWord[];
   /** The file after `>` or `>>`. */
   output?: ShellWord;
+  /** Set after `>>`. */
+  appends?: true;
   heredoc?: ShellText[];
   /** `|`, `&&` or `||`, if one links it to the command before. */
   after?: string | undefined;
@@ -132,6 +134,7 @@ class ShellParser {
     this.word = this.redirect = undefined;
     if (redirect === undefined && !this.takeReserved(word)) command.words.push(word);
     else if (/^[1&]?>>?$/.test(redirect ?? "")) command.output = word;
+    if (redirect?.endsWith(">>") === true && command.output === word) command.appends = true;
   }
 
   /** Opens or closes a block, if the word is a reserved one. */

@@ -13,6 +13,8 @@ import {
   type ObjectNode,
   type Parsed,
   type Span,
+  type StringNode,
+  type UnknownNode,
 } from "./tree.ts";
 
 const TEMPLATE = endsIn(TEMPLATE_ENDINGS);
@@ -87,7 +89,8 @@ export function hasStatements(text: string): boolean {
   return STATEMENT.test(text);
 }
 
-function tagsOf(text: string): Span[] {
+/** The tags of all engines, in order. */
+export function tagsOf(text: string): Span[] {
   const tags: Span[] = [];
   const ends = new TagEnds(text);
   OPENING.lastIndex = 0;
@@ -209,10 +212,12 @@ class TemplateMarker {
       case "list":
         return { ...node, items: this.items(node.items, node.span) };
       case "string":
-        return this.isCertain(node.span) ? node : this.templated(node.span);
-      case "null":
+        return this.isCertain(node.span) ? node : this.templated(node);
       case "boolean":
       case "number":
+        if (overlapsAny(this.tags, node.span)) return this.unknown(node.span);
+        return this.isCertain(node.span) ? node : { ...this.unknown(node.span), typed: node };
+      case "null":
       case "unknown":
         return this.isCertain(node.span) ? node : this.unknown(node.span);
     }
@@ -230,17 +235,21 @@ class TemplateMarker {
   }
 
   /** A block of YAML may hold a whole config, whose reader deals with the tags in it. */
-  private templated(span: Span): ConfigNode {
+  private templated(node: StringNode): ConfigNode {
+    const { span } = node;
     const text = this.slice(span);
     const isBlock = text.startsWith("|") && /\{\{|\{%|\$\{|<%/.test(text);
-    return isBlock ? { kind: "string", span, value: text.slice(text.indexOf("\n") + 1) } : this.unknown(span);
+    if (isBlock) return { kind: "string", span, value: text.slice(text.indexOf("\n") + 1) };
+
+    const unknown = this.unknown(span);
+    return /^".*"$/.test(text) ? { ...unknown, typed: { ...node, value: unknown.text } } : unknown;
   }
 
   private isCertain(span: Span): boolean {
     return !overlapsAny(this.tags, span) && !this.conditional.some((region) => contains(region, span));
   }
 
-  private unknown(span: Span): ConfigNode {
+  private unknown(span: Span): UnknownNode {
     return { kind: "unknown", span, text: this.slice(span).replace(/^(["'])(.*)\1$/s, "$2") };
   }
 

@@ -42,6 +42,8 @@ export interface UnknownNode {
   readonly span: Span;
   /** As written, without quotes. */
   readonly text: string;
+  /** Set if the type is known all the same: a literal under a condition, or a string with a tag in it. */
+  readonly typed?: ScalarNode;
 }
 
 export interface ListNode {
@@ -92,7 +94,7 @@ export interface Parsed {
   readonly problems: readonly SyntaxProblem[];
   /**
    * Whether a template engine renders the text first, which may add entries and list items. A template has no
-   * `problems`, because the product reads only the rendered text.
+   * `problems`, because the product reads only the rendered text: see `renderings.ts`.
    */
   readonly isTemplate: boolean;
 }

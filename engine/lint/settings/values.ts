@@ -18,7 +18,8 @@ export function valueProblem(
   { key, node, from, written, isVerbatim }: Assignment,
 ): ValueProblem | undefined {
   const setting = SETTINGS[product].get(key);
-  if (setting === undefined || setting.isRemoved === true || isFilledInLater(node)) return undefined;
+  if (setting === undefined || setting.isRemoved === true) return undefined;
+  if (isFilledInLater(node)) return isVerbatim === true ? typeProblem(product, key, setting, node) : undefined;
 
   // All flags are strings, so only their content can be wrong.
   if (from === "flag") return contentProblem(product, setting, node);
@@ -29,11 +30,27 @@ export function valueProblem(
 
 function isFilledInLater(node: ConfigNode): boolean {
   if (node.kind !== "string") return node.kind === "unknown" || node.kind === "null";
-  // An address template with a missing brace would look like the start of a placeholder.
-  return (
-    hasPlaceholder(node.value.replace(/\{\{\s*Get(?=[A-Z])/g, "")) ||
-    /^[A-Z][A-Z\d]*_[A-Z\d_]+$/.test(node.value)
-  );
+  // An address template would look like a placeholder: by its backticks, or if a brace is missing.
+  const rest = node.value.replace(/\{\{\s*Get[A-Z][^{}]*/g, (template) => template.slice(2).replaceAll("`", ""));
+  return hasPlaceholder(rest) || /^[A-Z][A-Z\d]*_[A-Z\d_]+$/.test(node.value);
+}
+
+/** What is wrong with a value that is filled in later, whatever it turns out to be. */
+function typeProblem(
+  product: GossipProduct,
+  key: string,
+  setting: Setting,
+  node: ConfigNode,
+): ValueProblem | undefined {
+  const typed = node.kind === "unknown" ? node.typed : node;
+  if (typed === undefined || typed.kind === "null") return undefined;
+  if (!isFilledInLater(typed)) return shapeProblem(product, key, setting, typed);
+
+  // A tag or a variable leaves the quotes around it, while `sed` may replace them too. Nomad converts strings.
+  const staysText = typed.kind === "string" && /\{[{%]|<%|\$/.test(typed.value) && product !== "nomad";
+  return staysText && ["boolean", "number"].includes(shapeOf(setting))
+    ? shapeProblem(product, key, setting, { ...typed, value: "" })
+    : undefined;
 }
 
 function shapeProblem(

@@ -12,6 +12,7 @@ import {
 import { Source, type Part } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode, StringNode } from "../parse/tree.ts";
+import { problemOfConfig } from "./syntax.ts";
 
 /** Wraps the content of a YAML or JSON string as a `Source`, so that it can be parsed like a file. */
 export function embeddedSource(source: Source, node: StringNode): Source {
@@ -38,20 +39,27 @@ function partsOf(source: Source, { span }: StringNode): Part[] {
   return [{ text, span: { start: inner.start, end: inner.start + text.length } }];
 }
 
-/** The tree of embedded HCL or JSON. */
-export function embeddedDocument(embedded: Source): {
+/** The tree of embedded HCL or JSON. Its syntax is checked if it is the whole text of the file `name`. */
+export function embeddedDocument(embedded: Source, name?: string): {
   readonly document: Document;
   readonly isJson: boolean;
   readonly isTemplate: boolean;
 } {
   const isJson = /^\s*\{/.test(embedded.text);
   const { root, isTemplate, problems } = parseConfig("", embedded.text, isJson ? "json" : "hcl");
-  return { document: { ...fileDocument(embedded, root), isBroken: problems.length > 0 }, isJson, isTemplate };
+  const document = { ...fileDocument(embedded, root), isBroken: problems.length > 0 };
+
+  const found = name === undefined ? undefined : problemOfConfig(embedded.text, root, name.endsWith(".json"));
+  if (found === undefined) return { document, isJson, isTemplate };
+  const problem = { message: found.message, at: embedded.at(found.span) };
+  return { document: { ...document, isBroken: true, problem }, isJson, isTemplate };
 }
 
 /** Reads the settings of embedded HCL or JSON; `within` names the setting that holds it, for messages. */
 export function embeddedAssignments(embedded: Source, within: string): Assignment[] {
-  return readVerbatim(embeddedDocument(embedded).document).map((assignment) => ({
+  // Images and charts write the text to a file of JSON, except Nomad's.
+  const name = within.startsWith("NOMAD") ? "local.hcl" : "local.json";
+  return readVerbatim(embeddedDocument(embedded, name).document).map((assignment) => ({
     ...assignment,
     written: `${within} › ${assignment.written}`,
   }));

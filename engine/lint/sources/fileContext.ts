@@ -6,6 +6,7 @@ import { folderOf } from "../fileNames.ts";
 import { memoize } from "../../base/collections.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
+import { isTemplateName } from "../parse/template.ts";
 import { pathsNotDeployed } from "./charts.ts";
 import { carriedScriptOf } from "./shell.ts";
 
@@ -21,11 +22,15 @@ export interface Influence {
   readonly settings: readonly string[];
   /** Whether the file has Helm values without any memberlist settings. */
   readonly isWithoutRing: boolean;
+  /** Whether its tasks load a template as data, and write that out as JSON. */
+  readonly convertsTemplates?: boolean;
   /** Folders and files that aren't deployed, according to this `Chart.yaml`. */
   readonly notDeployed?: readonly string[];
 }
 
-export interface FileContext extends Omit<Influence, "isWithoutRing" | "notDeployed"> {
+export interface FileContext extends Omit<Influence, "isWithoutRing" | "notDeployed" | "convertsTemplates"> {
+  /** Set if no agent reads this template's output: a task loads it as YAML, or Lanekeeper itself made the template. */
+  readonly readBy?: "yaml" | "linter";
   /**
    * Values files in the same folder or below that don't configure a ring, such as
    * `overlays/prod/values.yaml`.
@@ -51,10 +56,13 @@ export function readInfluence(source: Source): Influence {
   if (isEnvFile(source.path)) return { ...NOTHING, values: valuesOf(source) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
     return { ...NOTHING, isWithoutRing: !/memberlist|cluster_label/i.test(source.text) };
-  if (!/\bsed\b/.test(source.text)) return NOTHING;
-  const patterns = replacedPatterns(source);
-  return { ...NOTHING, words: patterns.flatMap(wordIn), settings: patterns.flatMap(settingIn) };
+  const convertsTemplates = LOADS_TEMPLATE.test(source.text) && CONVERTS.test(source.text);
+  const patterns = /\bsed\b/.test(source.text) ? replacedPatterns(source) : [];
+  return { ...NOTHING, convertsTemplates, words: patterns.flatMap(wordIn), settings: patterns.flatMap(settingIn) };
 }
+
+const LOADS_TEMPLATE = /\blookup\(\s*\\?["'](?:ansible\.builtin\.)?template\b|\btemplatefile\(/;
+const CONVERTS = /\b(?:from_yaml|to_(?:nice_)?json|yamldecode)\b/;
 
 function isEnvFile(path: string): boolean {
   const [name] = /(?<=^|\/)(?:\.env(?:\.\w+)?|[\w-]+\.env)$/.exec(path) ?? [];
@@ -96,8 +104,8 @@ function settingIn(pattern: string): string[] {
 }
 
 export function hasInfluence({ influence }: { readonly influence: Influence }): boolean {
-  const { values, words, settings, isWithoutRing, notDeployed = [] } = influence;
-  return isWithoutRing || values.size + words.length + settings.length + notDeployed.length > 0;
+  const { values, words, settings, isWithoutRing, convertsTemplates = false, notDeployed = [] } = influence;
+  return isWithoutRing || convertsTemplates || values.size + words.length + settings.length + notDeployed.length > 0;
 }
 
 /** Whether the file may install a chart with a ring, using separate values files. */
@@ -118,6 +126,8 @@ export class Neighborhood {
   private readonly values = new Map<string, Values>();
   private readonly withoutRing: string[] = [];
   private readonly notDeployed: string[] = [];
+  /** The roles, and the folders of playbooks, that convert templates. */
+  private readonly converting = new Set<string>();
   private readonly scripts: {
     readonly folder: string;
     readonly source: Source;
@@ -129,6 +139,8 @@ export class Neighborhood {
       const folder = folderOf(source.path);
       this.notDeployed.push(...(influence.notDeployed ?? []));
       if (influence.isWithoutRing) this.withoutRing.push(source.path);
+      if (influence.convertsTemplates === true)
+        this.converting.add(folder.replace(/(?:^|\/)(?:tasks|vars|defaults)(?:\/.*)?$/, ""));
       // Earlier variables of the folder stay unless this file sets them; an unknown one stays even then.
       const kept = [...(this.values.get(folder) ?? [])].filter(
         ([name, value]) => !value || !influence.values.has(name),
@@ -143,6 +155,7 @@ export class Neighborhood {
     if (this.notDeployed.some((start) => path.startsWith(start))) return LEFT_OUT;
     const folder = folderOf(path);
     const context = this.replacementsIn(path, text);
+    if (this.isConverted(path)) return { ...context, readBy: "yaml", key: `${context.key} yaml` };
     if (this.withoutRing.length > 0 && mayInstallRing(path, text)) {
       const start = folder === "" ? "" : `${folder}/`;
       const near = this.withoutRing.filter((file) => file.startsWith(start) && file !== path);
@@ -150,6 +163,12 @@ export class Neighborhood {
       if (near.length > 0) return { ...context, withoutRing, key: context.key + JSON.stringify(near) };
     }
     return context;
+  }
+
+  /** A task may compute the name of its template, so all templates of JSON beside it count. */
+  private isConverted(path: string): boolean {
+    const owner = folderOf(path).replace(/(?:^|\/)(?:templates|files)(?:\/.*)?$/, "");
+    return this.converting.has(owner) && isTemplateName(path) && !/\.ya?ml\b/.test(path);
   }
 
   private replacementsIn(path: string, text: string): FileContext {

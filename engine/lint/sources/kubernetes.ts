@@ -141,7 +141,7 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
     const key = keys[0]?.text ?? "";
     if (value.kind !== "string" || !/\.(?:json|hcl|config)$/.test(key)) return [];
 
-    const { document: inside, isJson, isTemplate } = embeddedDocument(embeddedSource(source, value));
+    const { document: inside, isJson, isTemplate } = embeddedDocument(embeddedSource(source, value), key);
     const fragment = readFragment(source, inside, isJson, isTemplate);
     if (fragment === undefined) return [];
 

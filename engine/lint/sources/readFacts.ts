@@ -52,6 +52,7 @@ import { readPieces } from "./genericTrees.ts";
 import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
 import { readCopies, readDockerfile, readLaunches, readLooseFlags } from "./scripts.ts";
 import { carriedScriptOf, scriptOf } from "./shell.ts";
+import { problemsOfTemplate, withInnerProblems } from "./syntax.ts";
 import { joinsInEdits, joinsOfRemoteModules, mayHoldJoin, unreadIn, unreadJoins } from "./unreadJoins.ts";
 import { readFileContents, readWrittenFiles } from "./writtenFiles.ts";
 
@@ -148,7 +149,7 @@ export interface ReadFile {
 export function readFacts(source: Source, isNamed = false, context: FileContext = ALONE): ReadFile {
   if (context === LEFT_OUT && !isNamed) return readAs(source, {});
   const found = readKind(source, isNamed, context);
-  const facts = { ...found.facts, unread: [...found.facts.unread, ...joinsInSecrets(source)] };
+  const facts = { ...withInnerProblems(found.facts), unread: [...found.facts.unread, ...joinsInSecrets(source)] };
   const hasComments =
     found.comments.length > 0 || !source.text.includes("lanekeeper-") || /readme|\.json$/i.test(source.path);
   const read = { ...found, facts, comments: hasComments ? found.comments : hashComments(source.text) };
@@ -177,7 +178,7 @@ function readKind(source: Source, isNamed: boolean, context: FileContext): ReadF
     case "json":
       if (kind === "hcl" && isForeignHcl(source.text)) return readForeign(source, context);
       return withReplacedSettings(
-        readConfig(source, parse(source, kind, context), { isJson: kind === "json", isNamed }),
+        readConfig(source, parse(source, kind, context), { isJson: kind === "json", isNamed, context }),
         context.settings,
       );
     case "yaml":
@@ -185,7 +186,7 @@ function readKind(source: Source, isNamed: boolean, context: FileContext): ReadF
     case "script":
       // With `-config-format`, Consul reads files of any ending.
       return isSettings(source)
-        ? readConfig(source, parse(source, "hcl", context), { isJson: false, isNamed })
+        ? readConfig(source, parse(source, "hcl", context), { isJson: false, isNamed, context })
         : readScriptFile(source);
     case "foreign":
       return readForeign(source, context);
@@ -306,7 +307,7 @@ const PROBLEMS_MAX = 3;
 function readConfig(
   source: Source,
   parsed: Parsed,
-  { isJson, isNamed }: { readonly isJson: boolean; readonly isNamed: boolean },
+  { isJson, isNamed, context }: { readonly isJson: boolean; readonly isNamed: boolean; readonly context: FileContext },
 ): ReadFile {
   const document = fileDocument(source, parsed.root);
   if (isJson && isManifest(parsed.root)) return readJsonManifest(source, parsed, isNamed);
@@ -322,9 +323,11 @@ function readConfig(
 
   const read = (isBroken: boolean) => readFragment(source, { ...document, isBroken }, isJson, isTemplate);
   const asWritten = read(false);
-  const problems = isJson
+  const asPlainFile = isJson
     ? refusedBy(asWritten?.products[0], realProblems, source, parsed.root)
     : realProblems;
+  const isUnchecked = parsed.isTemplate && parsed.problems.length === 0 && asWritten !== undefined;
+  const problems = isUnchecked ? problemsOfTemplate(source, parsed.root, context) : asPlainFile;
   const fragment = problems.length > 0 ? read(true) : asWritten;
 
   // Report syntax problems only in files that are certainly an agent's.
@@ -340,7 +343,7 @@ function readConfig(
     found = { fragments: [fragment], problems: problems.slice(0, 1), mayBeForeign: true };
   else if (fragment !== undefined) found = { fragments: [fragment] };
   else if (isJson) found = readOtherJson(source, document);
-  const isBroken = problems.some(({ span }) => source.slice(span) !== "\uFEFF");
+  const isBroken = asPlainFile.some(({ span }) => source.slice(span) !== "\uFEFF");
   return readAs(source, { problems: shown, ...found }, parsed.comments, isBroken);
 }
 

@@ -13,6 +13,10 @@ export interface Command {
   readonly target: string | undefined;
   /** Its heredoc, or what it echoes. */
   readonly content: Source | undefined;
+  /** Whether it adds to the end of `target`. */
+  readonly appends: boolean;
+  /** Whether `target` gets `content` as it is, and not what a program such as `jq` or `printf` makes of it. */
+  readonly isVerbatim: boolean;
   /** The later branches of the enclosing `if` or `case`, which don't run if this command does. */
   readonly rivals: Location | undefined;
 }
@@ -83,7 +87,12 @@ export function readShell(written: Source, dialect = dialectOf(written), depth =
     if (isForPeople && heredoc !== undefined && /^(?::|true)$/.test(name))
       script.comments.push(heredoc.where(0, heredoc.text.length));
     if (isForPeople && (echoed !== undefined || /^(?::|true|cat|logger|log)$/.test(name))) continue;
-    script.commands.push({ words, target, content, rivals });
+
+    const writer = output === undefined ? index + 1 : index;
+    const lines = commands.slice(index, writer + 1).map((each) => each.words.map(({ text }) => text).join(" "));
+    const appends = parsed.commands[writer]?.appends ?? lines.some((line) => /\btee (?:-a|--append)/.test(line));
+    const isVerbatim = lines.every((line) => /\b(?:cat|echo|tee|envsubst)\b/.test(line));
+    script.commands.push({ words, target, content, appends, isVerbatim, rivals });
 
     const inside = [
       ...words.flatMap(scriptIn),

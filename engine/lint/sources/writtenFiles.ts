@@ -14,20 +14,29 @@ import { withoutCommentLines, type Command } from "./shell.ts";
 
 /** The agent configs that heredocs and `echo` write. */
 export function readWrittenFiles(source: Source, commands: readonly Command[]): Fragment[] {
-  const found = commands.flatMap(({ words, target, content }) => {
+  const inPieces = writtenInPieces(commands);
+  const found = commands.flatMap(({ words, target, content, isVerbatim }) => {
     if (target === undefined || content === undefined) return [];
     if (target.startsWith("/tmp/") && /echo|printf/.test(words.at(-1)?.text ?? "")) return [];
     const { start, end } = words[0]?.at.span ?? content.firstLine().span;
     const home = { path: source.path, span: { start, end: words.at(-1)?.at.span.end ?? end } };
-    if (/\.(?:hcl|json)$/.test(target)) return written(content, target, home);
+    if (/\.(?:hcl|json)$/.test(target)) return written(content, target, home, isVerbatim && !inPieces.has(target));
     const isConfig =
       hasPlaceholder(target) &&
       !/^#!|<</.test(content.text) &&
       /_join(?:_wan)?"?\s*[:=]\s*\[/.test(content.text);
     // The other files in its folder are unknown.
-    return isConfig ? written(content, target, home).map((one) => ({ ...one, isTemplate: true })) : [];
+    return isConfig ? written(content, target, home, false).map((one) => ({ ...one, isTemplate: true })) : [];
   });
   return found.length === 0 ? found : [...found, ...rendered(source)];
+}
+
+/** The files that one command begins and another continues. */
+function writtenInPieces(commands: readonly Command[]): ReadonlySet<string | undefined> {
+  const begun = new Set<string | undefined>();
+  const continued = new Set<string | undefined>();
+  for (const { target, appends } of commands) (appends && begun.has(target) ? continued : begun).add(target);
+  return continued;
 }
 
 /** A fragment with unknown settings, for config that consul-template or Vault Agent renders later. */
@@ -58,13 +67,13 @@ export function readFileContents(source: Source, document: Document): readonly F
     const target = stringOf(entryOf(node, "path")?.value ?? entryOf(node, "dest")?.value) ?? "";
     const content = entryOf(node, "content")?.value ?? nodeAt(node, "contents", "inline");
     return content?.kind === "string" && /\.(?:hcl|json)$/.test(target)
-      ? written(embeddedSource(source, content), target, document.locate(content.span))
+      ? written(embeddedSource(source, content), target, document.locate(content.span), entryOf(node, "append") === undefined)
       : undefined;
   });
 }
 
-function written(source: Source, target: string, home: Location): Fragment[] {
-  const { document, isJson, isTemplate } = embeddedDocument(source);
+function written(source: Source, target: string, home: Location, isWhole: boolean): Fragment[] {
+  const { document, isJson, isTemplate } = embeddedDocument(source, isWhole ? target : undefined);
   const fragment = readFragment(source, document, isJson, isTemplate);
   if (fragment === undefined) return [];
   const id = `${source.path}#${target}@${home.span.start}`;
