@@ -321,7 +321,10 @@ interface OpenFile {
 function syntaxFindings({ source, read }: OpenFile, { agents }: Fleet): LintFinding[] {
   if (read === undefined || !hasProblems(read.facts)) return [];
   if (read.facts.mayBeForeign === true && !agents.some(({ files }) => files.includes(source.path))) return [];
-  return read.facts.problems.map(({ message, span }) => findingAt(source, SYNTAX, span, message));
+  return read.facts.problems.map(({ message, span, isDoubtful }) => {
+    const finding = findingAt(source, SYNTAX, span, message);
+    return isDoubtful === true ? { ...finding, severity: "warning" } : finding;
+  });
 }
 
 /** Compares assignments by identity, which is enough: they are recreated only when their file is read again. */

@@ -247,7 +247,7 @@ function readWritten({ destination, content, from, isBroken }: WrittenFile): Fil
   const hasKind = !["unnamed", undefined].includes(fileKind(destination));
   const path = (hasKind ? destination : `${destination}/${nameOf(from.path)}`).replace(/^\/|\.j2$/g, "");
   // Syntax is reported in the template. If that has an error, what follows from it must stay quiet here too.
-  const context: FileContext = isBroken === true ? ALONE : { ...ALONE, readBy: "linter" };
+  const context: FileContext = isBroken === true ? ALONE : { ...ALONE, syntax: "unchecked" };
   const { facts } = readFacts(renderedSource(`${path}.j2`, content, from), false, context);
   // If no tag can add settings, a missing setting is really absent.
   const isWhole = !content.string.includes("{%") && !/^[ \t]*\{\{[^\n]*\}\}[ \t]*$/m.test(content.string);

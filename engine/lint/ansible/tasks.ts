@@ -290,7 +290,14 @@ export class TaskWalker {
     } else if (module === "copy") {
       const from = file.where(0, file.text.length);
       const copied = new Text([{ text: file.text, at: from }]);
-      this.files.push({ destination, content: copied, from, layers, condition, isBroken: hasSyntaxError(file) });
+      this.files.push({
+        destination,
+        content: copied,
+        from,
+        layers,
+        condition,
+        isBroken: hasSyntaxError(file),
+      });
     } else {
       const stripsBlocks = truthOf(args.get("lstrip_blocks") ?? false) === true;
       this.writeTemplate(file, destination, scope, around, stripsBlocks);

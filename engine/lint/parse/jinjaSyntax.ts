@@ -1,29 +1,44 @@
 /** Finds what Jinja itself refuses in a template. Extensions add statements, so an unknown one passes. */
 import { t } from "../../base/message.ts";
 import { jinjaTags, type Tag } from "./jinjaTags.ts";
-import type { Span, SyntaxProblem } from "./tree.ts";
+import { matchesAt, type Span, type SyntaxProblem } from "./tree.ts";
 
 const BLOCKS = /^(?:if|for|set|macro|call|filter|block|with|raw)$/;
+const ADDRESS_TEMPLATE = /\{\{\s*Get[A-Z]\w*\s+\\?["`]/y;
 const STRING = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'/g;
-const CLOSING: Readonly<Record<string, string>> = { "{{": "}}", "{%": "%}", "{#": "#}", "(": ")", "[": "]", "{": "}" };
+const CLOSING: Readonly<Record<string, string>> = {
+  "{{": "}}",
+  "{%": "%}",
+  "{#": "#}",
+  "(": ")",
+  "[": "]",
+  "{": "}",
+};
 
 /** The first mistake, at which Jinja stops. */
 export function jinjaProblem(text: string): SyntaxProblem | undefined {
-  // Options such as `variable_start_string` change the delimiters.
-  if (/^#jinja2:.*_string/.test(text)) return undefined;
-
   const { tags, unclosed } = jinjaTags(text);
   const open: { word: string; span: Span }[] = [];
   for (const tag of tags) {
     if (tag.opening === "{#") continue;
+    if (matchesAt(ADDRESS_TEMPLATE, text, tag.span.start)) return addressTemplateAt(tag.span.start);
     const code = tag.inside.replace(STRING, "0");
-    const message = expressionProblem(code, tag) ?? (tag.opening === "{%" ? follow(code, tag, open) : undefined);
+    const message =
+      expressionProblem(code, tag) ?? (tag.opening === "{%" ? follow(code, tag, open) : undefined);
     if (message !== undefined) return { message, span: firstLineOf(text, tag.span) };
   }
 
-  if (unclosed !== undefined) return { message: isNotClosed(text.slice(unclosed.start, unclosed.end)), span: unclosed };
+  if (unclosed !== undefined && matchesAt(ADDRESS_TEMPLATE, text, unclosed.start))
+    return addressTemplateAt(unclosed.start);
+  if (unclosed !== undefined)
+    return { message: isNotClosed(text.slice(unclosed.start, unclosed.end)), span: unclosed };
   const last = open.at(-1);
   return last && { message: t`This \`${last.word}\` has no \`end${last.word}\`.`, span: last.span };
+}
+
+function addressTemplateAt(start: number): SyntaxProblem {
+  const message = t`Jinja takes this address template for a tag of its own. Put it in a \`raw\` block.`;
+  return { message, span: { start, end: start + 2 } };
 }
 
 function isNotClosed(opening: string): string {
@@ -34,7 +49,8 @@ function isNotClosed(opening: string): string {
 function expressionProblem(code: string, { opening }: Tag): string | undefined {
   const expected: string[] = [];
   for (const [mark] of code.matchAll(/\{[{%]|["'()[\]{}]|(?<![=!<>])=(?!=)/g)) {
-    if (mark.length === 2) return t`Jinja takes no tag inside a tag. Close the outer one, or remove the inner braces.`;
+    if (mark.length === 2)
+      return t`Jinja takes no tag inside a tag. Close the outer one, or remove the inner braces.`;
     if (mark === '"' || mark === "'") return t`This tag isn't closed, or a quote in it is missing.`;
 
     const closing = CLOSING[mark];

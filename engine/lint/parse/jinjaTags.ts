@@ -44,8 +44,11 @@ function closingOf(text: string, from: number, opening: string): number {
 
 /** All tags but those in `raw` blocks. The list ends at an opening delimiter that is never closed. */
 export function jinjaTags(text: string): { readonly tags: readonly Tag[]; readonly unclosed?: Span } {
-  const tags: Tag[] = [];
-  for (let at = 0; ;) {
+  // Ansible removes its line of options, like a comment.
+  const { length: end } = /^#jinja2:.*\n/.exec(text)?.[0] ?? "";
+  const options = { opening: "{#", inside: "", span: { start: 0, end }, stripsBefore: false, next: end };
+  const tags: Tag[] = end === 0 ? [] : [options];
+  for (let at = end; ;) {
     const tag = nextTag(text, at);
     if (tag === undefined) return { tags };
     if (tag === "unclosed") {

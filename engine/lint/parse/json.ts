@@ -124,7 +124,8 @@ class JsonParser {
       case NULL:
         return this.taken({ kind: "null", span });
       default:
-        if (!this.isPaint()) this.problem(t`\`${shorten(this.slice())}\` isn't a valid value. Put text in quotes.`);
+        if (!this.isPaint())
+          this.problem(t`\`${shorten(this.slice())}\` isn't a valid value. Put text in quotes.`);
         return this.taken({ kind: "unknown", span, text: this.slice() });
     }
   }

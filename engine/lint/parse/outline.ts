@@ -1,6 +1,6 @@
 /** The outline of a template of any engine: its text, the tags that print, and its branches. Nothing is evaluated. */
 import { jinjaTags } from "./jinjaTags.ts";
-import { tagsOf } from "./template.ts";
+import { tagAt, tagsOf } from "./template.ts";
 import type { Span } from "./tree.ts";
 
 export type Piece = Text | { readonly kind: "output"; readonly span: Span } | Block;
@@ -12,7 +12,7 @@ export interface Text {
   readonly trimmed: Span;
 }
 
-/** An `if` or a loop. One that may print nothing has an empty last branch. */
+/** An `if`, or a loop, as which Go's `with` counts too. One that may print nothing has an empty last branch. */
 export interface Block {
   readonly kind: "if" | "loop";
   readonly branches: Branch[];
@@ -32,9 +32,15 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
   ["silent", /^(?:\{#|<%#|\{\{-?\s*(?:\/\*|\$\w+\s*:?=)|\{%[-+]?\s*(?:end)?(?:raw|with|block|autoescape)\b)/],
   ["end", /^(?:\{%[-+]?\s*end|%\{~?\s*end|(?:\{\{|<%)-?\s*end\s*-?[}%])/],
   ["branch", /^(?:\{%|%\{|\{\{|<%)[-+~]?\s*(?:else|elif|elsif|when)\b/],
-  ["if", /^(?:\{%|%\{|\{\{|<%)[-+~]?\s*(?:if|unless|with)\b/],
-  ["loop", /^(?:(?:\{%|%\{|<%)[-+~]?\s*(?:for|while)\b|\{\{-?\s*range\s|<%[^=][^]*\bdo\s*(?:\|[^|]*\|\s*)?-?%>$)/],
-  ["hidden", /^(?:\{%[-+]?\s*(?:macro|call|filter|set\b(?![^|]*=))|\{\{-?\s*(?:define|block)\s+"|<%-?\s*case\b)/],
+  ["if", /^(?:\{%|%\{|\{\{|<%)[-+~]?\s*(?:if|unless)\b/],
+  [
+    "loop",
+    /^(?:(?:\{%|%\{|<%)[-+~]?\s*(?:for|while)\b|\{\{-?\s*(?:range|with)\s|<%[^=][^]*\bdo\s*(?:\|[^|]*\|\s*)?-?%>$)/,
+  ],
+  [
+    "hidden",
+    /^(?:\{%[-+]?\s*(?:macro|call|filter|set\b(?![^|]*=))|\{\{-?\s*(?:define|block)\s+"|<%-?\s*case\b)/,
+  ],
   ["silent", /^(?:\{%(?![-+]?\s*include\b)|<%(?!=))/],
 ];
 
@@ -52,7 +58,7 @@ export function outlineOf(text: string, isJinja: boolean): Piece[] | undefined {
     add(textBetween(text, before, span));
     before = span;
 
-    const tag = text.slice(span.start, span.end);
+    const tag = tagAt(text, span);
     const role = ROLES.find(([, pattern]) => pattern.test(tag))?.[0] ?? "output";
     if (role === "output" || role === "hidden") add({ kind: "output", span });
     if (role === "if" || role === "loop" || role === "hidden") {

@@ -1,7 +1,7 @@
 /**
  * Finds syntax errors in a template by parsing renderings of it: each branch in turn, each loop once, and a filler for
- * each tag. Conditions depend on each other in ways that we don't know. So a branch is rendered twice, with all other
- * blocks at their first branch and at their last, and only an error that both renderings have is reported.
+ * each tag. Conditions depend on each other in ways that we don't know. So a branch is rendered with several choices
+ * for all other blocks, and only an error that all those renderings have is reported.
  */
 import { t } from "../../base/message.ts";
 import { parseHcl1 } from "./hcl1.ts";
@@ -22,16 +22,26 @@ const FILLER = "\u01C2";
 
 /** What a shell, Make or Ruby fills in: `$(…)`, `${…}`, `#{…}`, `$NAME` and a command in backticks. */
 const SUBSTITUTION =
-  /\$+\((?:[^()]|\((?:[^()]|\([^()]{0,400}\)){0,400}\)){0,800}\)|(?:\$+|#)\{[^{}\n]{0,400}\}|\$+[\w@*]+|`[^`\n]{0,400}`/g;
+  /\${1,2}\((?:[^()]|\((?:[^()]|\([^()]{0,400}\)){0,400}\)){0,800}\)|(?:\${1,2}|#)\{[^{}\n]{0,400}\}|\${1,2}[\w@*]+|`[^`\n]{0,400}`/g;
 
 /** Signs of one more program on the way to the agent: other tags, or escapes. An address template is for the agent. */
-const UNFINISHED = /^[ \t]*(?:\w+[ \t]*=[ \t[]*|\{[ \t]*)?\\"|\\\\"|\\\$|\{\{(?!\s*Get[A-Z])|\{%|%\{|<%|\[%|\[\[-?\s*[.$a-z]/m;
+const UNFINISHED =
+  /^[ \t]*(?:\w+[ \t]*=[ \t[]*|\{[ \t]*)?\\"|\\\\"|\\\$|\{\{(?!\s*Get[A-Z])|\{%|%\{|<%|\[%|\[\[-?\s*[.$a-z]/m;
 
 /** Bounds the text that is parsed for one template. Further branches aren't checked. */
 const CHARS_MAX = 4_000_000;
 
 /** The branches that lead to one place in the template. */
 type Path = ReadonlyMap<Block, Branch>;
+
+/** The index of the branch for each kind of block, and whether white space is trimmed, in which engines differ. */
+type Choice = Readonly<Record<Block["kind"], 0 | -1> & { trims: boolean }>;
+
+const FIRST: Choice = { if: 0, loop: 0, trims: false };
+const OTHER_CHOICES: readonly Choice[] = [
+  { if: -1, loop: 0, trims: true },
+  { if: -1, loop: -1, trims: true },
+];
 
 /** The first error that an agent would meet, with its place in the template. */
 export function renderingProblem(text: string, reading: Reading): SyntaxProblem | undefined {
@@ -43,11 +53,14 @@ export function renderingProblem(text: string, reading: Reading): SyntaxProblem 
     parsed += text.length;
     if (parsed > CHARS_MAX) return undefined;
 
-    const first = new Rendering(text, outline, path, "first").problems(reading);
-    const last = first.length === 0 ? [] : new Rendering(text, outline, path, "last").problems(reading);
-    const problem = first.find(({ message, span }) =>
-      last.some((other) => other.span.start === span.start && other.message === message),
-    );
+    let shared = new Rendering(text, outline, path, FIRST).problems(reading);
+    for (const choice of OTHER_CHOICES) {
+      const found = shared.length === 0 ? [] : new Rendering(text, outline, path, choice).problems(reading);
+      shared = shared.filter(({ message, span }) =>
+        found.some((other) => other.span.start === span.start && other.message === message),
+      );
+    }
+    const [problem] = shared;
     if (problem !== undefined) return withCondition(problem, path, text);
   }
   return undefined;
@@ -70,7 +83,10 @@ function withCondition(problem: SyntaxProblem, path: Path, text: string): Syntax
   if (tag === undefined || branch?.tag !== undefined) return problem;
 
   // A string in a condition may be a secret.
-  const condition = text.slice(tag.start, tag.end).replace(/(["']).*?\1/gs, "$1…$1").replace(/\s+/g, " ");
+  const condition = text
+    .slice(tag.start, tag.end)
+    .replace(/(["']).*?\1/gs, "$1…$1")
+    .replace(/\s+/g, " ");
   return { ...problem, message: t`${problem.message} This happens when \`${condition}\` is false.` };
 }
 
@@ -79,12 +95,11 @@ class Rendering {
   /** The runs of `text`, each with the span of the template that it comes from. */
   private readonly runs: { readonly start: number; readonly from: Span; readonly isFiller: boolean }[] = [];
 
-  /** Engines differ in the white space that they remove, so the two renderings differ in that too. */
   constructor(
     private readonly template: string,
     outline: readonly Piece[],
     private readonly path: Path,
-    private readonly others: "first" | "last",
+    private readonly choice: Choice,
   ) {
     this.add(outline);
   }
@@ -103,9 +118,9 @@ class Rendering {
 
   private add(pieces: readonly Piece[]): void {
     for (const piece of pieces) {
-      if (piece.kind === "text") this.addRun(this.others === "first" ? piece.span : piece.trimmed, false);
+      if (piece.kind === "text") this.addRun(this.choice.trims ? piece.trimmed : piece.span, false);
       else if (piece.kind === "output") this.addRun(piece.span, true);
-      else this.add((this.path.get(piece) ?? piece.branches.at(this.others === "first" ? 0 : -1))?.pieces ?? []);
+      else this.add((this.path.get(piece) ?? piece.branches.at(this.choice[piece.kind]))?.pieces ?? []);
     }
   }
 

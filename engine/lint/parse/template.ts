@@ -45,10 +45,20 @@ export function withoutTemplateEnding(path: string): string {
   return isTemplateName(path) ? path.replace(/\.[^./]*$/, "") : path;
 }
 
-const OPENING = /\{\{|\{%|\{#|<%|[$%]\{/g;
+/** Also Ansible's line of options, the delimiters that people choose in place of `{{`, and `{NAME}` for `sed`. */
+const OPENING = /\{\{|\{%|\{#|<%|[$%]\{|^#jinja2:|\[\[(?=-? [."a-z])|\[%(?=-? )|\{(?=[A-Z][\w-]{1,80}\})/g;
 /** A go-sockaddr template is for the agent, not for an engine. */
 const SOCKADDR = /\{\{\s*Get[A-Z]/y;
-const CLOSING: Readonly<Record<string, string>> = { "{{": "}}", "{%": "%}", "{#": "#}", "<%": "%>" };
+const CLOSING: Readonly<Record<string, string>> = {
+  "{{": "}}",
+  "{%": "%}",
+  "{#": "#}",
+  "<%": "%>",
+  "[[": "]]",
+  "[%": "%]",
+  "{": "}",
+  "#jinja2:": "\n",
+};
 /** Delimiters that are farther apart than this don't form a tag. */
 const TAG_LENGTH_MAX = 4_000;
 
@@ -63,6 +73,15 @@ const STATEMENT =
 const SILENT =
   /^(?:\{%|\{#|%\{|<%(?!=)|\{\{-?\s*(?:\/\*|if\b|else\b|end\b|range\b|with\b|define\b|block\b|\$\w+\s*:?=|template\b|scratch\b))/;
 
+/** The tag with the usual delimiters, at the same length. */
+export function tagAt(text: string, { start, end }: Span): string {
+  return text
+    .slice(start, end)
+    .replace(/^\[\[([^]*)\]\]$/, "{{$1}}")
+    .replace(/^\[(%[^]*)\]$/, "{$1}")
+    .replace(/^#j/, "{#");
+}
+
 /** Masks tags that produce text with `filler`, and all others with spaces. */
 export function maskTags(text: string, filler: string): MaskedText {
   const tags = tagsOf(text);
@@ -71,7 +90,7 @@ export function maskTags(text: string, filler: string): MaskedText {
   let masked = "";
   let at = 0;
   for (const span of tags) {
-    const tag = text.slice(span.start, span.end);
+    const tag = tagAt(text, span);
     if (CLOSES.test(tag)) closeRegion(open, span.end, conditional);
     else if (OPENS.test(tag) || OPENS_RUBY.test(tag)) open.push(span.start);
     const isSilent = SILENT.test(tag) || standsAlone(text, span);

@@ -81,6 +81,8 @@ export interface Comment {
 export interface SyntaxProblem {
   readonly message: string;
   readonly span: Span;
+  /** Set if a program that isn't in sight may take the text, and repair it. */
+  readonly isDoubtful?: boolean;
 }
 
 /** A broken text still yields what can be read. */

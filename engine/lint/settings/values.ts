@@ -6,7 +6,8 @@ import { series, t } from "../../base/message.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { closestName } from "../config/ruleNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import type { Assignment } from "../model/assignments.ts";
+import type { Assignment, Document } from "../model/assignments.ts";
+import { HOST_ADDRESS_PREFIX } from "../model/host.ts";
 import { hasPlaceholder, isPlaceholderAddress } from "../model/placeholder.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { addressProblem } from "./addresses.ts";
@@ -15,11 +16,12 @@ import { SETTINGS } from "./table.ts";
 
 export function valueProblem(
   product: GossipProduct,
-  { key, node, from, written, isVerbatim }: Assignment,
+  { key, node, from, written, isVerbatim, document }: Assignment,
 ): ValueProblem | undefined {
   const setting = SETTINGS[product].get(key);
   if (setting === undefined || setting.isRemoved === true) return undefined;
-  if (isFilledInLater(node)) return isVerbatim === true ? typeProblem(product, key, setting, node) : undefined;
+  if (isFilledInLater(node))
+    return isVerbatim === true ? typeProblem(product, key, setting, node, document) : undefined;
 
   // All flags are strings, so only their content can be wrong.
   if (from === "flag") return contentProblem(product, setting, node);
@@ -31,8 +33,14 @@ export function valueProblem(
 function isFilledInLater(node: ConfigNode): boolean {
   if (node.kind !== "string") return node.kind === "unknown" || node.kind === "null";
   // An address template would look like a placeholder: by its backticks, or if a brace is missing.
-  const rest = node.value.replace(/\{\{\s*Get[A-Z][^{}]*/g, (template) => template.slice(2).replaceAll("`", ""));
-  return hasPlaceholder(rest) || /^[A-Z][A-Z\d]*_[A-Z\d_]+$/.test(node.value);
+  const rest = node.value.replace(/\{\{\s*Get[A-Z][^{}]*/g, (template) =>
+    template.slice(2).replaceAll("`", ""),
+  );
+  return (
+    hasPlaceholder(rest) ||
+    node.value.includes(HOST_ADDRESS_PREFIX) ||
+    /^[A-Z][A-Z\d]*_[A-Z\d_]+$/.test(node.value)
+  );
 }
 
 /** What is wrong with a value that is filled in later, whatever it turns out to be. */
@@ -41,16 +49,20 @@ function typeProblem(
   key: string,
   setting: Setting,
   node: ConfigNode,
+  { isEmbedded }: Document,
 ): ValueProblem | undefined {
   const typed = node.kind === "unknown" ? node.typed : node;
   if (typed === undefined || typed.kind === "null") return undefined;
   if (!isFilledInLater(typed)) return shapeProblem(product, key, setting, typed);
 
-  // A tag or a variable leaves the quotes around it, while `sed` may replace them too. Nomad converts strings.
-  const staysText = typed.kind === "string" && /\{[{%]|<%|\$/.test(typed.value) && product !== "nomad";
-  return staysText && ["boolean", "number"].includes(shapeOf(setting))
-    ? shapeProblem(product, key, setting, { ...typed, value: "" })
-    : undefined;
+  // An engine or a shell leaves the quotes around a tag. In a file of its own, `sed` may replace `"$NAME"` with them.
+  const tag = isEmbedded === true ? /\{[{%]|<%|\$/ : /\{[{%]|<%|\$\{/;
+  // Nomad converts strings.
+  const staysText = typed.kind === "string" && tag.test(typed.value) && product !== "nomad";
+  if (!staysText) return undefined;
+  return shapeOf(setting) === "list"
+    ? { needs: t`a list in square brackets` }
+    : shapeProblem(product, key, setting, { ...typed, value: "" });
 }
 
 function shapeProblem(

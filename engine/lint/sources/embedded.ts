@@ -40,16 +40,19 @@ function partsOf(source: Source, { span }: StringNode): Part[] {
 }
 
 /** The tree of embedded HCL or JSON. Its syntax is checked if it is the whole text of the file `name`. */
-export function embeddedDocument(embedded: Source, name?: string): {
+export function embeddedDocument(
+  embedded: Source,
+  name?: string,
+): {
   readonly document: Document;
   readonly isJson: boolean;
   readonly isTemplate: boolean;
 } {
   const isJson = /^\s*\{/.test(embedded.text);
   const { root, isTemplate, problems } = parseConfig("", embedded.text, isJson ? "json" : "hcl");
-  const document = { ...fileDocument(embedded, root), isBroken: problems.length > 0 };
+  const document = { ...fileDocument(embedded, root), isEmbedded: true, isBroken: problems.length > 0 };
 
-  const found = name === undefined ? undefined : problemOfConfig(embedded.text, root, name.endsWith(".json"));
+  const found = name === undefined ? undefined : problemOfConfig(embedded.text, root, name);
   if (found === undefined) return { document, isJson, isTemplate };
   const problem = { message: found.message, at: embedded.at(found.span) };
   return { document: { ...document, isBroken: true, problem }, isJson, isTemplate };
@@ -57,9 +60,8 @@ export function embeddedDocument(embedded: Source, name?: string): {
 
 /** Reads the settings of embedded HCL or JSON; `within` names the setting that holds it, for messages. */
 export function embeddedAssignments(embedded: Source, within: string): Assignment[] {
-  // Images and charts write the text to a file of JSON, except Nomad's.
-  const name = within.startsWith("NOMAD") ? "local.hcl" : "local.json";
-  return readVerbatim(embeddedDocument(embedded, name).document).map((assignment) => ({
+  // Images and charts write the text to a file of JSON.
+  return readVerbatim(embeddedDocument(embedded, `${within}.json`).document).map((assignment) => ({
     ...assignment,
     written: `${within} › ${assignment.written}`,
   }));

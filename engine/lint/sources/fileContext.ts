@@ -12,6 +12,13 @@ import { carriedScriptOf } from "./shell.ts";
 
 type Values = ReadonlyMap<string, Source | undefined>;
 
+/**
+ * How the syntax of a template is checked: as the agent reads it, as the YAML that a task loads and writes out again, or
+ * not at all. A task may compute the name of its template, so the most lenient of a role counts for all its templates.
+ */
+const SYNTAXES = ["agent", "yaml", "unchecked"] as const;
+type Syntax = (typeof SYNTAXES)[number];
+
 /** How one file affects others. */
 export interface Influence {
   /** The variables of a `.env` file. Those of `.env.prod` and the like are unknown, because a flag chooses one. */
@@ -22,15 +29,13 @@ export interface Influence {
   readonly settings: readonly string[];
   /** Whether the file has Helm values without any memberlist settings. */
   readonly isWithoutRing: boolean;
-  /** Whether its tasks load a template as data, and write that out as JSON. */
-  readonly convertsTemplates?: boolean;
+  /** What its tasks do with templates. For a template: what those of its role do, if they are in sight. */
+  readonly syntax?: Syntax | undefined;
   /** Folders and files that aren't deployed, according to this `Chart.yaml`. */
   readonly notDeployed?: readonly string[];
 }
 
-export interface FileContext extends Omit<Influence, "isWithoutRing" | "notDeployed" | "convertsTemplates"> {
-  /** Set if no agent reads this template's output: a task loads it as YAML, or Lanekeeper itself made the template. */
-  readonly readBy?: "yaml" | "linter";
+export interface FileContext extends Omit<Influence, "isWithoutRing" | "notDeployed"> {
   /**
    * Values files in the same folder or below that don't configure a ring, such as
    * `overlays/prod/values.yaml`.
@@ -56,13 +61,21 @@ export function readInfluence(source: Source): Influence {
   if (isEnvFile(source.path)) return { ...NOTHING, values: valuesOf(source) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
     return { ...NOTHING, isWithoutRing: !/memberlist|cluster_label/i.test(source.text) };
-  const convertsTemplates = LOADS_TEMPLATE.test(source.text) && CONVERTS.test(source.text);
   const patterns = /\bsed\b/.test(source.text) ? replacedPatterns(source) : [];
-  return { ...NOTHING, convertsTemplates, words: patterns.flatMap(wordIn), settings: patterns.flatMap(settingIn) };
+  return {
+    ...NOTHING,
+    syntax: syntaxIn(source.text),
+    words: patterns.flatMap(wordIn),
+    settings: patterns.flatMap(settingIn),
+  };
 }
 
-const LOADS_TEMPLATE = /\blookup\(\s*\\?["'](?:ansible\.builtin\.)?template\b|\btemplatefile\(/;
-const CONVERTS = /\b(?:from_yaml|to_(?:nice_)?json|yamldecode)\b/;
+function syntaxIn(text: string): Syntax | undefined {
+  if (/\b(?:variable|block|comment)_start_string\b/.test(text)) return "unchecked";
+  const loadsTemplate = /\blookup\(\s*\\?["'](?:ansible\.builtin\.)?template\b|\btemplatefile\(/.test(text);
+  if (loadsTemplate && /\b(?:from_yaml|to_(?:nice_)?json|yamldecode)\b/.test(text)) return "yaml";
+  return /\btemplate:\s/.test(text) && /\bdest[:=]/.test(text) ? "agent" : undefined;
+}
 
 function isEnvFile(path: string): boolean {
   const [name] = /(?<=^|\/)(?:\.env(?:\.\w+)?|[\w-]+\.env)$/.exec(path) ?? [];
@@ -104,14 +117,20 @@ function settingIn(pattern: string): string[] {
 }
 
 export function hasInfluence({ influence }: { readonly influence: Influence }): boolean {
-  const { values, words, settings, isWithoutRing, convertsTemplates = false, notDeployed = [] } = influence;
-  return isWithoutRing || convertsTemplates || values.size + words.length + settings.length + notDeployed.length > 0;
+  const { values, words, settings, isWithoutRing, notDeployed = [] } = influence;
+  if (influence.syntax !== undefined) return true;
+  return isWithoutRing || values.size + words.length + settings.length + notDeployed.length > 0;
 }
 
 /** Whether the file may install a chart with a ring, using separate values files. */
 function mayInstallRing(path: string, text: string): boolean {
   if (!/\.(?:ya?ml|tf)$/.test(path)) return false;
   return /\b(?:loki|mimir|tempo)\b/.test(text) && /\bvalue(?:s|Files|sFile)\b/.test(text);
+}
+
+/** The role that has the file, or else the folder above its `templates`. */
+function ownerOf(path: string): string {
+  return folderOf(path).replace(/^(?:(.*)\/)?(?:tasks|vars|defaults|templates|files)(?:\/.*)?$/, "$1");
 }
 
 const WORD = /[\w.-]+/g;
@@ -126,8 +145,8 @@ export class Neighborhood {
   private readonly values = new Map<string, Values>();
   private readonly withoutRing: string[] = [];
   private readonly notDeployed: string[] = [];
-  /** The roles, and the folders of playbooks, that convert templates. */
-  private readonly converting = new Set<string>();
+  /** By the role, or the folder of a playbook. */
+  private readonly syntaxes = new Map<string, Syntax | undefined>();
   private readonly scripts: {
     readonly folder: string;
     readonly source: Source;
@@ -139,8 +158,9 @@ export class Neighborhood {
       const folder = folderOf(source.path);
       this.notDeployed.push(...(influence.notDeployed ?? []));
       if (influence.isWithoutRing) this.withoutRing.push(source.path);
-      if (influence.convertsTemplates === true)
-        this.converting.add(folder.replace(/(?:^|\/)(?:tasks|vars|defaults)(?:\/.*)?$/, ""));
+      const owner = ownerOf(source.path);
+      const known = [this.syntaxes.get(owner), influence.syntax];
+      this.syntaxes.set(owner, SYNTAXES.filter((syntax) => known.includes(syntax)).at(-1));
       // Earlier variables of the folder stay unless this file sets them; an unknown one stays even then.
       const kept = [...(this.values.get(folder) ?? [])].filter(
         ([name, value]) => !value || !influence.values.has(name),
@@ -154,8 +174,9 @@ export class Neighborhood {
   of({ path, text }: Source): FileContext {
     if (this.notDeployed.some((start) => path.startsWith(start))) return LEFT_OUT;
     const folder = folderOf(path);
-    const context = this.replacementsIn(path, text);
-    if (this.isConverted(path)) return { ...context, readBy: "yaml", key: `${context.key} yaml` };
+    const syntax = isTemplateName(path) ? this.syntaxes.get(ownerOf(path)) : undefined;
+    const replaced = this.replacementsIn(path, text);
+    const context = syntax === undefined ? replaced : { ...replaced, syntax, key: replaced.key + syntax };
     if (this.withoutRing.length > 0 && mayInstallRing(path, text)) {
       const start = folder === "" ? "" : `${folder}/`;
       const near = this.withoutRing.filter((file) => file.startsWith(start) && file !== path);
@@ -163,12 +184,6 @@ export class Neighborhood {
       if (near.length > 0) return { ...context, withoutRing, key: context.key + JSON.stringify(near) };
     }
     return context;
-  }
-
-  /** A task may compute the name of its template, so all templates of JSON beside it count. */
-  private isConverted(path: string): boolean {
-    const owner = folderOf(path).replace(/(?:^|\/)(?:templates|files)(?:\/.*)?$/, "");
-    return this.converting.has(owner) && isTemplateName(path) && !/\.ya?ml\b/.test(path);
   }
 
   private replacementsIn(path: string, text: string): FileContext {

@@ -149,7 +149,10 @@ export interface ReadFile {
 export function readFacts(source: Source, isNamed = false, context: FileContext = ALONE): ReadFile {
   if (context === LEFT_OUT && !isNamed) return readAs(source, {});
   const found = readKind(source, isNamed, context);
-  const facts = { ...withInnerProblems(found.facts), unread: [...found.facts.unread, ...joinsInSecrets(source)] };
+  const facts = {
+    ...withInnerProblems(found.facts, context),
+    unread: [...found.facts.unread, ...joinsInSecrets(source)],
+  };
   const hasComments =
     found.comments.length > 0 || !source.text.includes("lanekeeper-") || /readme|\.json$/i.test(source.path);
   const read = { ...found, facts, comments: hasComments ? found.comments : hashComments(source.text) };
@@ -307,7 +310,11 @@ const PROBLEMS_MAX = 3;
 function readConfig(
   source: Source,
   parsed: Parsed,
-  { isJson, isNamed, context }: { readonly isJson: boolean; readonly isNamed: boolean; readonly context: FileContext },
+  {
+    isJson,
+    isNamed,
+    context,
+  }: { readonly isJson: boolean; readonly isNamed: boolean; readonly context: FileContext },
 ): ReadFile {
   const document = fileDocument(source, parsed.root);
   if (isJson && isManifest(parsed.root)) return readJsonManifest(source, parsed, isNamed);
@@ -328,7 +335,7 @@ function readConfig(
     : realProblems;
   const isUnchecked = parsed.isTemplate && parsed.problems.length === 0 && asWritten !== undefined;
   const problems = isUnchecked ? problemsOfTemplate(source, parsed.root, context) : asPlainFile;
-  const fragment = problems.length > 0 ? read(true) : asWritten;
+  const fragment = problems.some(({ isDoubtful }) => isDoubtful !== true) ? read(true) : asWritten;
 
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =

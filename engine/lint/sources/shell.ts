@@ -89,8 +89,11 @@ export function readShell(written: Source, dialect = dialectOf(written), depth =
     if (isForPeople && (echoed !== undefined || /^(?::|true|cat|logger|log)$/.test(name))) continue;
 
     const writer = output === undefined ? index + 1 : index;
-    const lines = commands.slice(index, writer + 1).map((each) => each.words.map(({ text }) => text).join(" "));
-    const appends = parsed.commands[writer]?.appends ?? lines.some((line) => /\btee (?:-a|--append)/.test(line));
+    const lines = commands
+      .slice(index, writer + 1)
+      .map((each) => each.words.map(({ text }) => text).join(" "));
+    const appends =
+      parsed.commands[writer]?.appends ?? lines.some((line) => /\btee (?:-a|--append)/.test(line));
     const isVerbatim = lines.every((line) => /\b(?:cat|echo|tee|envsubst)\b/.test(line));
     script.commands.push({ words, target, content, appends, isVerbatim, rivals });
 

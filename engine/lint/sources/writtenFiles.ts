@@ -20,7 +20,8 @@ export function readWrittenFiles(source: Source, commands: readonly Command[]): 
     if (target.startsWith("/tmp/") && /echo|printf/.test(words.at(-1)?.text ?? "")) return [];
     const { start, end } = words[0]?.at.span ?? content.firstLine().span;
     const home = { path: source.path, span: { start, end: words.at(-1)?.at.span.end ?? end } };
-    if (/\.(?:hcl|json)$/.test(target)) return written(content, target, home, isVerbatim && !inPieces.has(target));
+    if (/\.(?:hcl|json)$/.test(target))
+      return written(content, target, home, isVerbatim && !inPieces.has(target));
     const isConfig =
       hasPlaceholder(target) &&
       !/^#!|<</.test(content.text) &&
@@ -67,7 +68,12 @@ export function readFileContents(source: Source, document: Document): readonly F
     const target = stringOf(entryOf(node, "path")?.value ?? entryOf(node, "dest")?.value) ?? "";
     const content = entryOf(node, "content")?.value ?? nodeAt(node, "contents", "inline");
     return content?.kind === "string" && /\.(?:hcl|json)$/.test(target)
-      ? written(embeddedSource(source, content), target, document.locate(content.span), entryOf(node, "append") === undefined)
+      ? written(
+          embeddedSource(source, content),
+          target,
+          document.locate(content.span),
+          entryOf(node, "append") === undefined,
+        )
       : undefined;
   });
 }
