@@ -17,8 +17,8 @@ export interface Document {
   readonly root: ObjectNode;
   /** Whether the text has a syntax error, so that the tree may not be what its author meant. */
   readonly isBroken?: boolean;
-  /** Whether the text is inside another file, as a heredoc is. */
-  readonly isEmbedded?: boolean;
+  /** Only for a text inside another file: whether the name that it is written to has a product in it. */
+  readonly isNamedForAgent?: boolean;
   /** The first syntax error of a config inside another file, if the agent certainly gets that text. */
   readonly problem?: { readonly message: string; readonly at: Location };
   locate(span: Span): Location;

@@ -49,14 +49,15 @@ function typeProblem(
   key: string,
   setting: Setting,
   node: ConfigNode,
-  { isEmbedded }: Document,
+  { isNamedForAgent }: Document,
 ): ValueProblem | undefined {
   const typed = node.kind === "unknown" ? node.typed : node;
   if (typed === undefined || typed.kind === "null") return undefined;
   if (!isFilledInLater(typed)) return shapeProblem(product, key, setting, typed);
 
-  // An engine or a shell leaves the quotes around a tag. In a file of its own, `sed` may replace `"$NAME"` with them.
-  const tag = isEmbedded === true ? /\{[{%]|<%|\$/ : /\{[{%]|<%|\$\{/;
+  // An engine or a shell leaves the quotes around a tag. But `sed` may replace `"$NAME"` with them, and a script may
+  // write a file of variables that only resembles a config.
+  const tag = (isNamedForAgent ?? node.kind === "unknown") ? /\{[{%]|<%|\$/ : /\{[{%]|<%/;
   // Nomad converts strings.
   const staysText = typed.kind === "string" && tag.test(typed.value) && product !== "nomad";
   if (!staysText) return undefined;

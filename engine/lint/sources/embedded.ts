@@ -2,6 +2,7 @@
  * Reads config that is embedded in a string of another file, such as `CONSUL_LOCAL_CONFIG`,
  * `server.extraConfig` or a ConfigMap entry.
  */
+import { AGENT_KINDS } from "../../base/products.ts";
 import {
   fileDocument,
   innerSpan,
@@ -50,7 +51,8 @@ export function embeddedDocument(
 } {
   const isJson = /^\s*\{/.test(embedded.text);
   const { root, isTemplate, problems } = parseConfig("", embedded.text, isJson ? "json" : "hcl");
-  const document = { ...fileDocument(embedded, root), isEmbedded: true, isBroken: problems.length > 0 };
+  const isNamedForAgent = AGENT_KINDS.some((product) => name?.toLowerCase().includes(product));
+  const document = { ...fileDocument(embedded, root), isNamedForAgent, isBroken: problems.length > 0 };
 
   const found = name === undefined ? undefined : problemOfConfig(embedded.text, root, name);
   if (found === undefined) return { document, isJson, isTemplate };

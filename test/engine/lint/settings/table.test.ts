@@ -29,7 +29,7 @@ it.each<[string, Record<string, string>]>([
   ["free-form blocks", { "consul.hcl": `${CONSUL}node_meta { sever = "a" }\nservice { prot = 1 }` }],
   ["a word in capitals", { "consul.hcl": `${CONSUL}log_level = "LOGLEVEL"` }],
   ["a plugin", { "nomad.hcl": `${NOMAD}plugin "docker" { config { retry_join = 1 } }` }],
-  ["placeholders", { "consul.hcl": `${CONSUL}bind_addr = "BIND_IP"\nbootstrap_expect = \${count}` }],
+  ["placeholders", { "consul.hcl": `${CONSUL}bind_addr = "BIND_IP"\nbootstrap_expect = "\${count}"` }],
   ["a template", { "consul.hcl.j2": `${CONSUL}server = {{ is_server }}\nbootstrap_expect = 3\n` }],
   [
     "a part of a config",

@@ -186,6 +186,10 @@ it.each<[string, Files]>([
   ],
   ["an address from facts", role(json('"advertise_addr": "{{ ansible_default_ipv4.address }}"'))],
   ["quotes that sed may replace", { "consul.hcl": hcl('retry_join_wan = "$PEERS"') }],
+  [
+    "variables that a script writes for a template",
+    script(json('"retry_join_wan": "${PEER}"'), "cat > values.json <<EOF"),
+  ],
   ["a word in braces for sed", { "consul.hcl": hcl("acl {\n  enabled = {ACLs-ON}\n}") }],
   ["a word for sed in a heredoc", script(json('"bootstrap_expect": SERVER_COUNT'))],
   [
