@@ -2,11 +2,12 @@
  * Counts the joins that were worked out, and lists the places that may hide others. An all-clear needs that
  * list to be empty.
  */
-import { memoize } from "../base/collections.ts";
+import { groupBy, memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
 import { hasRaft, PRODUCTS } from "../base/products.ts";
 import { settingsIn } from "./changes/referenceChains.ts";
 import { folderOf } from "./fileNames.ts";
+import { misnamedIn } from "./joins/classify.ts";
 import { missesOf } from "./joins/ports.ts";
 import { hasTemplateMarks, isTemplateName } from "./parse/template.ts";
 import { withoutCommentLines } from "./sources/shell.ts";
@@ -57,6 +58,7 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
         ? lanes.flatMap((lane) => missingJoin(lane, fleet))
         : []),
       ...distinct(lanes.flatMap((lane) => joinsBesidePort(lane, fleet))),
+      ...distinct(joinsWithoutServer(fleet)),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
       ...distinct(otherAgents.flatMap(joinsWithoutAgent)),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
@@ -212,6 +214,34 @@ function joinsBesidePort({ product, agents, servers }: ConfigLane, fleet: Fleet)
         join: "fixed",
       },
     ];
+  });
+}
+
+/** Clients of a cluster without any server, beside servers of another name that state no address and so may be the ones joined. */
+function joinsWithoutServer(fleet: Fleet): Unread[] {
+  const { lanes, contacts } = fleet;
+  const byFleet = groupBy(
+    lanes.filter(({ product }) => hasRaft(product)),
+    ({ product, site }) => `${product}|${site}`,
+  );
+
+  return [...byFleet.values()].flatMap((alike) => {
+    const served = new Set(alike.filter(({ servers }) => servers.length > 0).map(({ name }) => name));
+    const other = alike.find(({ servers }) =>
+      servers.some(({ addresses }) => addresses.every(({ isName }) => isName)),
+    );
+    if (other === undefined) return [];
+
+    return alike
+      .filter(({ name, agents }) => !served.has(name) && agents.every(({ isServer }) => isServer === false))
+      .flatMap(({ name, agents }): Unread[] => {
+        const contact = agents
+          .filter((agent) => !misnamedIn(fleet).has(agent))
+          .flatMap((agent) => contacts.of(agent))
+          .find(({ owners }) => owners.length === 0);
+        const what = t`no file has a server of "${name}", and this join may lead to those of "${other.name}"`;
+        return contact === undefined ? [] : [{ at: contact.join.at, what, join: "fixed" }];
+      });
   });
 }
 

@@ -87,7 +87,7 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
         ?.completions(config.path, config.text, document.offsetAt(position));
       if (completions === undefined) return undefined;
 
-      const { span, items } = completions;
+      const { span, items, commaAt } = completions;
       const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
       const quote = config.text[span.start] === '"' ? '"' : "";
 
@@ -104,6 +104,8 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
         item.insertText = new vscode.SnippetString(snippet);
         item.filterText = quote + label;
         item.range = range;
+        if (commaAt !== undefined)
+          item.additionalTextEdits = [vscode.TextEdit.insert(document.positionAt(commaAt), ",")];
         item.sortText = `${USAGE_ORDER[usage]}${label}`;
         if (usage === "replaced") item.tags = [vscode.CompletionItemTag.Deprecated];
         return item;

@@ -81,6 +81,9 @@ function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
   // The difference from the live pool comes first, because a narrow view cuts off the end.
   const description = [
     ...(live === undefined ? [] : [live.text]),
+    ...(lane.worst === undefined || conflicts.length > 0
+      ? []
+      : [lane.worst === "error" ? t`has errors` : t`has warnings`]),
     site === "" ? product : `${product}, ${site}`,
     ...keyFingerprints.map((fingerprint) => t`key ${fingerprint}`),
   ].join(" · ");
@@ -96,7 +99,7 @@ function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
     id: children.length === 0 ? id : `${id}/open`,
     label: name,
     description,
-    icon: worst(conflicts) ?? "lane",
+    icon: lane.worst ?? worst(conflicts) ?? "lane",
     ariaLabel:
       conflicts.length === 0
         ? summary

@@ -36,13 +36,34 @@ const VALUE: Readonly<Record<Shape, string>> = {
   string: '"$1"',
   number: "$1",
   boolean: "${1|true,false|}",
-  list: "[$1]",
+  list: '["$1"]',
   object: "{\n\t$1\n}",
 };
 
 export function completionsAt(fleet: Fleet, path: string, text: string, offset: number): Completions {
   const span = wordAt(text, offset);
-  return flagsAt(fleet, path, text, offset) ?? { span, items: itemsAt(fleet, path, text, span) };
+  const flags = flagsAt(fleet, path, text, offset);
+  if (flags !== undefined) return flags;
+
+  const items = itemsAt(fleet, path, text, span);
+  const commaAt = items.length === 0 ? undefined : missingComma(path, text, span, items);
+  return { span, items, ...(commaAt === undefined ? {} : { commaAt }) };
+}
+
+/** The end of the entry or address before the span, if it has no comma yet. HCL needs one only in lists. */
+function missingComma(
+  path: string,
+  text: string,
+  { start }: Span,
+  items: readonly Completion[],
+): number | undefined {
+  const language = languageOf(path, text);
+  if (language === "yaml" || (language === "hcl" && items[0]?.kind !== "address")) return undefined;
+
+  const before = text.slice(0, start).trimEnd();
+  return /(?:["\]}\d]|true|false|null)$/.test(before.slice(-5)) && !/[%#}]\}$/.test(before.slice(-2))
+    ? before.length
+    : undefined;
 }
 
 function itemsAt(fleet: Fleet, path: string, text: string, span: Span): Completion[] {
@@ -72,7 +93,9 @@ function itemsAt(fleet: Fleet, path: string, text: string, span: Span): Completi
   switch (place.role) {
     case "item": {
       const isOwnPool = setting?.type === "joins" && !block.key.endsWith("_wan");
-      return agent !== undefined && isOwnPool ? ownServers(fleet, agent, place) : [];
+      const servers = agent !== undefined && isOwnPool ? ownServers(fleet, agent, place) : [];
+      const comma = language !== "yaml" && /^\s*"/.test(rest) ? "," : "";
+      return servers.map((server) => ({ ...server, snippet: server.snippet + comma }));
     }
     case "value":
       return setting === undefined ? [] : valuesOf(setting);
@@ -92,7 +115,7 @@ function namesIn(
   snippetOf: (name: string, setting: Setting) => string,
 ): Completion[] {
   return acceptedSettings(product)
-    .filter(([path]) => blockOf(path) === key)
+    .filter(([path, { lastVersion }]) => blockOf(path) === key && lastVersion === undefined)
     .map(([path, setting]) => {
       const usage = path in MEANINGS[product] ? "common" : "rare";
       return {

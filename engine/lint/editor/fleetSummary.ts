@@ -28,6 +28,11 @@ export function fleetSummary(
       ({ agents }) => agents[0],
     );
   const conflicts = conflictsByLane(findings, lanesOf);
+  const worst = new Map<ConfigLane, "error" | "warning">();
+  for (const severity of ["warning", "error"] as const) {
+    const paths = new Set(findings.filter((each) => each.severity === severity).map(({ path }) => path));
+    for (const lane of [...paths].flatMap(lanesOf)) worst.set(lane, severity);
+  }
 
   const unnamed = new Set(index.filter(isUnnamed).flatMap(filesOf));
   const unnamedFiles = [...unnamed].filter((file) => lanesOf(file).length === 0).sort();
@@ -36,6 +41,7 @@ export function fleetSummary(
   return {
     lanes: shown.map(({ lane, summary }) => ({
       ...summary,
+      worst: worst.get(lane),
       conflicts: worstFirst(conflicts.get(lane) ?? []),
     })),
     lenses: flattened(shown, ({ lenses }) => lenses),
@@ -57,7 +63,7 @@ function isUnnamed({ isDev, cluster }: Agent): boolean {
 }
 
 interface Shown {
-  readonly summary: Omit<LaneSummary, "conflicts">;
+  readonly summary: Omit<LaneSummary, "conflicts" | "worst">;
   readonly lenses: readonly LaneLens[];
 }
 

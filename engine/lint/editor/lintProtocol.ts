@@ -41,6 +41,8 @@ export interface LaneSummary {
   readonly keyFingerprints: readonly string[];
   readonly files: readonly string[];
   readonly seeds: readonly (FindingLocation & { readonly text: string })[];
+  /** The worst finding in its files, if that is an error or a warning. */
+  readonly worst?: "error" | "warning" | undefined;
   /** Errors first. */
   readonly conflicts: readonly LaneConflict[];
 }
@@ -99,6 +101,8 @@ export interface Completions {
   /** The part of the text that each item replaces. */
   readonly span: Span;
   readonly items: readonly Completion[];
+  /** Where each item also inserts a comma, after the entry before it. */
+  readonly commaAt?: number;
 }
 
 export interface LintRoot {

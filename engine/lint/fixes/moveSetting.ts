@@ -27,6 +27,9 @@ function fixOf(setting: Assignment, path: string, { settings }: Agent, texts: Te
   const neighbors = settings.all.filter(
     ({ document, from }) => document === setting.document && from === "file",
   );
+  // An agent may refuse a name that is written twice.
+  if (neighbors.some(({ key }) => key === path)) return undefined;
+
   const isRenamed = blockOf(path) === blockOf(setting.key);
   const [edit, ...more] = isRenamed
     ? [rename(setting, nameOf(path), texts)]
@@ -54,7 +57,7 @@ function moveEdits(
 ): TextEdit[] {
   const { path: file, span } = setting.entry;
   const text = texts.text(file);
-  if (setting.isVerbatim !== true || neighbors.some(({ key }) => key === path)) return [];
+  if (setting.isVerbatim !== true) return [];
 
   const block = neighbors
     .filter(({ key, node }) => node.kind === "object" && path.startsWith(`${key}.`))

@@ -17,6 +17,7 @@ import {
 } from "./crossing.ts";
 import { datacenterIn, destinationsOf, inventoriesOf } from "./destinations.ts";
 import { findMisnamed, type Misnamed } from "./misnamed.ts";
+import { foreignNameOf } from "./rings.ts";
 
 /** The joins that this rule reports. */
 export function crossingsFor(rule: CrossingRule, fleet: Fleet): readonly Crossing[] {
@@ -80,6 +81,8 @@ function joinsFar({ joins }: Agent): boolean {
 /** Undefined if the join stays in its cluster, or no file shows where it leads. */
 function classify(join: Join, agent: Agent, fleet: Fleet): Crossing | undefined {
   if (join.list === "wan" && whyNoWanPool(agent) !== undefined) return undefined;
+  // `memberlist-join-other-system` reports these.
+  if (foreignNameOf(join, agent, fleet) !== undefined) return undefined;
 
   const crossings = destinationsOf(join, agent, fleet).flatMap((candidates): Crossing[] => {
     const owners = candidates.map((each) => ownerOf(each, join, agent, fleet));

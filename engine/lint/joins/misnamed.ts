@@ -55,17 +55,15 @@ function asMisnamed(
   if (!joinsOnlyThem || !belongsTo(peer, agent, outgoing.length > 0 && incoming.length > 0, fleet))
     return undefined;
 
-  // One wrong address of a client is as likely as a wholly different name.
+  const isCertain = [...outgoing, ...incoming].some(({ evidence }) => evidence === "address");
+  // One wrong address of a client is as likely as a wholly different name, unless a server joins it too.
+  const isSeedOfServer = !isCertain && peer.isServer === true;
   const isOtherName =
     agent.cluster.kind === "named" &&
     closestName(agent.cluster.name, [clusterOf(peer) ?? ""], 2) === undefined;
-  if (agent.isServer !== true && peers.length === 1 && isOtherName) return undefined;
+  if (agent.isServer !== true && peers.length === 1 && isOtherName && !isSeedOfServer) return undefined;
 
-  return {
-    agent,
-    peer,
-    isCertain: [...outgoing, ...incoming].some(({ evidence }) => evidence === "address"),
-  };
+  return { agent, peer, isCertain };
 }
 
 /** Whether the name is likelier to be wrong than the join list. */

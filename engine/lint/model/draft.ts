@@ -9,6 +9,7 @@ import { addTo, areSame, flattened, groupBy, memoize } from "../../base/collecti
 import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Install, Launch } from "./facts.ts";
 import { installsByFile, withInstalls } from "./installs.ts";
+import { writtenFilesOf } from "./machines.ts";
 import { withoutReplacedBases } from "./overlay.ts";
 import { holdsHosts, hostFolderOf } from "./relation.ts";
 import { environmentWord } from "./site.ts";
@@ -109,10 +110,18 @@ export function groupFiles(files: readonly FileFacts[], rootName = ""): AgentDra
   let index: ConfigIndex | undefined;
   const used = new Set<string>();
   const launches = separateVariants(flattened(files, (file) => file.launches));
-  const embedded = fragments.filter(({ configMap, writtenTo }) => (configMap ?? writtenTo) !== undefined);
-  const started = launches
-    .filter(isAgent)
-    .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments, rootName)), embedded, used));
+  const inMaps = fragments.filter(({ configMap }) => configMap !== undefined);
+  const writers = new Map(
+    files.filter(({ launches }) => launches.length > 0).map((file) => [file.source.path, file]),
+  );
+  const started = launches.filter(isAgent).flatMap((launch) => {
+    const writer = writers.get(launch.path);
+    const mapped = [
+      ...unique(launch.configMaps).flatMap((name) => configMapEntries(name, launch, inMaps)),
+      ...(writer === undefined ? [] : writtenFilesOf(launch, writer)),
+    ];
+    return draftsOf(launch, (index ??= indexOf(files, fragments, rootName)), mapped, used);
+  });
 
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
@@ -228,17 +237,10 @@ function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[], ro
 function draftsOf(
   launch: Launch,
   index: ConfigIndex,
-  embedded: readonly Fragment[],
+  mapped: readonly Fragment[],
   used: Set<string>,
 ): AgentDraft[] {
   const paths = launch.lines.flatMap((line) => line.configPaths.map(({ path }) => path));
-  const mapped = [
-    ...unique(launch.configMaps).flatMap((name) => configMapEntries(name, launch, embedded)),
-    ...embedded.filter(
-      ({ path, writtenTo }) =>
-        writtenTo !== undefined && path === launch.path && paths.some((read) => isRead(writtenTo, read)),
-    ),
-  ];
 
   const inImage = [...launch.configDirs, ...paths].map((dir) => mountedFiles(dir, launch.mounts, index));
   const mounted = unique(inImage.flatMap(({ files }) => files));
@@ -303,12 +305,6 @@ function splitByMachine(files: readonly Fragment[]): (readonly Fragment[])[] {
   const perMachine = areMachines ? files.filter(namesMachine) : variants;
   if (perMachine.length < 2) return [files];
   return perMachine.map((file) => files.filter((each) => each === file || !perMachine.includes(each)));
-}
-
-/** Whether an agent reads `file` if its command line names `path`, a file or directory. */
-function isRead(file: string, path: string): boolean {
-  const location = path.replace(/\/+$/, "");
-  return file === location || folderOf(file) === location;
 }
 
 /** Takes the host from the launch's own path, else from its first config file's. */

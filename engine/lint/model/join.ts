@@ -49,10 +49,17 @@ export function readJoin({ value, inList, from }: ListItem, list: JoinList, must
   const source = from === "flag" || from === "command" ? from : "setting";
   const { at, entry, written } = value;
   const text = value.known ? String(value.value) : value.text;
-  return { at, entry, written, list, source, text, inList, target: targetOf(value, text, mustBeList) };
+  const target = targetOf(value, text, list, mustBeList);
+  return { at, entry, written, list, source, text, inList, target };
 }
 
-function targetOf(value: ListItem["value"], text: string, mustBeList: boolean): JoinTarget {
+/** memberlist also takes `NAME/HOST:PORT`. A range or a URL has a slash too. Source: memberlist resolveAddr. */
+function withoutNodeName(text: string): string {
+  const [, name, address = ""] = /^([\w.-]+)\/([^/]+)$/.exec(text) ?? [];
+  return name === undefined || /^[\d.]+$/.test(name) || /^\d+$/.test(address) ? text : address;
+}
+
+function targetOf(value: ListItem["value"], text: string, list: JoinList, mustBeList: boolean): JoinTarget {
   if (!value.known) {
     if (looksLikeAutoJoin(text)) return { kind: "autoJoin", autoJoin: readAutoJoin(text) };
     return { kind: "unknown", port: portAfterTag(text) };
@@ -67,7 +74,7 @@ function targetOf(value: ListItem["value"], text: string, mustBeList: boolean): 
   }
   if (mustBeList) return notAList(text);
   if (looksLikeAutoJoin(text)) return { kind: "autoJoin", autoJoin: readAutoJoin(text) };
-  return readJoinAddress(text);
+  return readJoinAddress(list === "rpc" ? text : withoutNodeName(text));
 }
 
 function notAList(text: string): JoinTarget {

@@ -26,7 +26,7 @@ export function stateOf(agent: Agent, ...keys: readonly string[]): State {
   if (!("value" in node) || valueProblem(product, setting) !== undefined) return { is: "unknown" };
 
   const text = String(node.value);
-  if (/^(?:false|0|)$/i.test(text)) return { is: "off", setting };
+  if (/^(?:false|0(?:ms|[smh])?|)$/i.test(text)) return { is: "off", setting };
   return hasPlaceholder(text) || /^[A-Z_]+$/.test(text) ? { is: "unknown" } : { is: "on", setting };
 }
 

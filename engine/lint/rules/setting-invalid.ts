@@ -2,10 +2,11 @@
 import { msg, t } from "../../base/message.ts";
 import { AGENT_KINDS, PRODUCTS } from "../../base/products.ts";
 import type { Fix } from "../finding.ts";
-import { keyLocation, type GossipProduct } from "../model/agent.ts";
+import { wrongNameFixes } from "../fixes/moveSetting.ts";
+import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
-import type { Rule, RuleReport } from "../rule.ts";
-import { shapeOf, type ValueProblem } from "../settings/setting.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
+import { nameOf, shapeOf, type ValueProblem } from "../settings/setting.ts";
 import { SETTINGS } from "../settings/table.ts";
 import { valueProblem } from "../settings/values.ts";
 
@@ -16,9 +17,10 @@ export const settingInvalid: Rule = {
   severity: "error",
   scope: "agent",
   products: AGENT_KINDS,
-  *check({ product, settings }) {
+  *check(agent, texts) {
+    const { product, settings } = agent;
     for (const assignment of settings.all) {
-      const { key, node, at, written } = assignment;
+      const { key, node, written } = assignment;
       if (written.includes(" ")) yield* missingEquals(product, assignment);
 
       const problem = valueProblem(product, assignment);
@@ -29,16 +31,40 @@ export const settingInvalid: Rule = {
       const isOverridden = settings.history(key).at(-1) !== assignment;
       if (isOverridden && node.kind === shapeOf(row)) continue;
 
-      const { needs, repair } = problem;
-      const reason = t`${PRODUCTS[product].name} won't start, because \`${written}\` needs ${needs}.`;
-      yield {
-        at,
-        message: repair === undefined ? reason : t`${reason} Did you mean \`${JSON.stringify(repair)}\`?`,
-        ...fixOf(assignment, problem),
-      };
+      yield misplacedPort(agent, assignment, texts) ?? reportOf(agent, assignment, problem);
     }
   },
 };
+
+function reportOf({ product }: Agent, assignment: Assignment, problem: ValueProblem): RuleReport {
+  const { at, written } = assignment;
+  const { needs, repair, mayBeNewer = false } = problem;
+  const { name } = PRODUCTS[product];
+
+  const reason = mayBeNewer
+    ? t`\`${written}\` needs ${needs}, unless your version of ${name} has more.`
+    : t`${name} won't start, because \`${written}\` needs ${needs}.`;
+  return {
+    at,
+    severity: mayBeNewer ? "warning" : "error",
+    message: repair === undefined ? reason : t`${reason} Did you mean \`${JSON.stringify(repair)}\`?`,
+    ...fixOf(assignment, problem),
+  };
+}
+
+/** `serf_lan = 8301`: outside `ports`, the same name takes an address or a switch. */
+function misplacedPort(agent: Agent, assignment: Assignment, texts: Texts): RuleReport | undefined {
+  const { key, node, at, written } = assignment;
+  const port = `ports.${nameOf(key)}`;
+  const isPort = node.kind === "number" && node.value > 1 && node.value <= 65_535;
+  if (!isPort || key === port || !SETTINGS[agent.product].has(port)) return undefined;
+
+  return {
+    at,
+    message: t`${PRODUCTS[agent.product].name} won't start, because \`${written}\` takes no port here. Move it into \`ports\`.`,
+    ...wrongNameFixes({ kind: "misplaced", assignment, meant: [port] }, agent, texts),
+  };
+}
 
 /** Without its `=`, HCL takes a setting and its value for the labels of the block that follows. */
 function* missingEquals(product: GossipProduct, assignment: Assignment): Iterable<RuleReport> {

@@ -5,6 +5,7 @@ import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isWhollyInSight, stateOf } from "../model/settingState.ts";
+import { known } from "../model/source.ts";
 import { missingTlsFile } from "../model/tls.ts";
 import type { Rule, RuleReport } from "../rule.ts";
 import { blockOf } from "../settings/setting.ts";
@@ -31,10 +32,12 @@ export const settingsConflict: Rule = {
 
 type ByProduct<T> = Readonly<Partial<Record<GossipProduct, T>>>;
 
-/** The first of each pair is reported. */
-const EXCLUSIONS: ByProduct<readonly (readonly [string, string])[]> = {
+/** The first of each pair is reported. Each pair has its examples in `test/support/lint/slips/neighbors.ts`. */
+export const EXCLUSIONS: ByProduct<
+  readonly (readonly [key: string, otherKey: string, harmlessOther?: number])[]
+> = {
   consul: [
-    ["bootstrap", "bootstrap_expect"],
+    ["bootstrap", "bootstrap_expect", 1],
     ["auto_encrypt.tls", "server"],
     ["auto_config.enabled", "server"],
     ["auto_encrypt.tls", "auto_config.enabled"],
@@ -47,11 +50,12 @@ const EXCLUSIONS: ByProduct<readonly (readonly [string, string])[]> = {
 };
 
 function* exclusions(agent: Agent): Iterable<RuleReport> {
-  for (const [key, otherKey] of EXCLUSIONS[agent.product] ?? []) {
+  for (const [key, otherKey, harmless] of EXCLUSIONS[agent.product] ?? []) {
     if (!agent.settings.has(key)) continue;
     const one = stateOf(agent, key);
     const other = stateOf(agent, otherKey);
     if (one.is !== "on" || other.is !== "on") continue;
+    if (harmless !== undefined && known(numberSetting(agent.settings, otherKey)) === harmless) continue;
 
     yield {
       at: keyLocation(one.setting),

@@ -172,14 +172,17 @@ function guess(product: GossipProduct, key: string, isBlock: boolean): Guess {
   );
   if (nearest.length > 0) return { kind: "misplaced", meant: nearest };
 
-  const closest = closestName(name, siblings.map(nameOf), name.length > SHORT_NAME ? 3 : 2);
+  const current = siblings.filter((path) => SETTINGS[product].get(path)?.replacedBy === undefined);
+  const closest =
+    closestName(name, siblings.map(nameOf), 2) ??
+    (name.length > SHORT_NAME ? closestName(name, current.map(nameOf), 3) : undefined);
   const similar = siblings.filter((path) =>
     closest === undefined ? nameOf(path).startsWith(`${name}_`) : nameOf(path) === closest,
   );
   return { kind: similar.length > 0 ? "misspelt" : "unknown", meant: similar };
 }
 
-/** Names up to this length need a closer match, because many unrelated words resemble them. */
+/** Names up to this length, and replaced ones, need a closer match, because many unrelated words resemble them. */
 const SHORT_NAME = 8;
 
 /** The paths in the key's own outermost block, or else those elsewhere. The shallowest come first. */

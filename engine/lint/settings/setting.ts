@@ -34,10 +34,14 @@ export interface Setting {
   readonly type: SettingType;
   /** The only values that the agent accepts. */
   readonly values?: readonly string[];
+  /** New versions add values, so an unfamiliar one may be right. */
+  readonly isExtended?: true;
   readonly ignoresCase?: true;
   readonly range?: readonly [min: number, max: number];
   /** The path of the setting that newer versions have in its place. */
   readonly replacedBy?: string;
+  /** The last version that accepts it, if later supported ones don't. */
+  readonly lastVersion?: string;
   /** No supported version accepts it. */
   readonly isRemoved?: true;
   /** It decides which pool the agent joins, or as what member. */
@@ -88,6 +92,8 @@ export function shapeOf({ type }: Setting): Shape {
 export interface ValueProblem {
   /** Completes “The setting needs …”. */
   readonly needs: string;
+  /** Whether an agent that is newer than the table may accept the value. */
+  readonly mayBeNewer?: boolean;
   /** The value that was probably meant. */
   readonly repair?: string | number | boolean | readonly string[] | undefined;
 }

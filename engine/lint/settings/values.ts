@@ -27,7 +27,13 @@ export function valueProblem(
   if (from === "flag") return contentProblem(product, setting, node);
   if (isVerbatim !== true) return undefined;
   if (/^\w+\.[a-z][\w.]*$/.test(written)) return { needs: t`nested blocks in place of the dots in its name` };
-  return shapeProblem(product, key, setting, node) ?? contentProblem(product, setting, node);
+
+  const problem = shapeProblem(product, key, setting, node);
+  if (problem === undefined) return contentProblem(product, setting, node);
+  // Without its quotes, a number may still be out of range.
+  const isStillWrong =
+    typeof problem.repair === "number" && numberProblem(setting, problem.repair) !== undefined;
+  return isStillWrong ? { needs: problem.needs } : problem;
 }
 
 function isFilledInLater(node: ConfigNode): boolean {
@@ -156,13 +162,20 @@ function numberProblem({ type, range }: Setting, value: number): ValueProblem | 
     : undefined;
 }
 
-function choiceProblem({ values = [], ignoresCase }: Setting, text: string): ValueProblem | undefined {
+function choiceProblem(
+  { values = [], ignoresCase, isExtended }: Setting,
+  text: string,
+): ValueProblem | undefined {
   if (values.includes(ignoresCase ? text.toLowerCase() : text)) return undefined;
 
   // `WARNING` is a slip, and `LOGLEVEL` a placeholder.
   const repair = closestName(text, values) ?? values.find((value) => value.startsWith(text.toLowerCase()));
   if (repair === undefined && isPlaceholderAddress(text)) return undefined;
-  return { needs: t`one of ${series(values.map((value) => `"${value}"`))}`, repair };
+  return {
+    needs: t`one of ${series(values.map((value) => `"${value}"`))}`,
+    repair,
+    mayBeNewer: isExtended === true,
+  };
 }
 
 function durationProblem(text: string): ValueProblem | undefined {

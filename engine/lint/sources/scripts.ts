@@ -8,6 +8,7 @@ import { folderOf } from "../fileNames.ts";
 import type { Mount, GossipProduct } from "../model/agent.ts";
 import { fileDocument, readAssignments } from "../model/assignments.ts";
 import { launchOf, type Launch } from "../model/facts.ts";
+import { NEXT_MACHINE } from "../model/machines.ts";
 import { hostFolderOf } from "../model/relation.ts";
 import type { Source } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
@@ -106,9 +107,6 @@ function readEdit(source: Source, { words, target }: Command): Launch[] {
   };
   return [{ ...launch(source, [line]), embedded: readAssignments(fileDocument(filter.content, root)) }];
 }
-
-/** Where the description of another machine begins: Vagrant, Terraform, a play. */
-const NEXT_MACHINE = /\bvm\.define\b|^resource[ \t]+"|^-[ \t]+hosts:/m;
 
 /** Groups commands by agent. Each agent command starts a group; joins before the first agent belong to that agent. */
 function groupLines<T extends Command & { line: CommandLine }>(

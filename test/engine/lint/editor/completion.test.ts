@@ -20,10 +20,14 @@ function complete(path: string, marked: string): (Completion & { result: string 
   const session = new FleetSession({ rules: [] });
   for (const [name, each] of Object.entries({ ...FILES, [path]: text })) session.open(name, each);
   session.update();
-  const { span, items } = completionsAt(session.fleet, path, text, marked.indexOf("|"));
+  const { span, items, commaAt } = completionsAt(session.fleet, path, text, marked.indexOf("|"));
+  const before =
+    commaAt === undefined
+      ? text.slice(0, span.start)
+      : `${text.slice(0, commaAt)},${text.slice(commaAt, span.start)}`;
   return items.map((item) => ({
     ...item,
-    result: text.slice(0, span.start) + item.snippet + text.slice(span.end),
+    result: before + item.snippet + text.slice(span.end),
   }));
 }
 
@@ -49,12 +53,19 @@ describe("settings", () => {
     ["a/agent.hcl", `${CLIENT}log_level = "|"`, `${CLIENT}log_level = "warn"`],
     ["consul.d/tls.hcl", "tls {\n defaults {\n ca|\n }\n}", 'tls {\n defaults {\n ca_file = "$1"\n }\n}'],
     ["consul.json", '{"server": true,\n "da|"}', '{"server": true,\n "data_dir": "$1"}'],
+    ["consul.json", '{"server": true\n "da|"}', '{"server": true,\n "data_dir": "$1"}'],
+    ["consul.json", '{"retry_join": ["a"]\n |\n}', '{"retry_join": ["a"],\n "data_dir": "$1"\n}'],
+    [
+      "consul.json",
+      '{"ports": {}\n |\n "server": true}',
+      '{"ports": {},\n "data_dir": "$1",\n "server": true}',
+    ],
     ["nomad.hcl", "server {\n en|\n}", "server {\n enabled = ${1|true,false|}\n}"],
     ["consul.d/new.hcl", "|", 'datacenter = "$1"'],
     [
       "n.hcl",
       "server {\n enabled = true\n server_join {\n |\n }\n}",
-      "server {\n enabled = true\n server_join {\n retry_join = [$1]\n }\n}",
+      'server {\n enabled = true\n server_join {\n retry_join = ["$1"]\n }\n}',
     ],
     ["loki.yaml", "memberlist:\n  clu|\nserver: {}\n", 'memberlist:\n  cluster_label: "$1"\nserver: {}\n'],
     [
@@ -68,6 +79,12 @@ describe("settings", () => {
 
   it("are those of the block, without the ones that it has", () => {
     expect(labels("a/agent.hcl", `${CLIENT}locality {\n region = "a"\n |\n}`)).toEqual(["zone"]);
+  });
+
+  it("don't include those that current versions refuse", () => {
+    const offered = labels("a/agent.hcl", `${CLIENT}connect {\n |\n}`);
+    expect(offered).toContain("ca_provider");
+    expect(offered).not.toContain("enable_serverless_plugin");
   });
 
   it.each([
@@ -88,6 +105,14 @@ describe("a join list", () => {
     const items = complete("hosts/c/consul.hcl", `${CLIENT}retry_join = ${list}\n`);
     expect(items.map(({ label }) => label)).toEqual(["10.1.0.1", "10.1.0.2:9301"]);
     expect(items[0]?.result).toMatch(/retry_join = \[\s*"10\.1\.0\.1"\s*\]\n$/);
+  });
+
+  it.each([
+    ['["a" |]', '["a", "10.1.0.1"]'],
+    ['[| "a"]', '["10.1.0.1", "a"]'],
+  ])("gets its comma in %s", (list, result) => {
+    const [item] = complete("hosts/c/consul.hcl", `${CLIENT}retry_join = ${list}\n`);
+    expect(item?.result).toBe(`${CLIENT}retry_join = ${result}\n`);
   });
 
   it("offers no namesake's servers to a server that forms a cluster alone", () => {
