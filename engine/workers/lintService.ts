@@ -288,8 +288,8 @@ export class LintService implements LintQuestions {
     const findings = [...fresh, ...this.configFindings];
     this.sendFindings(findings);
     const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
-    const gaps = gapsOf(this.session.coverage()).length + this.unreadable.size;
-    const summary = fleetSummary(fleet, findings, sourceOf, live, known, gaps);
+    const gapPaths = [...gapsOf(this.session.coverage()).map(({ at }) => at.path), ...this.unreadable.keys()];
+    const summary = fleetSummary(fleet, findings, sourceOf, live, known, gapPaths);
     this.reply({ kind: "fleet", fleet: summary });
     const hidesUntouchedLines = fresh.length + known < all.length;
     this.watchBase(all.some(isAboutChange) || hidesUntouchedLines);

@@ -38,9 +38,18 @@ export function configRows({ lanes, unnamedFiles, live }: FleetSummary): ConfigR
 }
 
 /** `14 files, 3 pools, nothing that could merge them`, or the number of findings; `""` without files. */
-export function summaryText({ lanes, fileCount, findingCount, knownCount, gapCount }: FleetSummary): string {
-  if (fileCount === 0) return "";
+export function summaryText(fleet: FleetSummary): string {
+  if (fleet.fileCount === 0) return "";
 
+  const { start, join } = fleet.uncheckedFiles;
+  return [
+    answerText(fleet),
+    ...(start === 0 ? [] : [t`Not fully checked whether agents start: ${countText(start, "file")}.`]),
+    ...(join === 0 ? [] : [t`Not fully checked whether agents join: ${countText(join, "file")}.`]),
+  ].join(" ");
+}
+
+function answerText({ lanes, fileCount, findingCount, knownCount, gapCount }: FleetSummary): string {
   const size = `${countText(fileCount, "file")}, ${countText(lanes.length, "pool")}`;
   // Findings that the baseline hides are mentioned too, because they can still merge lanes.
   const known =

@@ -77,12 +77,12 @@ async function complete(name: string): Promise<void> {
 async function write(config: Config, isJson: boolean): Promise<void> {
   const { keyboard } = workbench.page;
   for (const [index, [name, value]] of Object.entries(config).entries()) {
-    if (index > 0) await keyboard.type(isJson ? ",\n" : "\n");
+    if (index > 0) await keyboard.type("\n");
     await keyboard.type(name.slice(0, -2));
     await complete(name);
 
     if (value === true || value === "deny") await suggestion(String(value)).click();
-    else if (Array.isArray(value)) await keyboard.insertText(JSON.stringify(value[0]));
+    else if (Array.isArray(value)) await keyboard.insertText(String(value[0]));
     else if (typeof value === "string" || typeof value === "number") await keyboard.insertText(String(value));
     else {
       await write(value as Config, isJson);

@@ -11,8 +11,8 @@ import type { ConfigLane } from "../model/lane.ts";
 import { known } from "../model/source.ts";
 import { languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { stringOf, type ConfigNode, type ObjectNode, type Span } from "../parse/tree.ts";
+import { flagsOf } from "../settings/flags.ts";
 import { RING_BLOCK } from "../sources/memberlist.ts";
-import { flagsOf } from "../sources/programs.ts";
 import { MEANINGS } from "../settings/meanings.ts";
 import { blockOf, nameOf, shapeOf, type Setting, type Shape } from "../settings/setting.ts";
 import { acceptedSettings, SETTINGS } from "../settings/table.ts";
@@ -155,8 +155,9 @@ function flagsAt({ agents }: Fleet, path: string, text: string, offset: number):
   const dashes = word.startsWith("--") ? "--" : "-";
   const isOwn = (name: string): boolean =>
     name.startsWith("cluster.") === ["alertmanager", "alloy"].includes(agent.system);
-  const items = flagsOf(agent.product).flatMap(([name, { key, kind }]): Completion[] => {
-    const description = isOwn(name) && name !== "dc" ? describeSetting(agent.product, key).join(" ") : "";
+  const items = flagsOf(agent.product).flatMap(([name, { key, kind, replacedBy }]): Completion[] => {
+    const description =
+      isOwn(name) && replacedBy === undefined ? describeSetting(agent.product, key).join(" ") : "";
     const label = dashes + name;
     const snippet = kind === "switch" ? label : `${label}=$1`;
     return description === "" ? [] : [{ kind: "setting", label, snippet, description }];

@@ -10,6 +10,7 @@ import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SourceOf, Location } from "../model/source.ts";
+import { uncheckedFiles } from "../startAndJoin.ts";
 import type { FindingLocation, FleetSummary, LaneConflict, LaneLens, LaneSummary } from "./lintProtocol.ts";
 
 /** Plain data about the fleet and its findings. */
@@ -19,7 +20,7 @@ export function fleetSummary(
   sourceOf: SourceOf,
   live: FleetSummary["live"] = [],
   knownCount = 0,
-  gapCount = 0,
+  gapPaths: readonly string[] = [],
 ): FleetSummary {
   const { index } = fleet;
   const lanesOf = (path: string): ConfigLane[] =>
@@ -38,6 +39,11 @@ export function fleetSummary(
   const unnamedFiles = [...unnamed].filter((file) => lanesOf(file).length === 0).sort();
   const shown = fleet.lanes.map((lane) => ({ lane, ...shownOf(lane, sourceOf) }));
 
+  const { start, join } = uncheckedFiles(
+    fleet,
+    gapPaths.map((path) => ({ path, reason: "" })),
+  );
+
   return {
     lanes: shown.map(({ lane, summary }) => ({
       ...summary,
@@ -48,7 +54,8 @@ export function fleetSummary(
     fileCount: index.count(filesOf),
     findingCount: findings.filter(isErrorOrWarning).length,
     knownCount,
-    gapCount,
+    gapCount: gapPaths.length,
+    uncheckedFiles: { start: start.length, join: join.length },
     unnamedFiles,
     live,
   };

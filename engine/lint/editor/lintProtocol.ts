@@ -74,6 +74,8 @@ export interface FleetSummary {
   readonly knownCount: number;
   /** Computed joins, and places with settings that could not be read. */
   readonly gapCount: number;
+  /** How many files weren't fully checked for whether their agents start, and join their cluster. */
+  readonly uncheckedFiles: { readonly start: number; readonly join: number };
   /** Agents' files that belong to no lane, because nothing names their cluster. */
   readonly unnamedFiles: readonly string[];
   /** Lanes that have members in an attached pool. */

@@ -1,9 +1,11 @@
 /** The fixes for a wrong name: rename the setting, or move it into the block where the agent reads it. */
 import { t } from "../../base/message.ts";
 import type { Fix, SettingChange, TextEdit } from "../finding.ts";
-import type { Agent } from "../model/agent.ts";
+import type { Agent, GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
+import { stringOf } from "../parse/tree.ts";
 import type { RuleReport, Texts } from "../rule.ts";
+import { flagOf } from "../settings/flags.ts";
 import { movedTo, type WrongName } from "../settings/names.ts";
 import { blockOf, nameOf } from "../settings/setting.ts";
 import { removeEntry, rename } from "./edits.ts";
@@ -21,6 +23,22 @@ export function wrongNameFixes(
     .slice(0, FIXES_MAX)
     .flatMap((path) => fixOf(assignment, path, agent, texts) ?? []);
   return fix === undefined ? {} : { fix, choices };
+}
+
+/** No fix if the flag's value, or its lack of one, doesn't suit the flag that was meant. */
+export function wrongFlagFix(
+  wrong: Assignment,
+  product: GossipProduct,
+  meant: string,
+  texts: Texts,
+): Pick<RuleReport, "fix"> {
+  const { key, kind } = flagOf(product, meant) ?? { key: "", kind: "unread" };
+  const value = stringOf(wrong.node) ?? "";
+  if ((kind === "switch") !== /^(?:true|false)$/.test(value)) return {};
+
+  const changes: SettingChange[] = key === "" ? [] : [{ kind: "values", from: [], to: [value], key }];
+  const edits = [{ ...rename(wrong, meant, texts), changes }];
+  return { fix: { title: t`Change it to -${meant}`, edits, isSafe: false, reveals: "any" } };
 }
 
 function fixOf(setting: Assignment, path: string, { settings }: Agent, texts: Texts): Fix | undefined {

@@ -5,6 +5,7 @@
  */
 import { t } from "../../base/message.ts";
 import { PRODUCTS, type PoolKind } from "../../base/products.ts";
+import { capital } from "../../view/formatting.ts";
 import { readScalar, type Assignments } from "./assignments.ts";
 import type { GossipKey } from "./gossipKey.ts";
 import type { Join } from "./join.ts";
@@ -135,6 +136,11 @@ export function agentName({ nodeName, addresses, files, product }: Agent): strin
   const [file = product] = files;
   const [base = product, folder] = file.split("/").reverse();
   return folder === undefined ? base : `${folder}/${base}`;
+}
+
+/** `Consul`, `Loki`: the program that reads the agent's config. */
+export function programName({ product, system }: Agent): string {
+  return product === "memberlist" && system !== product ? capital(system) : PRODUCTS[product].name;
 }
 
 /** The name of the agent's cluster; `undefined` if the files don't show it. */

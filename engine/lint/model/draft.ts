@@ -52,7 +52,7 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
 /** Consul puts list flags first and scalar flags last; the others read all flags after all files. */
 function inOrder(product: GossipProduct, launch: Launch, files: readonly Fragment[]): Assignment[] {
   const lists = launch.lines.flatMap((line) => line.lists);
-  const scalars = launch.lines.flatMap((line) => line.scalars);
+  const scalars = launch.lines.flatMap((line) => [...line.scalars, ...(line.wrongFlags ?? [])]);
   const settings = [...files.flatMap((file) => file.assignments), ...launch.embedded];
   return product === "consul" ? [...lists, ...settings, ...scalars] : [...settings, ...lists, ...scalars];
 }

@@ -30,12 +30,12 @@ export function stateOf(agent: Agent, ...keys: readonly string[]): State {
   return hasPlaceholder(text) || /^[A-Z_]+$/.test(text) ? { is: "unknown" } : { is: "on", setting };
 }
 
-/** A chart or a role adds settings of its own, and a syntax error may hide some. */
+/** A chart or a role adds settings of its own, a syntax error may hide some, and of a ring's file only a part is read. */
 export const isWhollyInSight = memoize(
-  ({ isClosed, settings }: Agent): boolean =>
+  ({ isClosed, settings, product }: Agent): boolean =>
     isClosed &&
     settings.all.every(({ from, isVerbatim, written }) =>
       // An image that is set up by variables, such as CONSUL_DATACENTER, writes a config of its own.
-      from === "file" ? isVerbatim === true : !/^[A-Z_]+$/.test(written),
+      from === "file" ? isVerbatim === true && product !== "memberlist" : !/^[A-Z_]+$/.test(written),
     ),
 );

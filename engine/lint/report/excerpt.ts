@@ -4,8 +4,9 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { HIDDEN, hideSecrets, hideSecretsOf, isSecretName } from "../../base/hideSecrets.ts";
 import type { FindingLocation } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import type { Location, Source } from "../model/source.ts";
+import { isSameLocation, type Location, type Source } from "../model/source.ts";
 import { wrongNamesOf } from "../settings/names.ts";
+import { WRONG_FLAG } from "../sources/commandLine.ts";
 
 /** A line, and the offsets of its marked part. */
 export interface Excerpt {
@@ -47,7 +48,10 @@ export function excerptOf(
 /** The gossip key, and the values that no pattern would know as secrets: under a wrong name, or in a wrong form. */
 const secretPlacesOf = memoize((agent: Agent): Location[] => {
   const misnamed = wrongNamesOf(agent).map(({ assignment }) => assignment);
-  const misshapen = agent.settings.all.filter(({ from }) => from === "intended");
+  // A flag without a value is located at its name.
+  const misshapen = agent.settings.all
+    .filter(({ from, key }) => from === "intended" || key === WRONG_FLAG)
+    .filter(({ at, entry }) => !isSameLocation(at, entry));
   return [agent.key?.setting ?? [], misnamed, misshapen].flat().map(({ at }) => at);
 });
 

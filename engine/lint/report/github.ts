@@ -4,7 +4,7 @@
  */
 import type { LintFinding, Severity } from "../finding.ts";
 import type { LintReport } from "./report.ts";
-import { sentencesOf } from "./verdict.ts";
+import { sentencesOf, uncheckedSentences } from "./verdict.ts";
 
 const COMMAND: Readonly<Record<Severity, string>> = {
   error: "error",
@@ -13,13 +13,15 @@ const COMMAND: Readonly<Record<Severity, string>> = {
   hint: "notice",
 };
 
-/** GitHub shows ten notices of a step, and the verdict is one of them. */
-const PLACES_MAX = 9;
+/** GitHub shows ten notices of a step, and the verdict takes up to two of them. */
+const NOTICES_MAX = 10;
 
 export function githubReport({ findings, verdict, notChecked }: LintReport): string {
   const gaps = escapeData(sentencesOf(verdict, "gap").join("\n"));
   const notices = gaps === "" ? [] : [`::notice title=Can't tell whether gossip pools could merge::${gaps}`];
-  for (const { path, line, reason } of notChecked.slice(0, PLACES_MAX))
+  const unchecked = escapeData(uncheckedSentences(verdict).join("\n"));
+  if (unchecked !== "") notices.push(`::notice title=Not fully checked::${unchecked}`);
+  for (const { path, line, reason } of notChecked.slice(0, NOTICES_MAX - notices.length))
     notices.push(
       `::notice file=${escapeProperty(path)},line=${line},title=Not checked::${escapeData(reason)}`,
     );

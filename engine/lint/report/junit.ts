@@ -1,14 +1,24 @@
 /** `--format junit`: one suite for each file, one test case for each finding. Most CI servers can show it. */
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
 import { byPath, type LintReport } from "./report.ts";
-import { sentencesOf, type UncheckedPlace } from "./verdict.ts";
+import { sentencesOf, uncheckedSentences } from "./verdict.ts";
 
 export function junitReport({ findings, files, verdict, notChecked }: LintReport): string {
   const failures = findings.filter(isErrorOrWarning).length;
   const suites = byPath(findings).map(([path, here]) => suite(path, here));
   const gaps = sentencesOf(verdict, "gap").join(" ");
-  if (gaps !== "") suites.push(skippedSuite(gaps, notChecked));
-  const tests = Math.max(1, findings.length + Number(gaps !== ""));
+  const unchecked = uncheckedSentences(verdict).join(" ");
+  const places = notChecked.map(({ path, line, reason }) => `${path}:${line} ${reason}`);
+  const reasons = Object.values(verdict.unchecked)
+    .flat()
+    .map(({ path, reason }) => `${path} ${reason}`);
+  const skipped = [
+    ...(gaps === "" ? [] : [skippedSuite("gossip pools stay apart", gaps, places)]),
+    ...(unchecked === "" ? [] : [skippedSuite("agents start and join", unchecked, [...new Set(reasons)])]),
+  ];
+  suites.push(...skipped);
+
+  const tests = Math.max(1, findings.length + skipped.length);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="lanekeeper" tests="${tests}" failures="${failures}" errors="0">`,
@@ -24,12 +34,11 @@ function cleanSuite(files: number): string {
   return `${opening}<testcase classname="lanekeeper" name="${files} ${files === 1 ? "file" : "files"}, no findings"/></testsuite>`;
 }
 
-function skippedSuite(message: string, places: readonly UncheckedPlace[]): string {
-  const details = places.map(({ path, line, reason }) => `${path}:${line} ${reason}`).join("\n");
-  const skipped = `<skipped message="${escapeXml(message)}">${escapeXml(details)}</skipped>`;
+function skippedSuite(name: string, message: string, details: readonly string[]): string {
+  const skipped = `<skipped message="${escapeXml(message)}">${escapeXml(details.join("\n"))}</skipped>`;
   return [
     '  <testsuite name="lanekeeper" tests="1" failures="0" errors="0" skipped="1">',
-    `    <testcase classname="lanekeeper" name="gossip pools stay apart">${skipped}</testcase>`,
+    `    <testcase classname="lanekeeper" name="${name}">${skipped}</testcase>`,
     "  </testsuite>",
   ].join("\n");
 }

@@ -16,7 +16,7 @@ import type {
 import { t, textOf } from "../../base/message.ts";
 import type { LintFinding, FindingLocation, Fix, Severity } from "../finding.ts";
 import type { LintReport, ReportedRule } from "./report.ts";
-import { sentencesOf } from "./verdict.ts";
+import { sentencesOf, uncheckedSentences } from "./verdict.ts";
 
 const SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json";
 const LEVEL = {
@@ -65,7 +65,11 @@ function notifications({ verdict, notChecked }: LintReport): Notification[] {
     message: { text: t`Not checked: ${reason}.` },
     locations: [locationIn(path, { startLine: line })],
   }));
-  return [...gaps, ...places];
+  const unchecked = uncheckedSentences(verdict).map((text): Notification => ({
+    level: "note",
+    message: { text },
+  }));
+  return [...gaps, ...places, ...unchecked];
 }
 
 function descriptor(rule: ReportedRule): ReportingDescriptor {

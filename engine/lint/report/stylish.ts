@@ -3,9 +3,10 @@
  */
 import { wrapped, type Terminal } from "../../base/terminal.ts";
 import type { LintFinding, Severity } from "../finding.ts";
+import type { Question } from "../startAndJoin.ts";
 import { excerptRows, type Excerpt } from "./excerpt.ts";
 import { byPath, countOrNothing, findingCounts, type LintReport } from "./report.ts";
-import { sentencesOf } from "./verdict.ts";
+import { sentencesOf, uncheckedSentences } from "./verdict.ts";
 
 const COLOUR: Readonly<Record<Severity, number>> = { error: 31, warning: 33, information: 34, hint: 34 };
 const UNDERLINE = 4;
@@ -75,34 +76,58 @@ function summary(report: LintReport): string[] {
   const isEmpty = agents + notChecked.length + minor + findings.length === 0 && verdict.reasons.length === 1;
   if (isEmpty) return [`${read} read: no agent config among them.`];
 
+  const places = uncheckedLines(report);
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   const headline = [
     worst === undefined
-      ? `${read}: ${answerOf(report)}.`
+      ? `${read}: ${answerOf(report)}`
       : `${findingCounts(findings)} in ${read}.${fixesText(findings)}`,
     ...sentencesOf(verdict, "doubt"),
   ];
   if (minor > 0) headline.push(`--show information lists ${countOrNothing(minor, "minor finding")}.`);
-  else if (notChecked.length > 0 && listsPlaces !== true)
+  else if (places.length > 0 && listsPlaces !== true)
     headline.push("--show information says what wasn't checked, and why.");
   if (worst !== undefined) headline.push(`Details: lanekeeper rules ${worst.rule}`);
 
-  const places = notChecked.map(({ path, line, reason }) => `not checked ${path}:${line}: ${reason}`);
   return [
     ...(listsPlaces === true ? places : []),
     headline.join(" "),
+    ...uncheckedSentences(verdict),
     ...sentencesOf(verdict, "gap"),
     ...advice,
   ];
 }
 
-/** The verdict of a run that shows no finding. */
-function answerOf({ verdict, minor = 0 }: LintReport): string {
-  if (sentencesOf(verdict, "gap").length > 0) return "can't tell whether gossip pools could merge";
-  if (sentencesOf(verdict, "doubt").length > 0) return "nothing new that could merge gossip pools";
-  return minor > 0
-    ? "nothing found that is likely to merge gossip pools"
-    : "nothing found that could merge gossip pools";
+/** A file that is listed with a line isn't repeated for the same reason. */
+function uncheckedLines({ notChecked, verdict: { unchecked } }: LintReport): string[] {
+  const listed = new Set(notChecked.map(({ path, reason }) => `${path}: ${reason}`));
+  const linesOf = (question: Question): string[] =>
+    unchecked[question]
+      .map(({ path, reason }) => `${path}: ${reason}`)
+      .filter((line) => !listed.has(line))
+      .map((line) => `not checked for ${question} ${line}`);
+
+  return [
+    ...notChecked.map(({ path, line, reason }) => `not checked ${path}:${line}: ${reason}`),
+    ...linesOf("start"),
+    ...linesOf("join"),
+  ];
+}
+
+/** The verdict of a run that shows no finding. It clears only the questions for which all files were checked. */
+function answerOf({ verdict, agents, minor = 0 }: LintReport): string {
+  const isClear = (question: Question): boolean => agents > 0 && verdict.unchecked[question].length === 0;
+  const clear = [...(isClear("start") ? ["starting"] : []), ...(isClear("join") ? ["joining"] : [])];
+  const hinder = `keep an agent from ${clear.join(" or ")}`;
+
+  const isDoubtful = sentencesOf(verdict, "doubt").length > 0;
+  const could = minor > 0 && !isDoubtful ? "is likely to" : "could";
+  if (sentencesOf(verdict, "gap").length > 0) {
+    const rest =
+      clear.length === 0 ? "" : ` No ${isDoubtful ? "new " : ""}setting was found that ${could} ${hinder}.`;
+    return `can't tell whether gossip pools could merge.${rest}`;
+  }
+  return `nothing ${isDoubtful ? "new" : "found"} that ${could} merge gossip pools${clear.length === 0 ? "" : `, or ${hinder}`}.`;
 }
 
 /** The hint about `--fix`. Fixes that need a choice are offered only in the editor. */

@@ -1,6 +1,7 @@
 /** The verdict of a lint run. It is computed only here; the output formats just display it. */
 import { listed, t, textOf } from "../../base/message.ts";
 import type { Outcome } from "../../view/report/released.ts";
+import type { Question, UncheckedFile } from "../startAndJoin.ts";
 
 const OUTCOME_OF = { problem: "trouble", doubt: "unknown", gap: "unknown" } as const;
 type ReasonKind = keyof typeof OUTCOME_OF;
@@ -24,6 +25,8 @@ export interface LintFacts {
   /** How many findings comments and `lanekeeper.yaml` suppress. */
   readonly suppressed: number;
   readonly notChecked: readonly UncheckedPlace[];
+  /** The files that weren't fully checked for the other two questions. */
+  readonly unchecked: LintVerdict["unchecked"];
   /** The commit that changes are compared with. */
   readonly since: string;
   /** Why that comparison didn't run. */
@@ -31,13 +34,25 @@ export interface LintFacts {
 }
 
 export interface LintVerdict {
+  /** Whether there are findings, and else whether pools could merge. */
   readonly outcome: Outcome;
+  readonly unchecked: Readonly<Record<Question, readonly UncheckedFile[]>>;
   readonly reasons: readonly { readonly kind: ReasonKind; readonly sentence: string }[];
 }
 
 export function lintVerdict(facts: LintFacts): LintVerdict {
   const reasons = [...reasonsOf(facts)];
-  return { outcome: reasons[0] === undefined ? "well" : OUTCOME_OF[reasons[0].kind], reasons };
+  const outcome = reasons[0] === undefined ? "well" : OUTCOME_OF[reasons[0].kind];
+  return { outcome, reasons, unchecked: facts.unchecked };
+}
+
+/** One sentence for each of the questions of start and join that some file leaves open. */
+export function uncheckedSentences({ unchecked: { start, join } }: LintVerdict): string[] {
+  const pathsOf = (files: readonly UncheckedFile[]): string => textOf(listed(files.map(({ path }) => path)));
+  return [
+    ...(start.length === 0 ? [] : [t`Not fully checked whether agents start: ${pathsOf(start)}.`]),
+    ...(join.length === 0 ? [] : [t`Not fully checked whether agents join their cluster: ${pathsOf(join)}.`]),
+  ];
 }
 
 export function sentencesOf({ reasons }: LintVerdict, kind: ReasonKind): string[] {

@@ -10,6 +10,7 @@ import { isSockaddrTemplate } from "../model/placeholder.ts";
 import { configFolderOf } from "../model/relation.ts";
 import { known } from "../model/source.ts";
 import type { Rule, RuleReport } from "../rule.ts";
+import { wrongNamesOf } from "../settings/names.ts";
 import { CHART_FACTOR, CHART_INGESTERS } from "../sources/charts.ts";
 import { publishedGossip } from "../sources/containers.ts";
 import { RING_REPLICAS, RING_STORE } from "../sources/memberlist.ts";
@@ -37,6 +38,7 @@ function* withoutJoins(agent: Agent, agents: readonly Agent[]): Iterable<RuleRep
   const replicas = agent.settings.scalar(RING_REPLICAS);
   const count = Number(known(replicas) ?? 1);
   if (replicas === undefined || !(count > 1) || !agent.isClosed) return;
+  if (wrongNamesOf(agent).some(({ meant }) => meant.includes("join_members"))) return;
   // Another file may start this config with a flag, or join this member.
   const mayBeSame = ({ system }: Agent): boolean =>
     [system, agent.system].includes("memberlist") || system === agent.system;

@@ -1,13 +1,14 @@
 /** GM310: a value that the agent refuses. */
 import { msg, t } from "../../base/message.ts";
-import { AGENT_KINDS, PRODUCTS } from "../../base/products.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Fix } from "../finding.ts";
 import { wrongNameFixes } from "../fixes/moveSetting.ts";
-import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
+import { keyLocation, programName, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Rule, RuleReport, Texts } from "../rule.ts";
+import { KV_STORE } from "../settings/memberlist.ts";
 import { nameOf, shapeOf, type ValueProblem } from "../settings/setting.ts";
-import { SETTINGS } from "../settings/table.ts";
+import { rowOf, SETTINGS } from "../settings/table.ts";
 import { valueProblem } from "../settings/values.ts";
 
 export const settingInvalid: Rule = {
@@ -16,7 +17,6 @@ export const settingInvalid: Rule = {
   summary: msg`A setting has a value with which the agent won't start`,
   severity: "error",
   scope: "agent",
-  products: AGENT_KINDS,
   *check(agent, texts) {
     const { product, settings } = agent;
     for (const assignment of settings.all) {
@@ -24,11 +24,11 @@ export const settingInvalid: Rule = {
       if (written.includes(" ")) yield* missingEquals(product, assignment);
 
       const problem = valueProblem(product, assignment);
-      const row = SETTINGS[product].get(key);
+      const row = rowOf(product, key);
       if (problem === undefined || row === undefined) continue;
 
       // The agent checks the types in every file, but the content only of the value that wins.
-      const isOverridden = settings.history(key).at(-1) !== assignment;
+      const isOverridden = key !== KV_STORE && settings.history(key).at(-1) !== assignment;
       if (isOverridden && node.kind === shapeOf(row)) continue;
 
       yield misplacedPort(agent, assignment, texts) ?? reportOf(agent, assignment, problem);
@@ -36,17 +36,19 @@ export const settingInvalid: Rule = {
   },
 };
 
-function reportOf({ product }: Agent, assignment: Assignment, problem: ValueProblem): RuleReport {
+function reportOf(agent: Agent, assignment: Assignment, problem: ValueProblem): RuleReport {
   const { at, written } = assignment;
   const { needs, repair, mayBeNewer = false } = problem;
-  const { name } = PRODUCTS[product];
+  const name = programName(agent);
+  // No test has seen a real ring refuse its examples.
+  const isSure = !mayBeNewer && agent.product !== "memberlist";
 
-  const reason = mayBeNewer
-    ? t`\`${written}\` needs ${needs}, unless your version of ${name} has more.`
-    : t`${name} won't start, because \`${written}\` needs ${needs}.`;
+  const reason = isSure
+    ? t`${name} won't start, because \`${written}\` needs ${needs}.`
+    : t`In the known versions of ${name}, \`${written}\` needs ${needs}.`;
   return {
     at,
-    severity: mayBeNewer ? "warning" : "error",
+    severity: isSure ? "error" : "warning",
     message: repair === undefined ? reason : t`${reason} Did you mean \`${JSON.stringify(repair)}\`?`,
     ...fixOf(assignment, problem),
   };
@@ -80,13 +82,13 @@ function* missingEquals(product: GossipProduct, assignment: Assignment): Iterabl
   };
 }
 
-function fixOf({ at, node, from, key }: Assignment, { repair }: ValueProblem): { fix?: Fix } {
+function fixOf({ at, node, from, key, written }: Assignment, { repair }: ValueProblem): { fix?: Fix } {
   if (repair === undefined || from !== "file" || !("value" in node)) return {};
   const text = JSON.stringify(repair);
   const changes = [{ kind: "values", from: [String(node.value)], to: [String(repair)] }] as const;
   return {
     fix: {
-      title: t`Set ${key} to ${text}`,
+      title: t`Set ${key === KV_STORE ? written : key} to ${text}`,
       edits: [{ ...at, text, changes }],
       isSafe: false,
       reveals: "any",

@@ -1,29 +1,33 @@
 /** GM308: a name that isn't in the table of settings. */
 import { either, msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { wrongNameFixes } from "../fixes/moveSetting.ts";
-import { keyLocation, writtenName, type Agent } from "../model/agent.ts";
+import { wrongFlagFix, wrongNameFixes } from "../fixes/moveSetting.ts";
+import { keyLocation, programName, writtenName, type Agent } from "../model/agent.ts";
+import type { Location } from "../model/source.ts";
 import type { Rule, RuleReport, Texts } from "../rule.ts";
+import { flagOf, meantFlag } from "../settings/flags.ts";
 import { decidesPool, ruleOfName, wrongNamesOf, type WrongName } from "../settings/names.ts";
 import { blockOf, nameOf } from "../settings/setting.ts";
 import { SETTINGS } from "../settings/table.ts";
 import { dependsOnVersion } from "../settings/versionBranches.ts";
+import { WRONG_FLAG } from "../sources/commandLine.ts";
 
 export const settingMisspelt: Rule = {
   code: "GM308",
   id: "setting-misspelt",
-  summary: msg`A setting is misspelled, in the wrong block, or unknown`,
+  summary: msg`A setting or flag is misspelled, in the wrong block, or unknown`,
   severity: "error",
   scope: "agent",
   *check(agent, texts) {
     yield* wrongNames(agent, texts);
     yield* namesOfOlderVersions(agent);
+    yield* wrongFlags(agent, texts);
   },
 };
 
 function* wrongNames(agent: Agent, texts: Texts): Iterable<RuleReport> {
   const { product, isClosed } = agent;
-  const { name } = PRODUCTS[product];
+  const name = programName(agent);
 
   for (const wrong of wrongNamesOf(agent)) {
     if (ruleOfName(product, wrong) !== "setting-misspelt") continue;
@@ -32,14 +36,13 @@ function* wrongNames(agent: Agent, texts: Texts): Iterable<RuleReport> {
     // Any other name may be right for an agent that is newer than the table.
     const isSure = wrong.kind === "misspelt" && decidesPool(product, wrong);
     if (!isSure && dependsOnVersion(texts.text(at.path), at.span)) {
-      const message = t`Current versions of ${name} have no \`${writtenName(wrong.assignment)}\` here. The template writes it only for some versions.`;
-      yield { at, severity: "information", message };
+      yield versionReport(at, writtenName(wrong.assignment), name);
       continue;
     }
 
     yield {
       at,
-      severity: isSure && isClosed ? "error" : "warning",
+      severity: isSure && isClosed && product !== "memberlist" ? "error" : "warning",
       message: messageOf(wrong, name),
       ...wrongNameFixes(wrong, agent, texts),
     };
@@ -57,6 +60,43 @@ function* namesOfOlderVersions({ product, settings }: Agent): Iterable<RuleRepor
       message: t`${PRODUCTS[product].name} ${lastVersion} is the last version with \`${writtenName(setting)}\`. Later ones won't start with it.`,
     };
   }
+}
+
+function* wrongFlags({ product, settings }: Agent, texts: Texts): Iterable<RuleReport> {
+  const { name } = PRODUCTS[product];
+
+  for (const wrong of settings.history(WRONG_FLAG)) {
+    const { written } = wrong;
+    const at = keyLocation(wrong);
+    const meant = meantFlag(product, written.slice(1));
+    const isRemoved = flagOf(product, written.slice(1)) !== undefined;
+
+    if (dependsOnVersion(texts.text(at.path), at.span)) yield versionReport(at, written, name);
+    else if (meant === undefined)
+      yield {
+        at,
+        severity: "warning",
+        message: t`\`${written}\` isn't a known flag of ${name}. Check it against \`${product} agent -help\`.`,
+      };
+    else if (isRemoved)
+      yield {
+        at,
+        severity: "warning",
+        message: t`${name} no longer has \`${written}\`, and won't start with it. Use \`-${meant}\`.`,
+      };
+    else
+      yield {
+        at,
+        severity: SETTINGS[product].get(flagOf(product, meant)?.key ?? "")?.decidesPool ? "error" : "warning",
+        message: t`${name} has no flag \`${written}\`. Did you mean \`-${meant}\`?`,
+        ...wrongFlagFix(wrong, product, meant, texts),
+      };
+  }
+}
+
+function versionReport(at: Location, written: string, product: string): RuleReport {
+  const message = t`Current versions of ${product} have no \`${written}\` here. The template writes it only for some versions.`;
+  return { at, severity: "information", message };
 }
 
 function messageOf({ kind, assignment, meant }: WrongName, product: string): string {

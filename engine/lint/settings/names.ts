@@ -27,7 +27,6 @@ export const wrongNamesOf = memoize(({ product, settings }: Agent) => wrongNames
 const WRONG_NAMES_MAX = 100;
 
 function wrongNames(product: GossipProduct, assignments: readonly Assignment[]): WrongName[] {
-  if (product === "memberlist") return [];
   const table = SETTINGS[product];
 
   const found: WrongName[] = [];
@@ -140,7 +139,12 @@ export function movedTo(path: string, moved: Assignment, all: readonly Assignmen
 type Guess = Omit<WrongName, "assignment">;
 
 /** Memoized, because the files of a fleet repeat their names. */
-const guesses = { consul: guessers("consul"), nomad: guessers("nomad"), serf: guessers("serf") };
+const guesses = {
+  consul: guessers("consul"),
+  nomad: guessers("nomad"),
+  serf: guessers("serf"),
+  memberlist: guessers("memberlist"),
+};
 
 function guessers(product: GossipProduct): Record<"block" | "value", (key: string) => Guess> {
   return {
@@ -154,7 +158,7 @@ function guess(product: GossipProduct, key: string, isBlock: boolean): Guess {
   if (replacement !== undefined) return { kind: "removed", meant: [replacement] };
 
   const keySetting = (each: GossipProduct): string => agentProductOf(each).settings.gossipKey;
-  if (AGENT_KINDS.some((each) => keySetting(each) === key))
+  if (product !== "memberlist" && AGENT_KINDS.some((each) => keySetting(each) === key))
     return { kind: "foreignKey", meant: [keySetting(product)] };
 
   const name = nameOf(key);

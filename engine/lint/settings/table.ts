@@ -2,7 +2,7 @@
 import { memoize } from "../../base/collections.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { CONSUL_ROWS } from "./consul.ts";
-import { MEMBERLIST_ROWS } from "./memberlist.ts";
+import { KV_STORE, KV_STORE_ROW, MEMBERLIST_ROWS } from "./memberlist.ts";
 import { NOMAD_ROWS } from "./nomad.ts";
 import { SERF_ROWS } from "./serf.ts";
 import { blockOf, type Rows, type Setting } from "./setting.ts";
@@ -24,6 +24,10 @@ function tableOf(rows: Rows): Map<string, Setting> {
       if (!table.has(block)) table.set(block, { type: "block" });
   }
   return table;
+}
+
+export function rowOf(product: GossipProduct, key: string): Setting | undefined {
+  return key === KV_STORE ? KV_STORE_ROW : SETTINGS[product].get(key);
 }
 
 /** The settings that some supported version accepts, with their paths. */

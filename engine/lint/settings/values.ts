@@ -12,16 +12,18 @@ import { hasPlaceholder, isPlaceholderAddress } from "../model/placeholder.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { addressProblem } from "./addresses.ts";
 import { shapeOf, type Setting, type ValueProblem } from "./setting.ts";
-import { SETTINGS } from "./table.ts";
+import { rowOf } from "./table.ts";
 
 export function valueProblem(
   product: GossipProduct,
   { key, node, from, written, isVerbatim, document }: Assignment,
 ): ValueProblem | undefined {
-  const setting = SETTINGS[product].get(key);
+  const setting = rowOf(product, key);
   if (setting === undefined || setting.isRemoved === true) return undefined;
   if (isFilledInLater(node))
-    return isVerbatim === true ? typeProblem(product, key, setting, node, document) : undefined;
+    return isVerbatim === true && product !== "memberlist"
+      ? typeProblem(product, key, setting, node, document)
+      : undefined;
 
   // All flags are strings, so only their content can be wrong.
   if (from === "flag") return contentProblem(product, setting, node);
@@ -36,7 +38,7 @@ export function valueProblem(
   return isStillWrong ? { needs: problem.needs } : problem;
 }
 
-function isFilledInLater(node: ConfigNode): boolean {
+export function isFilledInLater(node: ConfigNode): boolean {
   if (node.kind !== "string") return node.kind === "unknown" || node.kind === "null";
   // An address template would look like a placeholder: by its backticks, or if a brace is missing.
   const rest = node.value.replace(/\{\{\s*Get[A-Z][^{}]*/g, (template) =>
@@ -85,11 +87,12 @@ function shapeProblem(
   if (product === "consul" && node.kind === "list" && node.items.length === 1) return undefined;
 
   const text = "value" in node ? String(node.value) : undefined;
-  // Nomad converts between strings, numbers and booleans. Consul and Serf don't.
-  const converts = product === "nomad" && text !== undefined;
+  // Nomad converts between strings, numbers and booleans, and a ring's YAML does in part. Consul and Serf don't.
+  const converts = (product === "nomad" || product === "memberlist") && text !== undefined;
   switch (shape) {
     case "boolean":
       if (converts && /^(?:true|false|[tf01])$/i.test(text)) return undefined;
+      if (product === "memberlist" && BOOLEANS.has(text?.toLowerCase() ?? "")) return undefined;
       return { needs: t`true or false, without quotes`, repair: BOOLEANS.get(text?.toLowerCase() ?? "") };
     case "number": {
       const number = /^-?\d+(?:\.\d+)?$/.test(text ?? "") ? Number(text) : undefined;

@@ -19,6 +19,7 @@ import {
   type Span,
 } from "../parse/tree.ts";
 import { parseYaml } from "../parse/yaml.ts";
+import { KV_STORE } from "../settings/memberlist.ts";
 import { wordAssignment } from "./commandLine.ts";
 
 /** A synthetic setting for a label at a place that the chart ignores. Its `written` is the right place. */
@@ -65,6 +66,10 @@ const READ_BY_CHART = [
   /\bloki\.(?:memberlistConfig|extraMemberlistConfig)$/,
 ];
 
+export function isReadByChart(path: readonly string[]): boolean {
+  return READ_BY_CHART.some((place) => place.test(path.join(".")));
+}
+
 /** Where Grafana's chart takes a ring's settings. */
 export function ringBlockOf(chart: string): string {
   return `${chart}.structuredConfig.memberlist`;
@@ -80,7 +85,7 @@ export function placeInsteadOf(
   if (path.at(-1) === "extraMemberlistConfig" && isReplaced) return "loki.memberlistConfig";
 
   if (chart !== "loki" && chart !== "mimir") return undefined;
-  return READ_BY_CHART.some((place) => place.test(path.join("."))) ? undefined : ringBlockOf(chart);
+  return isReadByChart(path) ? undefined : ringBlockOf(chart);
 }
 
 /** Where a fix can insert a ring's settings. */
@@ -175,6 +180,13 @@ export function readRingSize(document: Document, values: ObjectNode): Assignment
   if (!isDeployed || isScaled || hasZones) return [];
 
   return [...renamed(all, FACTORS, CHART_FACTOR), ...renamed(all, [`${writer}.replicas`], CHART_INGESTERS)];
+}
+
+/** The store of each ring in a config or in a chart's values. */
+export function readStores(document: Document, root: ObjectNode): Assignment[] {
+  return readAssignments({ ...document, root }, true)
+    .filter(({ key }) => key.endsWith(".kvstore.store"))
+    .map((store) => ({ ...store, key: KV_STORE }));
 }
 
 /** A setting whose value the chart computes. */

@@ -9,7 +9,8 @@ import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Location } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
-import { flagOf, programOf, type Flag, type Program } from "./programs.ts";
+import { flagOf, meantFlag, type Flag } from "../settings/flags.ts";
+import { isMakersOwn, programOf, type Program } from "./programs.ts";
 
 export interface Word {
   /** Without quotes and escapes. */
@@ -30,7 +31,9 @@ export interface CommandLine extends Program {
   readonly lists: readonly Assignment[];
   readonly scalars: readonly Assignment[];
   readonly configPaths: readonly ConfigPath[];
-  /** Whether a variable or template hides flags. */
+  /** The flags that the program doesn't have, each as a `WRONG_FLAG`, and the settings that they stand for. */
+  readonly wrongFlags?: readonly Assignment[];
+  /** Whether a variable, a template or a misspelling hides flags. */
   readonly hidesFlags: boolean;
   /**
    * For a join that `ssh`, `docker exec` or an API address sends to another agent: the words that may name
@@ -39,6 +42,9 @@ export interface CommandLine extends Program {
   readonly sentTo?: readonly string[];
   readonly at: Location;
 }
+
+/** A synthetic setting: a flag that the program doesn't have. Its `written` is the flag. */
+export const WRONG_FLAG = "wrong flag";
 
 export interface ConfigPath {
   /** As written: a file or a directory of the machine that the agent runs on. */
@@ -59,7 +65,7 @@ export function readCommandLine(
     const product = programOf(text.replace(/^@/, ""))?.product;
     if (product === undefined || product === "memberlist") continue;
     const read = readVerb(product, words.slice(at + 1), words);
-    if (read !== undefined) return read;
+    if (read !== undefined) return isMakersOwn(text) ? read : unjudged(read);
   }
 
   const ring = readRing(words, image);
@@ -79,6 +85,11 @@ export function readCommandLine(
   return readVerb(image.product, isWrapped ? words.slice(verb) : words, words);
 }
 
+/** The command of a program that may have flags of its own. */
+export function unjudged(line: CommandLine): CommandLine {
+  return { ...line, wrongFlags: [] };
+}
+
 /** `docker run fen/consul -server`: the image's entry point supplies the subcommand, and may add settings. */
 function readImageFlags(words: readonly Word[]): CommandLine | undefined {
   const image = words.findIndex(
@@ -88,7 +99,7 @@ function readImageFlags(words: readonly Word[]): CommandLine | undefined {
   );
   return image === -1
     ? undefined
-    : { ...readAgentFlags("consul", words.slice(image + 1), words), hidesFlags: true };
+    : { ...unjudged(readAgentFlags("consul", words.slice(image + 1), words)), hidesFlags: true };
 }
 
 /**
@@ -126,21 +137,17 @@ function readUnnamed(words: readonly Word[], command: readonly Word[]): CommandL
   const named = AGENT_KINDS.filter((product) => before.includes(product));
   return (named.length > 0 ? named : RAFT_KINDS)
     .filter((product) => areAllFlagsOf(product, words.slice(1)))
-    .map((product) => readAgentFlags(product, words.slice(1), command))
+    .map((product) => unjudged(readAgentFlags(product, words.slice(1), command)))
     .find((line) => [...line.lists, ...line.scalars].some(({ key }) => IDENTIFYING.test(key)));
 }
 
 const IDENTIFYING = /join|^(?:datacenter|region|bootstrap_expect|encrypt)$|\.(?:bootstrap_expect|encrypt)$/;
 
-/** Agent flags that no rule looks at. */
-const OTHER_FLAGS =
-  /^(?:config(?:-file|-dir|-format)?|hcl|log-.*|(?:alt-)?domain|recursor|node-meta|pid-file|ui-.*|retry-.*|(?:raft-)?protocol)$/;
-
 function areAllFlagsOf(product: GossipProduct, words: readonly Word[]): boolean {
   for (let at = 0; at < words.length; at += 1) {
     const word = words[at];
     const given = word === undefined ? undefined : readFlag(word, words[at + 1], product);
-    if (given === undefined || (given.flag === undefined && !OTHER_FLAGS.test(given.name))) return false;
+    if (given?.flag === undefined) return false;
     if (given.usedNext) at += 1;
   }
   return true;
@@ -166,7 +173,10 @@ export function readAgentFlags(
   command: readonly Word[],
 ): CommandLine {
   const line = { lists: [] as Assignment[], scalars: [] as Assignment[], configPaths: [] as ConfigPath[] };
+  const wrongFlags: Assignment[] = [];
   let hidesFlags = false;
+  // What follows a word that is no flag may be another command's.
+  let isJudged = product !== "memberlist";
 
   for (let i = 0; i < words.length; i += 1) {
     const word = words[i];
@@ -174,16 +184,44 @@ export function readAgentFlags(
     const given = readFlag(word, words[i + 1], product);
     if (given === undefined) {
       hidesFlags ||= hasPlaceholder(word.text);
+      isJudged &&= hasPlaceholder(word.text);
       continue;
     }
     if (given.usedNext) i += 1;
-    addToLine(given, product, line);
+    addToLine(given, line);
+
+    if (!isJudged || !isWrong(given)) continue;
+    const meant =
+      given.flag === undefined ? flagOf(product, meantFlag(product, given.name) ?? "") : undefined;
+    wrongFlags.push(assign(given, WRONG_FLAG, given.value), ...intendedBy(given, meant));
+    hidesFlags ||= meant?.kind === "config";
   }
 
   // Consul takes the settings of `-hcl` after those of all other flags. Source: agent/config/builder.go,
   // newBuilder.
   const scalars = [...line.scalars.filter((each) => !isInline(each)), ...line.scalars.filter(isInline)];
-  return { product, system: product, kind: "agent", ...line, scalars, hidesFlags, at: span(command) };
+  return {
+    product,
+    system: product,
+    kind: "agent",
+    ...line,
+    scalars,
+    wrongFlags,
+    hidesFlags,
+    at: span(command),
+  };
+}
+
+/** Go answers `-h`, `-help` and `-version` itself. */
+function isWrong({ name, flag }: GivenFlag): boolean {
+  return flag === undefined ? !/^(?:.|help|version)$/.test(name) : flag.replacedBy !== undefined;
+}
+
+/** The setting that a misspelled flag stands for, with an unknown value, so that it doesn't also seem to be missing. */
+function intendedBy(given: GivenFlag, meant: Flag | undefined): Assignment[] {
+  if (meant?.kind !== "value" && meant?.kind !== "switch") return [];
+  const node = { kind: "unknown", span: given.at.span, text: "" } as const;
+  return [{ ...assign(given, meant.key, ""), from: "intended", node }];
 }
 
 function isInline({ written }: Assignment): boolean {
@@ -215,23 +253,22 @@ function readFlag(word: Word, next: Word | undefined, product: GossipProduct): G
   return { ...common, value: next.text, at: next.innerAt, entry: join(word.at, next.at), usedNext: true };
 }
 
-const CONFIG_FLAGS = new Set(["config-file", "config-dir", "config", "config.file"]);
-
 function addToLine(
   given: GivenFlag,
-  product: GossipProduct,
   line: { lists: Assignment[]; scalars: Assignment[]; configPaths: ConfigPath[] },
 ): void {
-  const { name, flag, value, at } = given;
-  if (CONFIG_FLAGS.has(name)) line.configPaths.push({ path: value, at });
-  else if (name === "hcl" && product === "consul") line.scalars.push(...inlineHcl(given));
-  else if (flag?.kind === "list") line.lists.push(assign(given, flag.key, value));
-  else if (flag?.kind === "commaList") {
+  const { flag, value, at } = given;
+  if (flag === undefined || flag.kind === "unread") return;
+
+  if (flag.kind === "config") line.configPaths.push({ path: value, at });
+  else if (flag.kind === "hcl") line.scalars.push(...inlineHcl(given));
+  else if (flag.kind === "list") line.lists.push(assign(given, flag.key, value));
+  else if (flag.kind === "commaList") {
     for (const part of value.split(",")) line.lists.push(assign(given, flag.key, part));
-  } else if (flag?.kind === "tag") {
+  } else if (flag.kind === "tag") {
     const [tag = "", ...rest] = value.split("=");
     line.scalars.push(assign(given, `${flag.key}.${tag}`, rest.join("=")));
-  } else if (flag !== undefined) line.scalars.push(assign(given, flag.key, value));
+  } else line.scalars.push(assign(given, flag.key, value));
 }
 
 function inlineHcl({ value, at, entry, name }: GivenFlag): Assignment[] {

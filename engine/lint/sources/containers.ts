@@ -4,9 +4,9 @@ import { innerSpan, type Assignment, type Document } from "../model/assignments.
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Source, Location } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "../parse/tree.ts";
-import { readCommandLine, wordAssignment, type CommandLine, type Word } from "./commandLine.ts";
+import { readCommandLine, unjudged, wordAssignment, type CommandLine, type Word } from "./commandLine.ts";
 import { embeddedAssignments, embeddedSource } from "./embedded.ts";
-import { programOf } from "./programs.ts";
+import { isMakersOwn, programOf } from "./programs.ts";
 import { FOLDED, readShell } from "./shell.ts";
 
 export interface Variable {
@@ -34,8 +34,10 @@ export function startedBy(container: {
   const mayBeCustomImage = image === "" || /[/$]|consul|nomad/.test(image);
   const embedded = variables.flatMap(settingsOf);
 
+  const isOwn = image === "" || (program !== undefined && isMakersOwn(image));
   const line = commands
     .flatMap((words) => readCommandLine(words, program, mayBeCustomImage) ?? [])
+    .map((each) => (isOwn ? each : unjudged(each)))
     .find(({ kind }) => kind === "agent");
   // A custom image may contain config files, such as one that sets the datacenter.
   const mayHideSettings =

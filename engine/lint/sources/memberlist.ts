@@ -2,23 +2,41 @@
  * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
  */
 import { RING_SYSTEMS } from "../../view/ring.ts";
+import { closestName } from "../config/ruleNames.ts";
 import { readAssignments, renamed, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
-import { entryOf, stringOf, type ConfigEntry, type ObjectNode } from "../parse/tree.ts";
+import {
+  entryOf,
+  nodeAt,
+  stringOf,
+  type ConfigEntry,
+  type ConfigNode,
+  type ObjectNode,
+} from "../parse/tree.ts";
 import {
   chartOfValues,
+  isReadByChart,
   MISPLACED_LABEL,
   ofChart,
   placeInsteadOf,
   readLabelFlag,
   readRingSize,
+  readStores,
 } from "./charts.ts";
 import { valuesIn } from "./embedded.ts";
 
-/** A block counts only if it has one of these settings. */
+/** A block counts only if it has one of these settings, or a misspelling of the join list or the label. */
 const KEYS =
   /^(?:join_members|rejoin_seed_nodes|cluster_label|cluster_label_verification_disabled|bind_port|bind_addr|advertise_addr|advertise_port|abort_if_cluster_join_fails|node_name|gossip_interval|rejoin_interval|max_join_retries|randomize_node_name|memberlist)$/;
+
+function isKeyOfRing({ keys }: ConfigEntry): boolean {
+  const name = keys[0]?.text ?? "";
+  return (
+    KEYS.test(name) ||
+    (name.includes("_") && closestName(name, ["join_members", "cluster_label"], 2) !== undefined)
+  );
+}
 
 /** `memberlist`, and what Loki's chart calls it in its values. */
 export const RING_BLOCK = /^(?:memberlist|memberlistConfig|extraMemberlistConfig)$/;
@@ -28,8 +46,10 @@ const DEPTH_MAX = 10;
 
 interface Block {
   readonly block: ObjectNode;
-  /** The block with its key. */
-  readonly entry: ConfigEntry;
+  /** The block with its key; the whole config if that has no block. */
+  readonly entry: Pick<ConfigEntry, "span">;
+  /** The object that holds the block. */
+  readonly parent: ObjectNode;
   readonly path: readonly string[];
   readonly system: string;
   /** The values of the chart that it is in, or else the whole document. */
@@ -62,7 +82,7 @@ export function readMemberlist(source: Source, document: Document, context: Ring
   const rings = blocks.filter((own) => withJoinList.includes(own) || isFirstOfChart(own));
 
   return rings.map((own) => {
-    const { block, entry, path, system, values } = own;
+    const { block, entry, parent, path, system, values } = own;
     const beside = blocks.filter((each) => each.system === system && !rings.includes(each));
 
     const text = document.text.slice(entry.span.start, entry.span.end);
@@ -83,7 +103,10 @@ export function readMemberlist(source: Source, document: Document, context: Ring
         ...settings,
         ...readLabelFlag(document, values),
         ...readRingSize(document, values),
-        ...(path.length === 1 ? readOutsideBlock(document) : []),
+        ...(path.length === 1 || block.entries.length === 0
+          ? readOutsideBlock({ ...document, root: parent })
+          : []),
+        ...[...new Set([values, parent])].flatMap((root) => readStores(document, root)),
       ],
       home,
       alone: isTemplate ? "agent" : "closedAgent",
@@ -94,12 +117,25 @@ export function readMemberlist(source: Source, document: Document, context: Ring
 }
 
 /** The block's settings. If the chart ignores the block, only its label is returned, marked as misplaced. */
-function settingsOf({ block, instead }: Block, document: Document): Assignment[] {
-  const settings = readAssignments({ ...document, root: block });
+function settingsOf(own: Block, document: Document): Assignment[] {
+  const { block, instead } = own;
+  const settings = readAssignments({ ...document, root: block }, reachesProgram(own));
   if (instead === undefined) return settings;
   return settings
     .filter(({ key }) => key === "cluster_label")
     .map((label) => ({ ...label, key: MISPLACED_LABEL, written: instead }));
+}
+
+/** Whether a ring's program gets the block as it is. A chart's values, with names in camel case, may add names of their own. */
+function reachesProgram({ path, parent, system }: Block): boolean {
+  if (path.length > 1) return isReadByChart(path);
+  const isValues = parent.entries.some(({ keys }) => /[A-Z]/.test(keys[0]?.text ?? ""));
+  return !isValues && (RING_SYSTEMS.includes(system) || storeOf(parent) !== undefined);
+}
+
+/** Where the config keeps its ingesters' ring. */
+function storeOf(config: ObjectNode): ConfigNode | undefined {
+  return OF_INGESTERS[RING_STORE].flatMap((key) => nodeAt(config, ...key.split(".")) ?? []).at(-1);
 }
 
 /** A synthetic setting: the replication factor of a ring that is kept in memberlist. */
@@ -172,26 +208,50 @@ function blocksOf(source: Source, root: ObjectNode, { within = source.path, char
       const below = [...path, ...keys.map(({ text }) => text)];
       const values = own !== undefined || RING_SYSTEMS.includes(key) ? object : outer;
 
-      const isBlock =
-        value.kind === "object" &&
-        RING_BLOCK.test(key) &&
-        value.entries.some((each) => KEYS.test(each.keys[0]?.text ?? ""));
+      const isBlock = value.kind === "object" && RING_BLOCK.test(key) && value.entries.some(isKeyOfRing);
       if (isBlock || key === "cluster_label") {
         const system = own ?? systemOf(within, [root, object], below);
         const instead = hasOwnPlaces
           ? undefined
           : placeInsteadOf(below, object, isOfChart ? system : undefined);
-        const found = { entry, path: below, system, values, instead };
+        const found = { entry, parent: object, path: below, system, values, instead };
         if (isBlock) return [{ ...found, block: value }];
         return instead === undefined ? [] : [{ ...found, block: object }];
       }
 
       if (value.kind === "object") return search(value, below, values, isOfChart);
-      const embedsBlock = value.kind === "string" && value.value.includes("memberlist:");
-      return embedsBlock ? valuesIn(source, value).flatMap((each) => search(each, below, values)) : [];
+      if (value.kind !== "string" || !value.value.includes("memberlist")) return [];
+      const isWhole = /^config(?:uration)?$/.test(key);
+      if (!isWhole && !value.value.includes("memberlist:")) return [];
+      return valuesIn(source, value).flatMap((each) =>
+        (isWhole ? searchConfig : search)(each, below, values),
+      );
     });
   };
-  return search(root, [], root);
+
+  // A config that keeps its ring in memberlist is a ring's even without the block.
+  const searchConfig = (config: ObjectNode, path: readonly string[], values: ObjectNode): Block[] => {
+    const found = search(config, path, values);
+    const store = storeOf(config);
+    if (found.length > 0 || store === undefined || stringOf(store) !== "memberlist") return found;
+    // A block in which no setting was recognized may be filled by a template.
+    if (entryOf(config, "memberlist") !== undefined) return [];
+
+    const system = chart ?? systemOf(within, [root, config], path);
+    const block: ObjectNode = { kind: "object", span: store.span, entries: [] };
+    return [
+      {
+        block,
+        entry: config,
+        parent: config,
+        path: [...path, "memberlist"],
+        system,
+        values,
+        instead: undefined,
+      },
+    ];
+  };
+  return (chart === undefined ? searchConfig : search)(root, [], root);
 }
 
 /** `mimir` for `mimir` and for `mimir-distributed`, its chart. */

@@ -17,10 +17,10 @@ import {
   type Span,
   type StringNode,
 } from "../parse/tree.ts";
-import { hasComponents, ofChart, readLabelFlag, readRingSize } from "./charts.ts";
+import { hasComponents, ofChart, readLabelFlag, readRingSize, readStores } from "./charts.ts";
 import { valuesIn } from "./embedded.ts";
 import { readHelmValues } from "./helm.ts";
-import { readMemberlist } from "./memberlist.ts";
+import { readMemberlist, RING_STORE } from "./memberlist.ts";
 import { withoutCommentLines } from "./shell.ts";
 
 /** Charts that create a ring without a label, unless their values set one. */
@@ -99,7 +99,9 @@ function readRelease(
   const label = setsLabel(name, version) ? [ofChart("cluster_label", "the release's name", at)] : [];
 
   const hasJoinList = rings.some(({ assignments }) => assignments.some(({ key }) => key === join.key));
-  if (hasJoinList) return found;
+  // The chart's join list is in its template of the config, which the values may replace.
+  const hasOwnConfig = rings.some(({ assignments }) => assignments.some(({ key }) => key === RING_STORE));
+  if (hasJoinList || hasOwnConfig) return found;
 
   const [own] = rings;
   const defaults: Fragment = {
@@ -110,7 +112,11 @@ function readRelease(
     assignments: [
       join,
       ...label,
-      ...(own?.assignments ?? [...readLabelFlag(inside, root), ...readRingSize(inside, root)]),
+      ...(own?.assignments ?? [
+        ...readLabelFlag(inside, root),
+        ...readRingSize(inside, root),
+        ...readStores(inside, root),
+      ]),
     ],
     home: at,
     alone: given.hasOthers ? "agent" : "closedAgent",
@@ -179,7 +185,12 @@ export function readChartValues(source: Source, document: Document): Fragment[] 
     const values = isRootOfChart ? root : objectOf(value);
     if (key === undefined || system === undefined || isOff || values === undefined || !hasComponents(values))
       return [];
-    return [chartDefault(source, system, document.locate(key.span), readRingSize(document, values))];
+    return [
+      chartDefault(source, system, document.locate(key.span), [
+        ...readRingSize(document, values),
+        ...readStores(document, values),
+      ]),
+    ];
   });
 
   const byName = itemsOf(nodeAt(root, "dependencies")).flatMap((dependency) => {

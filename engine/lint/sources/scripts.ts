@@ -13,7 +13,7 @@ import { hostFolderOf } from "../model/relation.ts";
 import type { Source } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
 import { overlaps } from "../parse/tree.ts";
-import { readAgentFlags, readCommandLine, type CommandLine } from "./commandLine.ts";
+import { readAgentFlags, readCommandLine, unjudged, type CommandLine } from "./commandLine.ts";
 import { mountOf } from "./compose.ts";
 import { startedBy, wordsOfNode } from "./containers.ts";
 import { readDockerRun } from "./dockerRun.ts";
@@ -71,7 +71,7 @@ export function readLooseFlags(source: Source, commands: readonly Command[]): La
       /^(?:\w+=|\[)-\S*$/.test(word.text) ? word.part(word.text.indexOf("-")) : word,
     );
     const flags = words.slice(words.findIndex(({ text }) => /^--?[a-z]/.test(text)));
-    const line = readAgentFlags(product, flags, flags);
+    const line = unjudged(readAgentFlags(product, flags, flags));
 
     // Prose names the flag without an address, and a selector without quotes would be cut short.
     const joins = flags.some(({ text }, at) =>

@@ -35,6 +35,7 @@ const fleet = (...lanes: LaneSummary[]): FleetSummary => ({
   findingCount: 0,
   knownCount: 0,
   gapCount: 0,
+  uncheckedFiles: { start: 0, join: 0 },
   unnamedFiles: [],
   live: [],
 });
@@ -59,6 +60,17 @@ it("a lane without a conflict is one row, which names its files when it is point
   expect(configRows(fleet(lane("dc1")))).toMatchObject([
     { children: [], tooltip: "dc1, consul · key 4f:9a:11:c0: dc1/a.hcl, dc1/b.hcl" },
   ]);
+});
+
+it("a lane with errors is marked, even if it can't merge", () => {
+  expect(configRows(fleet(lane("dc1", { worst: "error" })))).toMatchObject([
+    { icon: "error", ariaLabel: expect.stringContaining("has errors") },
+  ]);
+});
+
+it("the summary says how many files weren't fully checked for the start and for joins", () => {
+  const text = summaryText({ ...fleet(lane("dc1")), uncheckedFiles: { start: 2, join: 1 } });
+  expect(text).toMatch(/start.* 2 files.*join.* 1 file\./);
 });
 
 it("every row has an id of its own", () => {

@@ -26,6 +26,7 @@ import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
 import { lintVerdict, type LintFacts, type UncheckedPlace } from "../../../lint/report/verdict.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
+import { uncheckedFiles, type UncheckedFile } from "../../../lint/startAndJoin.ts";
 import type { Streams } from "../../terminal.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
@@ -163,13 +164,21 @@ async function report(
 
   const { shownPath = (name: string) => name } = run.options;
   const coverage = session.coverage();
-  const notChecked = uncheckedPlaces(coverage, session, workspace, base);
+  const places = uncheckedPlaces(coverage, session, workspace, base);
+  const forShow = <T extends UncheckedFile>(file: T): T => ({
+    ...file,
+    path: escapeControlChars(session.fleet.shownPath(file.path)),
+    reason: escapeControlChars(hideSecrets(file.reason)),
+  });
+  const notChecked = places.map(forShow);
+  const { start, join } = uncheckedFiles(session.fleet, places);
+  const unchecked = { start: start.map(forShow), join: join.map(forShow) };
   const agents = session.fleet.agents.length;
   const problems = mergeDuplicates(fresh.filter(isErrorOrWarning), session.fleet).size;
   const counts = {
     files: workspace.texts.size,
     agents,
-    verdict: lintVerdict({ ...base, agents, problems, known, suppressed, notChecked }),
+    verdict: lintVerdict({ ...base, agents, problems, known, suppressed, notChecked, unchecked }),
     notChecked,
     listsPlaces: SEVERITY_RANK[args.show] <= SEVERITY_RANK.information,
     advice: renderAdvice(coverage, session.fleet, "lint").map(escapeControlChars),
@@ -215,13 +224,9 @@ function uncheckedPlaces(
     ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false })),
   ];
 
-  return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()]
-    .flatMap((ofLine) => ofLine.slice(0, 1))
-    .map((place) => ({
-      ...place,
-      path: escapeControlChars(session.fleet.shownPath(place.path)),
-      reason: escapeControlChars(hideSecrets(place.reason)),
-    }));
+  return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()].flatMap((ofLine) =>
+    ofLine.slice(0, 1),
+  );
 }
 
 function staleText(stale: readonly BaselineEntry[], file: string): string {

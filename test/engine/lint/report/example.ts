@@ -4,7 +4,14 @@ import type { LintReport } from "../../../../engine/lint/report/report.ts";
 import { lintVerdict, type LintFacts } from "../../../../engine/lint/report/verdict.ts";
 
 export function judged(given: Partial<LintFacts>): Pick<LintReport, "agents" | "notChecked" | "verdict"> {
-  const clean = { agents: 1, problems: 0, known: 0, suppressed: 0, notChecked: [] };
+  const clean = {
+    agents: 1,
+    problems: 0,
+    known: 0,
+    suppressed: 0,
+    notChecked: [],
+    unchecked: { start: [], join: [] },
+  };
   const facts = { ...clean, since: "HEAD", baseProblem: undefined, ...given };
   return { agents: facts.agents, notChecked: facts.notChecked, verdict: lintVerdict(facts) };
 }

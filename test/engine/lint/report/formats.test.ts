@@ -69,13 +69,13 @@ it.each([
 
 it("stylish says what was looked at when nothing was found", () => {
   expect(stylishReport(NOTHING, { colours: false })).toBe(
-    "1 file: nothing found that could merge gossip pools.\n",
+    "1 file: nothing found that could merge gossip pools, or keep an agent from starting or joining.\n",
   );
   expect(stylishReport({ ...NOTHING, ...judged({ known: 1 }) }, { colours: false })).toBe(
-    "1 file: nothing new that could merge gossip pools. 1 known finding in the baseline.\n",
+    "1 file: nothing new that could merge gossip pools, or keep an agent from starting or joining. 1 known finding in the baseline.\n",
   );
   expect(stylishReport({ ...NOTHING, minor: 1 }, { colours: false })).toContain(
-    "nothing found that is likely to merge gossip pools.",
+    "nothing found that is likely to merge gossip pools, or",
   );
   expect(stylishReport({ ...NOTHING, files: 0, ...judged({ agents: 0 }) }, { colours: false })).toBe(
     "No agent config was found there.\n",
@@ -85,10 +85,35 @@ it("stylish says what was looked at when nothing was found", () => {
   );
 });
 
+const UNCHECKED = {
+  ...NOTHING,
+  ...judged({ unchecked: { start: [{ path: "a.nix", reason: "converted" }], join: [] } }),
+};
+
+it("stylish doesn't clear a question for which a file wasn't checked", () => {
+  expect(stylishReport({ ...UNCHECKED, listsPlaces: true }, { colours: false }).split("\n")).toEqual([
+    "not checked for start a.nix: converted",
+    "1 file: nothing found that could merge gossip pools, or keep an agent from joining.",
+    "Not fully checked whether agents start: a.nix.",
+    "",
+  ]);
+});
+
+it.each([jsonReport, sarifReport, githubReport, junitReport])(
+  "%o names a file that wasn't checked for the start",
+  (format) => {
+    expect(format(UNCHECKED)).toContain("a.nix");
+  },
+);
+
 it("json has exactly the documented fields", () => {
   expect(JSON.parse(jsonReport(REPORT))).toEqual({
     version: 1,
-    verdict: { outcome: "trouble", reasons: [{ kind: "problem", sentence: "Found 2 errors or warnings." }] },
+    verdict: {
+      outcome: "trouble",
+      reasons: [{ kind: "problem", sentence: "Found 2 errors or warnings." }],
+      unchecked: { start: [], join: [] },
+    },
     notChecked: [],
     findings: [
       {
