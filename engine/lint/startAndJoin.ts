@@ -6,14 +6,8 @@ import { programName, type Agent } from "./model/agent.ts";
 import type { Assignment } from "./model/assignments.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { isWhollyInSight } from "./model/settingState.ts";
+import type { Question, UncheckedFile } from "./report/verdict.ts";
 import { isFilledInLater } from "./settings/values.ts";
-
-export type Question = "start" | "join";
-
-export interface UncheckedFile {
-  readonly path: string;
-  readonly reason: string;
-}
 
 /** Each file once, with its first reason. What may hide a join, `gaps`, may hide any other setting too. */
 export function uncheckedFiles(

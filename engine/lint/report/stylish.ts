@@ -3,10 +3,9 @@
  */
 import { wrapped, type Terminal } from "../../base/terminal.ts";
 import type { LintFinding, Severity } from "../finding.ts";
-import type { Question } from "../startAndJoin.ts";
 import { excerptRows, type Excerpt } from "./excerpt.ts";
 import { byPath, countOrNothing, findingCounts, type LintReport } from "./report.ts";
-import { sentencesOf, uncheckedSentences } from "./verdict.ts";
+import { sentencesOf, uncheckedSentences, type Question } from "./verdict.ts";
 
 const COLOUR: Readonly<Record<Severity, number>> = { error: 31, warning: 33, information: 34, hint: 34 };
 const UNDERLINE = 4;

@@ -1,15 +1,20 @@
 /** The verdict of a lint run. It is computed only here; the output formats just display it. */
 import { listed, t, textOf } from "../../base/message.ts";
 import type { Outcome } from "../../view/report/released.ts";
-import type { Question, UncheckedFile } from "../startAndJoin.ts";
 
 const OUTCOME_OF = { problem: "trouble", doubt: "unknown", gap: "unknown" } as const;
 type ReasonKind = keyof typeof OUTCOME_OF;
 
-export interface UncheckedPlace {
+/** The questions besides whether pools could merge. */
+export type Question = "start" | "join";
+
+export interface UncheckedFile {
   readonly path: string;
-  readonly line: number;
   readonly reason: string;
+}
+
+export interface UncheckedPlace extends UncheckedFile {
+  readonly line: number;
   /** Whether the place is known to contain a join. If false, it might still add or change one. */
   readonly holdsJoin: boolean;
   /** Whether the values that lead to its join are compared with the base commit. */

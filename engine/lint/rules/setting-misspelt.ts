@@ -82,7 +82,7 @@ function* wrongFlags({ product, settings }: Agent, texts: Texts): Iterable<RuleR
       yield {
         at,
         severity: "warning",
-        message: t`${name} no longer has \`${written}\`, and won't start with it. Use \`-${meant}\`.`,
+        message: t`Current versions of ${name} no longer have \`${written}\`. Use \`-${meant}\`.`,
       };
     else
       yield {

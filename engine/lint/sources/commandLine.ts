@@ -10,7 +10,7 @@ import type { Location } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, meantFlag, type Flag } from "../settings/flags.ts";
-import { isMakersOwn, programOf, type Program } from "./programs.ts";
+import { hasKnownFlags, programOf, type Program } from "./programs.ts";
 
 export interface Word {
   /** Without quotes and escapes. */
@@ -65,7 +65,7 @@ export function readCommandLine(
     const product = programOf(text.replace(/^@/, ""))?.product;
     if (product === undefined || product === "memberlist") continue;
     const read = readVerb(product, words.slice(at + 1), words);
-    if (read !== undefined) return isMakersOwn(text) ? read : unjudged(read);
+    if (read !== undefined) return hasKnownFlags(text) ? read : unjudged(read);
   }
 
   const ring = readRing(words, image);

@@ -6,7 +6,7 @@ import type { Source, Location } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "../parse/tree.ts";
 import { readCommandLine, unjudged, wordAssignment, type CommandLine, type Word } from "./commandLine.ts";
 import { embeddedAssignments, embeddedSource } from "./embedded.ts";
-import { isMakersOwn, programOf } from "./programs.ts";
+import { hasKnownFlags, programOf } from "./programs.ts";
 import { FOLDED, readShell } from "./shell.ts";
 
 export interface Variable {
@@ -34,10 +34,10 @@ export function startedBy(container: {
   const mayBeCustomImage = image === "" || /[/$]|consul|nomad/.test(image);
   const embedded = variables.flatMap(settingsOf);
 
-  const isOwn = image === "" || (program !== undefined && isMakersOwn(image));
+  const isJudged = image === "" || (program !== undefined && hasKnownFlags(image));
   const line = commands
     .flatMap((words) => readCommandLine(words, program, mayBeCustomImage) ?? [])
-    .map((each) => (isOwn ? each : unjudged(each)))
+    .map((each) => (isJudged ? each : unjudged(each)))
     .find(({ kind }) => kind === "agent");
   // A custom image may contain config files, such as one that sets the datacenter.
   const mayHideSettings =

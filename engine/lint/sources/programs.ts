@@ -37,8 +37,12 @@ export function programOf(name: string): Program | undefined {
   return system === undefined ? undefined : { product: "memberlist", system };
 }
 
-/** Whether the file or image is the maker's own. Another image of that name may have an entry point with its own flags. */
-export function isMakersOwn(name: string): boolean {
+/**
+ * Whether the table of flags holds for this file or image. Another maker's image may have an entry point with flags of its
+ * own, and the table doesn't go back to Consul's and Nomad's versions before 1.0.
+ */
+export function hasKnownFlags(name: string): boolean {
+  if (/(?:consul|nomad):v?0\./.test(name)) return false;
   const owner = name.split("/").at(-2);
   return owner === undefined || /^[/.~$%{]/.test(name) || ["hashicorp", "library", "bin"].includes(owner);
 }

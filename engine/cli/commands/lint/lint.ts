@@ -23,10 +23,15 @@ import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { hasFollowedJoin } from "../../../lint/changes/referenceChains.ts";
 import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
-import { lintVerdict, type LintFacts, type UncheckedPlace } from "../../../lint/report/verdict.ts";
+import {
+  lintVerdict,
+  type LintFacts,
+  type UncheckedFile,
+  type UncheckedPlace,
+} from "../../../lint/report/verdict.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
-import { uncheckedFiles, type UncheckedFile } from "../../../lint/startAndJoin.ts";
+import { uncheckedFiles } from "../../../lint/startAndJoin.ts";
 import type { Streams } from "../../terminal.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
@@ -164,15 +169,10 @@ async function report(
 
   const { shownPath = (name: string) => name } = run.options;
   const coverage = session.coverage();
-  const places = uncheckedPlaces(coverage, session, workspace, base);
-  const forShow = <T extends UncheckedFile>(file: T): T => ({
-    ...file,
-    path: escapeControlChars(session.fleet.shownPath(file.path)),
-    reason: escapeControlChars(hideSecrets(file.reason)),
-  });
-  const notChecked = places.map(forShow);
-  const { start, join } = uncheckedFiles(session.fleet, places);
-  const unchecked = { start: start.map(forShow), join: join.map(forShow) };
+  const { notChecked, unchecked } = whatIsUnchecked(
+    uncheckedPlaces(coverage, session, workspace, base),
+    session,
+  );
   const agents = session.fleet.agents.length;
   const problems = mergeDuplicates(fresh.filter(isErrorOrWarning), session.fleet).size;
   const counts = {
@@ -200,6 +200,20 @@ async function report(
   const text = render({ ...found, excerptOf: excerpt }, args.format, stdout);
   stdout.write(found.fixes.size > 0 && ["json", "sarif"].includes(args.format) ? verbatim(text) : text);
   return exitCode(shown, workspace, args);
+}
+
+/** The places and files for all three questions, as they are shown. */
+function whatIsUnchecked(
+  places: readonly UncheckedPlace[],
+  { fleet }: FleetSession,
+): Pick<LintFacts, "notChecked" | "unchecked"> {
+  const shown = <T extends UncheckedFile>(file: T): T => ({
+    ...file,
+    path: escapeControlChars(fleet.shownPath(file.path)),
+    reason: escapeControlChars(hideSecrets(file.reason)),
+  });
+  const { start, join } = uncheckedFiles(fleet, places);
+  return { notChecked: places.map(shown), unchecked: { start: start.map(shown), join: join.map(shown) } };
 }
 
 /** Each line counts once, however many addresses it has. */

@@ -182,7 +182,7 @@ it.each([
   ["up.sh", "docker run NETWORK -p 8301:8301 consul agent -datacenter=fen -join=10.7.0.2\n", "--net=host"],
   [
     "task.json",
-    '{ NETWORK "containerDefinitions": [{ "image": "fen/consul", "portMappings": [{ "containerPort": 8301 }],' +
+    '{ NETWORK "containerDefinitions": [{ "image": "consul:0.8.5", "portMappings": [{ "containerPort": 8301 }],' +
       '"command": ["agent", "-datacenter=fen", "-retry-join-ec2-tag-key=pool", "-retry-join-ec2-tag-value=fen"] }] }',
     '"networkMode": "host",',
   ],
