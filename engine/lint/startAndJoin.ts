@@ -2,6 +2,7 @@
 import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
+import { belongsToNeighbor } from "./coverage.ts";
 import { programName, type Agent } from "./model/agent.ts";
 import type { Assignment } from "./model/assignments.ts";
 import type { Fleet } from "./model/fleet.ts";
@@ -14,8 +15,8 @@ export function uncheckedFiles(
   fleet: Fleet,
   gaps: readonly UncheckedFile[],
 ): Record<Question, UncheckedFile[]> {
-  const { agents } = fleet;
-  const described = new Set(agents.flatMap(({ files }) => files));
+  const agents = fleet.agents.filter((agent) => !onlyStartsNeighbor(agent, fleet));
+  const described = new Set(fleet.agents.flatMap(({ files }) => files));
   return {
     start: firstOfEachFile([
       ...agents.flatMap(uncheckedForStart),
@@ -26,6 +27,11 @@ export function uncheckedFiles(
       ...agents.flatMap((agent) => inHome(agent, whyJoinIsUnchecked(agent, fleet))),
     ]),
   };
+}
+
+/** A unit without any setting of its own, beside a whole config. */
+function onlyStartsNeighbor(agent: Agent, { agents }: Fleet): boolean {
+  return agent.settings.all.length === 0 && belongsToNeighbor(agent, agents);
 }
 
 const uncheckedForStart = memoize((agent: Agent): UncheckedFile[] => {

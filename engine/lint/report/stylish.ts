@@ -75,7 +75,6 @@ function summary(report: LintReport): string[] {
   const isEmpty = agents + notChecked.length + minor + findings.length === 0 && verdict.reasons.length === 1;
   if (isEmpty) return [`${read} read: no agent config among them.`];
 
-  const places = uncheckedLines(report);
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   const headline = [
     worst === undefined
@@ -84,12 +83,12 @@ function summary(report: LintReport): string[] {
     ...sentencesOf(verdict, "doubt"),
   ];
   if (minor > 0) headline.push(`--show information lists ${countOrNothing(minor, "minor finding")}.`);
-  else if (places.length > 0 && listsPlaces !== true)
+  else if (notChecked.length > 0 && listsPlaces !== true)
     headline.push("--show information says what wasn't checked, and why.");
   if (worst !== undefined) headline.push(`Details: lanekeeper rules ${worst.rule}`);
 
   return [
-    ...(listsPlaces === true ? places : []),
+    ...(listsPlaces === true ? uncheckedLines(report) : []),
     headline.join(" "),
     ...uncheckedSentences(verdict),
     ...sentencesOf(verdict, "gap"),

@@ -1,4 +1,4 @@
-/** The table of flags, with the setting that each stands for. It is full for Consul, Nomad and Serf. */
+/** The table of flags, with the setting that each stands for. It is full for Consul, Nomad and Serf. The names stay English. */
 import { closestName } from "../config/ruleNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { SETTINGS } from "./table.ts";

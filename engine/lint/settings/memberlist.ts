@@ -61,7 +61,7 @@ export const MEMBERLIST_ROWS: Rows = {
 };
 
 /** A synthetic setting: each `kvstore.store`, wherever it is in the config. */
-export const KV_STORE = "kv store";
+export const KV_STORE = "kvstore:store";
 
 export const KV_STORE_ROW: Setting = {
   type: "text",
