@@ -24,9 +24,15 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
 
   // A count of clients that we never saw fail is about leftovers, unless an earlier watch saw them fail.
   const undated = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
-  const isUndatedCount = (reason: Reason): boolean =>
-    isKind(reason, "clientsDown", "networkDown") &&
-    fullNamesIn(reason, home).every((name) => undated.has(name));
+  const failed = new Set(
+    reasons.flatMap(({ kind, member }) => (kind === "failed" && member ? keyOf(member) : [])),
+  );
+  const isUndatedCount = (reason: Reason): boolean => {
+    if (!isKind(reason, "clientsDown", "networkDown")) return false;
+    // The source that counts may not have heard yet that one of them is back.
+    const names = fullNamesIn(reason, home).filter((name) => failed.has(name));
+    return names.length > 0 && names.every((name) => undated.has(name));
+  };
   const sorted = reasons.map((reason): Reason => {
     if (!isUndatedCount(reason)) return reason;
     return inheritedWave(reason, background, home) ?? asLeftovers(reason);

@@ -2,6 +2,8 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
+import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { reportOn } from "../view/judged.ts";
 import { conditionsOf, LivedIn, named } from "./livedIn.ts";
 
 /** A single check of twelve clients, of which so many have failed. */
@@ -40,4 +42,17 @@ it("a restarted watch knows a large wave by the first of its names", () => {
     makeReport({ cluster, background: { accepted: [], inWaves: samples, samples } }).problems[0]?.kind;
   expect(kindWith(["web-1.fra", "web-2.fra"])).toBe("clientsDown");
   expect(kindWith(["web-11.fra", "web-12.fra"])).toBe("manyLeftovers");
+});
+
+it("leftovers stay leftovers while a slower source still counts one that is back", () => {
+  const listOf = (first: string) => {
+    const view = poolOf("lan", {
+      fra: `fra-s1 web-1 old-0:${first} ${named("old", 1, 6).join(":failed ")}:failed`,
+    });
+    view.columns.stateSinceMs.fill(0);
+    return view;
+  };
+  const api = withFinding(listOf("failed"), "clientsDown", /old/);
+  const { problems } = reportOn(listOf("alive"), { ...api, info: { ...api.info, id: "api", attach: "api" } });
+  expect(problems.map(({ kind }) => kind)).toEqual(["manyLeftovers", "leftovers"]);
 });
