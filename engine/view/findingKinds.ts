@@ -34,6 +34,7 @@ const MISSING_SERVERS = [
 ] as const;
 
 const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
+const FIX_OWN_ERROR = { hasOwnError: true, step: "fixOwnError" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
 const FIND_PODS = { isEffect: true, isListed: false, platform: "kubernetes", step: "findPods" } as const;
 
@@ -373,6 +374,7 @@ export const KINDS = {
     step: "checkAgents",
   },
 
+  failedStart: { title: msg`Failed start`, check: "members", nature: "fault", step: "correctStart" },
   podStuck: { title: msg`Pod down`, check: "members", nature: "fault", step: "describePod" },
   unresolvedName: {
     title: msg`Unresolved name`,
@@ -424,14 +426,14 @@ export const KINDS = {
     title: msg`Connections cut`,
     check: "network",
     nature: "fault",
-    when: [{ hasOwnError: true, step: "fixOwnError" }],
+    when: [FIX_OWN_ERROR],
     step: "readOtherLog",
   },
   joinFailed: {
     title: msg`Not joined`,
     check: "members",
     nature: "fault",
-    when: [CHECK_LIVE, { isEffect: true, step: "readMembers" }],
+    when: [FIX_OWN_ERROR, CHECK_LIVE, { isEffect: true, step: "readMembers" }],
     step: "startConsul",
   },
   ringUnusable: {

@@ -11,6 +11,7 @@ import {
   missingList,
   serversOutsideWan,
   unexplainedDifferences,
+  unlintedConfigs,
   unreadLines,
   type Case,
   type Gap,
@@ -42,6 +43,8 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   unfinishedStarts,
   // An archive has the list that matters.
   missingList,
+  // A config isn't read here.
+  unlintedConfigs,
 ];
 
 /** `shown` holds only if the report finds nothing. */

@@ -84,7 +84,8 @@ export function diagnoseRead(
   const warnings = weighMessages(texts, history);
   const failures = [...evidence.failures, ...texts.flatMap((text) => openFailures(text, history, evidence))];
   const logs = history.logs();
-  const examination = examine({ ...evidence, logs, warnings, failures }, lanes);
+  const failedStarts = texts.flatMap((text) => history.failedStarts(text));
+  const examination = examine({ ...evidence, logs, warnings, failures, failedStarts }, lanes);
   const { all: pools, findings } = examination;
   const censuses = censusesOf(pools);
   const lists = pools.pools.filter(isMemberList);

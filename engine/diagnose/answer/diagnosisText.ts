@@ -74,6 +74,7 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
     ...step,
     ...(isVerbose ? details(diagnosis, files) : [paragraph(mayBeHidden(diagnosis))]),
     nextCommands(diagnosis, files),
+    lintCommand(diagnosis),
   ];
 }
 
@@ -304,7 +305,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
 
   // An explained line has brought its own command. Only a possible merge is worth a second one.
   const open = explainedGap(diagnosis) === undefined ? gaps : gaps.filter(({ check }) => check === "merges");
-  const asks = open.map(({ ask }) => ask);
+  const asks = open.flatMap(({ kind, ask }) => (kind === "config" ? [] : [ask]));
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
   if (report.problems.some(isAnswer) || ask === undefined) return [];
@@ -314,6 +315,13 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
     where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`;
   const note = aboutPlaceholder(ask.command);
   return [...run(lead, ask.command), ...(note === "" ? [] : [paragraph(note)])];
+}
+
+/** A pasted config leads to the linter, whatever else the text shows. */
+function lintCommand({ gaps, findings }: Diagnosis): Block[] {
+  const ask = gaps.find(({ kind }) => kind === "config")?.ask;
+  const isInStep = textOf(findings[0]?.firstStep ?? "").includes("lanekeeper lint");
+  return ask === undefined || isInStep ? [] : [title(t`To check the config, run:`), command(ask.command)];
 }
 
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */

@@ -6,13 +6,15 @@ import { OF_TLS, type Failure } from "../evidence/failure.ts";
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import { ownName } from "../evidence/memberEvents.ts";
+import { hasLogLines } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
 import type { History } from "./history.ts";
 
 /** The failures that this text doesn't show to be over. */
 export function openFailures(text: Paste, history: History, evidence: Evidence): Failure[] {
-  const open = text.messages.failures.flatMap((failure) => {
+  const logged = text.messages.failures.filter(({ isProse }) => !isProse || !hasLogLines(text.messages));
+  const open = logged.flatMap((failure) => {
     const course = history.courseOf(text, failure.key, endingsOf(failure));
     return course.end === undefined ? [{ failure, course }] : [];
   });

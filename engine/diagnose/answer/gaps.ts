@@ -2,6 +2,7 @@
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import type { Check, Step } from "../../view/report/parts.ts";
@@ -22,6 +23,7 @@ import { namesOf } from "../model/words.ts";
 
 export type GapKind =
   | "unread" //       a line or a text wasn't understood
+  | "config" //       a text has an agent's config, which only the linter checks
   | "incomplete" //   a list is missing, or lacks members
   | "excerpt" //      a log doesn't show every member; all other kinds matter more
   | "unfinished" //   a log ends before a join, an election or a suspicion does
@@ -77,12 +79,24 @@ export function* unreadLines(given: Case): Generator<Gap> {
 
   for (const text of given.texts) {
     if (text.isCutOff) yield { kind: "unread", what: tooLong(text.name), ask: ask.members };
-    else if (!showsPool(text, given))
+    else if (text.config?.isWhole !== true && !showsPool(text, given))
       yield {
         kind: "excerpt",
         what: msg`Nothing in ${text.name} shows the members of a pool.`,
         ask: ask.members,
       };
+  }
+}
+
+export function* unlintedConfigs({ texts }: Case): Generator<Gap> {
+  for (const { name, argument = name, config } of texts) {
+    if (config === undefined) continue;
+    const isFile = config.isWhole && /\.(?:hcl|json|ya?ml)$/.test(argument);
+    yield {
+      kind: "config",
+      what: msg`${name} has an agent's config from line ${config.line} on. Only the linter checks configs.`,
+      ask: { command: `lanekeeper lint ${isFile ? quoteIfNeeded(argument) : "CONFIG-FOLDER"}`, where: "" },
+    };
   }
 }
 

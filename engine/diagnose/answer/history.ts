@@ -11,6 +11,7 @@ import { startOfPeer } from "../../view/ring.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { TurnKind } from "../catalog/turns.ts";
 import type { Evidence } from "../evidence/evidence.ts";
+import type { FailedStart } from "../evidence/failure.ts";
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import {
   factsOf,
@@ -31,6 +32,8 @@ interface AgentRun extends Run {
   readonly beginMs: number;
   /** Troubles are logged as warnings, but their ends at INFO. A log without that level can't show an end. */
   readonly hasInfo: boolean;
+  /** The lines of its text with an error that ended an agent's last start. */
+  readonly failedLines: ReadonlySet<number>;
 }
 
 /** The last time that a run has a trouble with one peer. */
@@ -141,6 +144,19 @@ export class History {
     });
   }
 
+  /** The failed starts, unless another file has a later start of the same agent that worked. */
+  failedStarts(text: Paste): FailedStart[] {
+    return text.evidence.failedStarts.filter(({ key, first }) => {
+      const seen = sightingsIn(text)
+        .get(key)
+        ?.find(({ line }) => line === first.line);
+      return (
+        seen === undefined ||
+        !this.sequelsOf(seen.run).some((run) => !runsOf(text).includes(run) && isRestart(seen.run, run))
+      );
+    });
+  }
+
   /** Whether the server found a leader after this line, or a list names one. */
   hasLeaderAfter(log: AgentLog, moment: Moment): boolean {
     const run = this.runs.find((each) => each.log === log);
@@ -158,7 +174,7 @@ export class History {
 
     switch (ending) {
       case "start":
-        return this.wasRestarted(run);
+        return this.wasRestarted(run) || (seen.endsStart && !run.failedLines.has(seen.line));
       case "join":
         return this.shows(seen, "joined");
       case "member":
@@ -234,7 +250,7 @@ export class History {
   });
 
   private wasRestarted(run: AgentRun): boolean {
-    return this.sequelsOf(run).some((other) => isSameAgent(run, other) === true && cameUp(other));
+    return this.sequelsOf(run).some((other) => isRestart(run, other));
   }
 
   /** Whether a Nomad server seems to have a leader. Followers log no election, only timeouts or a lack of peers. */
@@ -294,6 +310,8 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
     messages.groups.flatMap(({ key, first }) => (/^(?:INFO|DEBUG|TRACE)/.test(first.level) ? key : [])),
   );
 
+  const failedLines = new Set(evidence.failedStarts.map(({ first }) => first.line));
+
   return messages.runs.map((run) => {
     const hasInfo = [...run.latest.keys()].some((key) => infoKeys.has(key));
     const moments = [...run.latest.values()].flatMap((peers) => [...peers.values()]);
@@ -301,6 +319,7 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
     return {
       ...run,
       hasInfo,
+      failedLines,
       log: logs.get(run.number),
       beginMs: times[0] ?? NaN,
       endMs: times.at(-1) ?? NaN,
@@ -354,6 +373,10 @@ function nameOf({ log }: AgentRun): string {
 function isSameAgent(one: AgentRun, other: AgentRun): boolean | undefined {
   if (nameOf(one) !== "" && nameOf(other) !== "") return nameOf(one) === nameOf(other);
   return one.log?.ip && other.log?.ip ? one.log.ip === other.log.ip : undefined;
+}
+
+function isRestart(run: AgentRun, later: AgentRun): boolean {
+  return isSameAgent(run, later) === true && cameUp(later);
 }
 
 /** Whether the agent started and got into its cluster. `unfinishedStarts` checks whether it then found a leader. */

@@ -6,8 +6,8 @@ import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { isEffect } from "../evidence/failure.ts";
-import { ERROR_FIELD, inOneLine, upTo } from "../input/failures.ts";
-import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
+import { ERROR_FIELD, inOneLine, ownReasonOf, upTo } from "../input/failures.ts";
+import { hasLogLines, isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
 import { adviceFor, usuallyOf } from "../steps/fillIn.ts";
@@ -17,9 +17,7 @@ type Severity = LoggedWarning["severity"];
 
 /** One warning for each kind of message, from the text in which it is worst. The worst comes first. */
 export function weighMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
-  const all = texts.flatMap((text) =>
-    text.messages.groups.flatMap((group) => weigh(group, text, history) ?? []),
-  );
+  const all = texts.flatMap((text) => weighText(text, history));
 
   const byKey = new Map<string, LoggedWarning>();
   for (const warning of all.sort(worstFirst)) {
@@ -27,6 +25,23 @@ export function weighMessages(texts: readonly Paste[], history: History): Logged
     byKey.set(warning.key, worst === undefined ? warning : { ...worst, count: worst.count + warning.count });
   }
   return [...byKey.values()];
+}
+
+/**
+ * A ticket may mention any trouble, also one that is long fixed. So its sentences count for nothing beside a log that
+ * shows a trouble. Beside a log that shows none, they only rule out an all-clear.
+ */
+function weighText(text: Paste, history: History): LoggedWarning[] {
+  const weighAll = (ofProse: boolean): LoggedWarning[] =>
+    text.messages.groups.flatMap((group) => (group.isProse === ofProse && weigh(group, text, history)) || []);
+  const logged = weighAll(false);
+  if (!hasLogLines(text.messages)) return [...logged, ...weighAll(true)];
+  if (logged.some(({ severity }) => severity !== "notice")) return logged;
+
+  const mentioned = weighAll(true).map((warning) =>
+    warning.severity === "error" ? { ...warning, severity: "warning" as const } : warning,
+  );
+  return [...logged, ...mentioned];
 }
 
 const SEVERITIES: readonly Severity[] = ["error", "warning", "notice"];
@@ -88,6 +103,7 @@ function toWarning(
     severity: end === undefined ? severity : "notice",
     shows,
     isFailure: error !== undefined && group.failure !== undefined,
+    ownReason: ownReasonOf(group),
     isLocal: reason?.isLocal === true,
     level: group.first.level,
     product: group.first.product,

@@ -122,7 +122,8 @@ export const failedConnections: Detector = {
 /** All other causes have their words and their fix in the catalog: "bind: address already in use". */
 export const loggedCauses: Detector = {
   *inAll({ evidence }) {
-    for (const warning of evidence.warnings)
+    const ofStarts = new Set(evidence.failedStarts.map(({ key }) => key));
+    for (const warning of evidence.warnings.filter(({ key }) => !ofStarts.has(key)))
       if (warning.severity === "error" && warning.shows === "cause" && !warning.isFailure)
         yield aboutWarning(warning);
   },

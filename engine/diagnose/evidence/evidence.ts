@@ -6,7 +6,7 @@ import type { Message } from "../../base/message.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { MemberId, PoolType, PoolView } from "../../view/view.ts";
-import type { Failure } from "./failure.ts";
+import type { FailedStart, Failure } from "./failure.ts";
 import { type AgentLog, type Coverage, type RepeatedLine } from "./logFact.ts";
 import type { Member } from "./member.ts";
 import type { PodList, SeenRing } from "./pods.ts";
@@ -134,6 +134,8 @@ export interface LoggedWarning extends RepeatedLine {
   readonly member: string;
   /** It was also read as a `Failure`, which knows both ends of the call. */
   readonly isFailure: boolean;
+  /** The error that the line gives as its reason, if the catalog doesn't know it; else "". */
+  readonly ownReason: string;
   /** Its cause is on the agent's own host. */
   readonly isLocal: boolean;
   /** Whether it says why something failed, or only that it did. Undefined for an unknown message. */
@@ -166,6 +168,7 @@ export interface Evidence {
   readonly warnings: readonly LoggedWarning[];
   /** Only failures with no sign that they have ended. */
   readonly failures: readonly Failure[];
+  readonly failedStarts: readonly FailedStart[];
   readonly clues: readonly Clues[];
   readonly counts: readonly MemberCount[];
   readonly stores: readonly SeenStore[];
@@ -185,6 +188,7 @@ export const NO_EVIDENCE: Evidence = {
   logs: [],
   warnings: [],
   failures: [],
+  failedStarts: [],
   clues: [],
   counts: [],
   stores: [],

@@ -42,6 +42,14 @@ export interface Failure extends RepeatedLine {
 /** A failure without the lines that report it. */
 export type Attempt = Omit<Failure, "first" | "count" | "isCurrent">;
 
+/** The error with which an agent's last start ended. */
+export interface FailedStart extends RepeatedLine {
+  /** The key of its group of messages. */
+  readonly key: string;
+  /** The text has no error of the agent, only systemd's word that it exited. */
+  readonly isOfSystemd: boolean;
+}
+
 export type PortRole = "gossip" | "rpc" | "api";
 
 /** Alertmanager's gossip port, the gRPC port of ring members, and the CLI's RPC port before Consul 0.8. */

@@ -2,6 +2,7 @@
 import { cutRaft } from "../detectors/cutRaft.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { differentData } from "../detectors/differentData.ts";
+import { failedStarts } from "../detectors/failedStarts.ts";
 import { federation } from "../detectors/federation.ts";
 import { foreignDatacenter } from "../detectors/foreignDatacenter.ts";
 import { joinService } from "../detectors/joinService.ts";
@@ -69,6 +70,7 @@ export const DETECTORS: readonly Detector[] = [
   // What is wrong with a pool, whether it has merged or not.
   splitRaft,
   differentData,
+  failedStarts,
   ringInstances,
   nameConflict,
   sharedNodeId,

@@ -101,6 +101,7 @@ export type Block = {
       readonly nodeId?: string;
       readonly started?: AgentLog["product"];
     }
+  | { readonly kind: "config" }
   | { readonly kind: "leftOut" }
   | { readonly kind: "ignorable" }
 );

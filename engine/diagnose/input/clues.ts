@@ -5,7 +5,7 @@ import type { Clues } from "../evidence/evidence.ts";
 /** The first match wins. Consul's API and bare name come late, because other programs log them too. */
 const PROGRAMS = [
   ["consul", /:830[012]\b|\bconsul (?:members|join|agent|info)\b/],
-  ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent/],
+  ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent|\bagent\.joiner:/],
   ["alertmanager", /:9094\b|\bamtool |\bcomponent=cluster\b|Starting Alertmanager|initialize gossip mesh/],
   ["ring", /\b(?:loki|tempo|mimir|ingesters?|empty ring|in the ring|live replicas?)\b/i],
   ["consul", /:8(?:400|50[01])\b|\b[Cc]onsul\b|\bagent(?:\.server\b|\.client\b|: \([LW]AN\))|\bdatacenter\b/],

@@ -54,6 +54,11 @@ export class EvidenceBuilder {
     return this.members ?? this.peers;
   }
 
+  /** The heading and the prompt's host above the current line. */
+  get section(): string {
+    return (this.heading ?? "") + this.agent;
+  }
+
   addBlock(block: Block, cursor: Cursor): void {
     switch (block.kind) {
       case "members":
@@ -74,6 +79,7 @@ export class EvidenceBuilder {
         this.closeTable();
         for (const pod of block.pods) this.pods.push(pod);
         break;
+      case "config":
       case "prompt":
         this.closeTable();
         // Whatever follows, the command above has ended.

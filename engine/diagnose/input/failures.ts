@@ -1,7 +1,7 @@
 /** Reads the failures of a text's log messages, and counts those that are alike. */
 import { detached } from "../../base/json.ts";
 import { ringPageIn } from "../../view/ring.ts";
-import type { Meaning } from "../catalog/lookup.ts";
+import { findEntry, type Meaning } from "../catalog/lookup.ts";
 import {
   isEffect,
   OF_CONNECTION,
@@ -76,6 +76,7 @@ const QUOTED_CHARS_MAX = 110;
 export interface LoggedFailure extends Failure {
   /** The key under which `RunRecorder` tracks this failure. */
   readonly key: string;
+  readonly isProse: boolean;
 }
 
 interface OpenFailure extends LoggedFailure {
@@ -108,11 +109,12 @@ export class FailureCounter {
     const { text, more } = splitMessage(message.text);
     // "Error getting peers: …" is the answer of a command, not a line of a log.
     const isOfCommand = message.level === "" && /^(?:Error|Failed to (?:retrieve|query))\b/.test(text);
+    const isProse = message.isProse === true;
     let last: Attempt | undefined;
     const record = (attempt: Attempt, line: string, words: RegExp): void => {
       // `join` also prints "Error joining" if it can't reach its own agent, so there only the reason counts.
       const isCurrent = isOfCommand && attempt.error !== "notJoined";
-      const key = JSON.stringify([attempt, isCurrent]);
+      const key = JSON.stringify([attempt, isCurrent, isProse]);
 
       const known = this.failures.get(key);
       if (known !== undefined) {
@@ -124,7 +126,7 @@ export class FailureCounter {
           ? inOneLine([...new Set(parts)].map(hide))
           : upTo(words, hide(line));
         const first = { from: this.from, line: place.line, text: quote };
-        const seen = { first, count: 1, isCurrent, key, lastLine: place.line };
+        const seen = { first, count: 1, isCurrent, isProse, key, lastLine: place.line };
         this.failures.set(key, detached({ ...attempt, to: hide(attempt.to), ...seen }));
         this.errors.add(attempt.error);
       }
@@ -158,6 +160,17 @@ export function upTo(words: RegExp, line: string): string {
 }
 
 export const ERROR_FIELD = / err(?:or)?=/;
+
+/** The error that a message gives as its reason, if the catalog knows it neither as a cause nor as a message; else "". */
+export function ownReasonOf({
+  causes,
+  first,
+}: Meaning & { readonly first: ReturnType<typeof splitMessage> }): string {
+  const [, reason = ""] =
+    / err(?:or)?=:? ?"?((?:\\.|[^"])*)/.exec(inOneLine([first.text, ...first.more])) ?? [];
+  const isStated = causes.length === 0 && !reason.endsWith(":") && findEntry(reason) === undefined;
+  return isStated ? reason : "";
+}
 
 /** Joins the lines of a message. A long one keeps its start, which says what failed, and its error, which says why. */
 export function inOneLine(lines: readonly string[]): string {

@@ -36,6 +36,8 @@ export interface LogLine {
   readonly logger: string;
   /** The line comes from a startup banner or from systemd, not from the log itself. */
   readonly isFrame?: boolean;
+  /** A person wrote it, or quoted it in a sentence. */
+  readonly isProse?: boolean;
   /** The message. Its further lines, and an error that has a field of its own, follow after line breaks. */
   readonly text: string;
 }

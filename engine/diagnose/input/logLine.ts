@@ -13,6 +13,7 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import { isPlainMessage, openEnvelope } from "./envelope.ts";
 import { findHostColumn, type Opened } from "./exports.ts";
 import type { Line, LogLine } from "./line.ts";
+import { isStartError, MAY_BE_START_ERROR } from "./startErrors.ts";
 import { GO_TIME, HEAD_CHARS, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "./tokens.ts";
 
 /** Makes the stage that finds each line's log messages. A CSV header holds for later parts too. */
@@ -21,7 +22,8 @@ export function createClassifier(): (lines: readonly Line[]) => readonly Line[] 
   return (lines) =>
     lines.map((line) => {
       const { text, number, lastNumber, width, isTruncated } = line;
-      const messages = readLogLines(text, hostColumn);
+      const logged = readLogLines(text, hostColumn);
+      const messages = logged.length > 0 ? logged : readStartErrors(text);
       if (messages.length > 0) return { text, number, lastNumber, width, isTruncated, messages };
       hostColumn = findHostColumn(text) ?? hostColumn;
       return line;
@@ -64,7 +66,7 @@ function readOpened({ host, time, text, fields }: Opened): LogLine | undefined {
   return { ...read, host, time: HAS_TIME.test(read.time) ? read.time : time };
 }
 
-const NOMAD_LOGGER = /^(?:nomad|client|worker)\b/;
+const NOMAD_LOGGER = /^(?:nomad|client|worker|agent\.joiner)\b/;
 
 function logLine(time: string, level: string, logger: string, text: string, host = ""): LogLine {
   const poolType = poolTypeOf(logger);
@@ -159,13 +161,17 @@ export function readUnknownFormat(whole: string): LogLine {
   return logLine(opened?.time || line, "", ANY_LOGGER.exec(line)?.[0] ?? "", text, opened?.host);
 }
 
-/** Agents print these errors before they have a logger. */
-const START_ERROR = /^==> (?:Error|Failed)\b|^(?:failed|error) (?:parsing|loading|validating) config\b/;
+function readStartErrors(line: string): readonly LogLine[] {
+  if (!MAY_BE_START_ERROR.test(line)) return [];
+  return openEnvelope(line.slice(0, LOG_CHARS_MAX))
+    .filter(({ text }) => isStartError(text.trimStart()))
+    .map(({ host, time, text }) => logLine(time, "ERROR", "", text.trimStart(), host));
+}
 
 /** A line without time and level: a message as people quote it, or a line of a banner. */
 export function readBareLine({ host, time, text }: Opened): LogLine {
   if (/^(?:panic|fatal error): /.test(text)) return logLine(time, "PANIC", "", text, host);
-  return logLine(time, START_ERROR.test(text) ? "ERROR" : "", "", text, host);
+  return logLine(time, text.startsWith("==> Failed") ? "ERROR" : "", "", text, host);
 }
 
 function readJsonFields(record: JsonRecord): LogLine | undefined {

@@ -11,6 +11,7 @@ import { openContinuation } from "./envelope.ts";
 import type { Line, LogLine } from "./line.ts";
 import { readUnknownFormat, timeIn } from "./logLine.ts";
 import { initialPeersIn } from "./raftStart.ts";
+import { isStartError } from "./startErrors.ts";
 import { hasOpenQuote, HEAD_CHARS, IPV4 } from "./tokens.ts";
 
 export interface ParsedMessage extends Meaning {
@@ -239,10 +240,13 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     const plain = openContinuation(text, above);
     // Before Consul 1.7 the parts of an error were not indented.
     const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? occurred:$/.test(above);
+    // YAML's errors, and some of Nomad's, stand below a colon.
+    const isBelowColon =
+      above.endsWith(":") && /^ {2,}[a-z]/.test(plain) && isStartError(lines[at]?.messages[0]?.text ?? "");
     below.push(plain);
     const hasEnvelope = plain.length < text.length;
     const continued = hasEnvelope ? CONTINUED_IN_ENVELOPE : CONTINUED;
-    if (isItem || continued.test(plain)) count = below.length;
+    if (isItem || isBelowColon || continued.test(plain)) count = below.length;
     else if (plain.trim() !== "") break;
   }
 

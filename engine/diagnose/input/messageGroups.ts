@@ -7,10 +7,12 @@ import type { CatalogEntry, Cause, Match } from "../catalog/entry.ts";
 import { findEntry, type Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
 import type { Attempt } from "../evidence/failure.ts";
-import { FailureCounter, type LoggedFailure } from "./failures.ts";
+import { FailureCounter, inOneLine, type LoggedFailure } from "./failures.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { splitMessage, type ParsedMessage } from "./logMessage.ts";
 import { RunRecorder, type Place, type Run } from "./runs.ts";
+import { hideRefusedValues, mayRepeatConfig } from "./startErrors.ts";
+import { StartWatcher } from "./starts.ts";
 import { IPV4 } from "./tokens.ts";
 
 /** One message, without its secrets. */
@@ -36,6 +38,7 @@ export interface MessageGroup extends Meaning {
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
   readonly isFrame: boolean;
+  readonly isProse: boolean;
   /** The first failed attempt that its messages report, if any. */
   readonly failure: Attempt | undefined;
   /** The program that wrote the surrounding text, inferred from all of its lines. */
@@ -57,6 +60,10 @@ export interface MessageSummary {
 /** Whether the catalog says that these messages are part of normal work. */
 export function isHarmless({ match }: Meaning): boolean {
   return match?.of.weight === "routine";
+}
+
+export function hasLogLines({ groups }: MessageSummary): boolean {
+  return groups.some(({ first }) => first.level !== "");
 }
 
 export const WARNING_LEVEL = /^(?:WARN|ERR|CRIT|FATAL|PANIC)/;
@@ -88,15 +95,25 @@ export class MessageCounter {
 
   private readonly runs = new RunRecorder();
   private readonly failures: FailureCounter;
+  readonly starts = new StartWatcher();
 
   constructor(private readonly from: string) {
     this.failures = new FailureCounter(from, this.runs);
   }
 
-  /** `below`: how many more lines the message has. */
-  add(message: LogLine, parsed: ParsedMessage, cursor: Cursor, below: number, run: number): void {
+  /** `below`: how many more lines the message has. `section`: the heading and the prompt above it. */
+  add(
+    message: LogLine,
+    parsed: ParsedMessage,
+    cursor: Cursor,
+    below: number,
+    run: number,
+    section: string,
+  ): void {
     const { match, causes } = parsed;
-    const place = placeOf(message, parsed, cursor.line.number, run);
+    const seen = { message, parsed, line: cursor.line.text, section };
+    const endsStart = message.isProse !== true && this.starts.follow(seen);
+    const place = placeOf(message, parsed, cursor.line.number, run, endsStart);
     for (const { kind, peer } of parsed.turns) this.runs.note(kind, peer, place);
 
     this.count += 1;
@@ -106,6 +123,14 @@ export class MessageCounter {
     let key =
       match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
     for (const { of } of causes) key += `|${of.id}`;
+    if (message.isProse === true) key += "|prose";
+
+    if (endsStart) {
+      const { text, more } = splitMessage(message.text);
+      const error = inOneLine([text, ...more].map(hiderFor(message, cursor)));
+      this.starts.fail(seen, { key, first: { from: this.from, line: place.line, text: error } });
+    }
+
     const group = this.groups.get(key) ?? this.open(key, message, parsed, cursor, below);
     if (group === undefined) return;
 
@@ -192,6 +217,7 @@ export class MessageCounter {
       members: [],
       isAboutPool,
       isFrame: message.isFrame === true && causes.length === 0,
+      isProse: message.isProse === true,
     };
     this.groups.set(group.key, group);
     return group;
@@ -204,18 +230,25 @@ const TIMEOUT_MS = 10_000;
 const PROBE_MS = 5_000;
 const TIMED_OUT = /(?:dial|read) tcp \S+ i\/o timeout|keepalive/;
 
-function placeOf({ time, text }: LogLine, { match }: Meaning, line: number, run: number): Place {
+function placeOf(
+  { time, text }: LogLine,
+  { match }: Meaning,
+  line: number,
+  run: number,
+  endsStart: boolean,
+): Place {
   const { id, call = "gossip", isOnlyCounted } = match?.of ?? {};
   let waitedMs = id === "udp-broken-tcp-works" ? PROBE_MS : 0;
   if (call !== "gossip" && TIMED_OUT.test(text)) waitedMs = TIMEOUT_MS;
 
   // Copy the substring, or it would keep the whole chunk of text in memory.
-  return { run, line, waitedMs, time: isOnlyCounted ? time : copyText(time) };
+  return { run, line, waitedMs, endsStart, time: isOnlyCounted ? time : copyText(time) };
 }
 
 function hiderFor(message: LogLine, cursor: Cursor): (text: string) => string {
   const { text, more } = splitMessage(message.text);
-  return hideSecretsOf([[cursor.above(), text, ...more].join("\n  ")]);
+  const hide = hideSecretsOf([[cursor.above(), text, ...more].join("\n  ")]);
+  return mayRepeatConfig(text) ? (part) => hide(hideRefusedValues(part)) : hide;
 }
 
 /** The messages of several texts together. */

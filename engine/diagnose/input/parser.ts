@@ -3,6 +3,7 @@ import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import { leaderOf } from "../evidence/raft.ts";
 import type { Block, BlockReader } from "./block.ts";
 import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
+import { configReader } from "./configs.ts";
 import { isEnvelopeOnly, openEnvelope } from "./envelope.ts";
 import { EvidenceBuilder } from "./evidenceBuilder.ts";
 import { isJsonPart } from "./exports.ts";
@@ -11,6 +12,7 @@ import { readBareLine } from "./logLine.ts";
 import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logMessage.ts";
 import { MessageCounter, type MessageSummary } from "./messageGroups.ts";
 import { readPodTable } from "./podTable.ts";
+import { isProse, messagesQuotedIn } from "./prose.ts";
 import { readRingPage } from "./ringPages.ts";
 import { readJoinedRows, readMembers, readPeers } from "./tables.ts";
 import { valueReader } from "./values.ts";
@@ -23,6 +25,8 @@ export interface Paste {
   /** The first lines that were not understood; `unreadCount` counts all of them. */
   readonly unread: readonly TextLine[];
   readonly unreadCount: number;
+  /** The first line of an agent's config in the text, and whether the text is nothing else. */
+  readonly config?: { readonly line: number; readonly isWhole: boolean } | undefined;
   /** The text has more lines or lists than are read. */
   readonly isCutOff: boolean;
   /** A debug archive, which people take for a picture of the whole cluster. */
@@ -32,6 +36,7 @@ export interface Paste {
 /** The order matters: root's prompt `#` looks like a heading, and a remark such as `--- snip ---` too. */
 function createReaders(): readonly BlockReader[] {
   return [
+    configReader(),
     readPodTable,
     readRingPage,
     readJoinedRows,
@@ -55,6 +60,9 @@ export class Parser {
   private readonly unread: TextLine[] = [];
   private unreadCount = 0;
   private offset = 0;
+  private configLine: number | undefined;
+  /** The text has more than a config and comments. */
+  private hasOther = false;
   /** What the text has of `/v1/status/leader`. A leader that any server names wins. */
   private leader: string | undefined;
   /** The index of the first line that is not part of a counted message. */
@@ -84,7 +92,9 @@ export class Parser {
         const block = this.readLeader(texts, at) ?? this.firstBlock(readers, texts, at);
         if (block === undefined) this.parseUnknownLine(cursor, texts[at] ?? "");
         else this.builder.addBlock(block, cursor);
-        this.countBareLine(cursor, block);
+        if (block?.kind === "config") this.configLine ??= cursor.line.number;
+        else this.countBareLine(cursor, block);
+        this.hasOther ||= block?.kind !== "config" && !/^\s*(?:#|\/\/|$)/.test(cursor.line.text);
         at = block?.next ?? at + 1;
         // The rest is shorter than its line was, so the loop ends.
         if (block?.rest !== undefined) texts[at] = block.rest;
@@ -95,14 +105,22 @@ export class Parser {
   }
 
   end(lines: number, isCutOff: boolean): Paste {
-    const { leader } = this;
+    const { leader, configLine } = this;
+    const messages = this.counter.end();
+    const isWhole = !this.hasOther && messages.count === 0;
     const evidence = this.builder.evidence();
     const raft = evidence.raft.map((each) =>
       leader === undefined || leaderOf(each) !== undefined ? each : { ...each, leader },
     );
     return {
-      evidence: { ...evidence, raft, leaders: leader ? [leader] : [] },
-      messages: this.counter.end(),
+      evidence: {
+        ...evidence,
+        raft,
+        leaders: leader ? [leader] : [],
+        failedStarts: this.counter.starts.end(),
+      },
+      messages,
+      config: configLine === undefined ? undefined : { line: configLine, isWhole },
       lines,
       unread: this.unread,
       unreadCount: this.unreadCount,
@@ -139,7 +157,7 @@ export class Parser {
       const message = withContinuation(first, below);
       const parsed = readLogMessage(message, cursor.line);
       this.builder.addMessage(message, parsed, cursor);
-      this.counter.add(message, parsed, cursor, below.length, this.builder.logs.run);
+      this.counter.add(message, parsed, cursor, below.length, this.builder.logs.run, this.builder.section);
     }
     return cursor.at + 1 + below.length;
   }
@@ -160,11 +178,18 @@ export class Parser {
     const countsIfUnknown = block === undefined || block.kind === "banner" || block.kind === "found";
     const below = readContinuation(part.lines, at);
     for (const opened of openEnvelope(line.text)) {
-      const message = withContinuation(readBareLine(opened), below);
-      const parsed = readMessage(message.text);
+      const bare = withContinuation(readBareLine(opened), below);
+      const parsed = readMessage(bare.text);
       if (isJsonPart(opened.text) || (!countsIfUnknown && parsed.match === undefined)) continue;
+
       const isFrame = BANNER_LINE.test(line.text) || SYSTEMD_LINE.test(line.text);
-      this.counter.add({ ...message, isFrame }, parsed, cursor, below.length, this.builder.logs.run);
+      const isSentence = !isFrame && opened.text === line.text && isProse(line.text, parsed);
+      const quotes = isSentence ? messagesQuotedIn(line.text) : [];
+      const { logs, section } = this.builder;
+      for (const text of quotes.length > 0 ? quotes : [bare.text]) {
+        const message = { ...bare, text, isFrame, isProse: isSentence };
+        this.counter.add(message, readMessage(text), cursor, below.length, logs.run, section);
+      }
       this.uncounted = index + 1 + below.length;
     }
   }

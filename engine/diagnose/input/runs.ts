@@ -12,6 +12,7 @@ export interface Latest extends Moment {
   readonly lastedMs: number;
   readonly count: number;
   readonly time: string | undefined;
+  readonly endsStart: boolean;
 }
 
 /** The lines of one `AgentLog`, which has the same number. */
@@ -28,6 +29,8 @@ export interface Place {
   readonly time: string;
   /** How long before its line a call that timed out began, ms. */
   readonly waitedMs: number;
+  /** It is the error with which a start ended. */
+  readonly endsStart: boolean;
 }
 
 export function isAfter(one: Moment, other: Moment): boolean {
@@ -79,10 +82,12 @@ function latestOf(ends: Ends): Latest {
   const first = momentOf(ends.first);
   const last = momentOf(ends.last);
   const isReversed = isAfter(first, last);
+  const { time, endsStart } = isReversed ? ends.first : ends.last;
   return {
     ...(isReversed ? first : last),
     count: ends.count,
-    time: timeAsWritten((isReversed ? ends.first : ends.last).time),
+    time: timeAsWritten(time),
+    endsStart,
     lastedMs: Math.abs((last.atMs ?? 0) - (first.atMs ?? 0)),
   };
 }

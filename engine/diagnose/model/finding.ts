@@ -18,7 +18,7 @@ import type { Brief } from "../../view/report/parts.ts";
 import { datacentersIn, type Subject } from "../../view/subject.ts";
 import type { DeadInstance, RaftPeer } from "../../view/view.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
-import type { Failure } from "../evidence/failure.ts";
+import type { FailedStart, Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
 import type { PodList, RingPage } from "../evidence/pods.ts";
@@ -64,6 +64,7 @@ export interface Situation extends Facts {
   readonly whoCount?: number;
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
+  readonly start?: FailedStart;
   /** Why a join was refused, as the id of a cause in the catalog. */
   readonly refusedFor?: string | undefined;
   /** For an effect in a log: its usual causes, and the command that looks at the running cluster. */

@@ -62,22 +62,39 @@ export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
       kind: of === "noAnswer" && reachesNoHost(failures, all) ? "cutOffHost" : kind,
       sentence,
       failure,
-      ownError: of === "cut" ? reasonForCuts(failures, all) : undefined,
+      ownError: statedReason(of, failures, all),
     };
   });
   return effects.sort((a, b) => Number(b.ownError !== undefined) - Number(a.ownError !== undefined));
 }
 
-/** An unknown error about the same two agents, in the log of either. The end that cuts a connection logs why. */
-function reasonForCuts(cuts: readonly Failure[], { evidence }: Pools): LoggedWarning | undefined {
-  return evidence.warnings.find(({ shows, level, end, first }) => {
-    if (shows !== undefined || level !== "ERROR" || end !== undefined) return false;
+/** The words of a message about the work that an effect's agent can't do. A failed connection is known by its ends. */
+const WORK: Readonly<Partial<Record<FailureCase, RegExp>>> = {
+  notJoined: /\b(?:discover|join)/i,
+  noLeader: /\b(?:elect|vote|term\b|bootstrap)/i,
+  noPeers: /\bbootstrap/i,
+  emptyRing: /\b(?:ring|KV store)\b/i,
+  tooFewInstances: /\b(?:ring|KV store)\b/i,
+};
 
-    const caller = senderIn(first.text);
-    return (
-      caller !== "" && cuts.some((cut) => caller === (cut.first.from === first.from ? cut.to : cut.from))
-    );
+/** An error that the catalog doesn't know: in the failure's own line, or in one about the same work or the same agents. */
+function statedReason(of: FailureCase, failures: readonly Failure[], all: Pools): LoggedWarning | undefined {
+  return all.evidence.warnings.find((warning) => {
+    const { shows, level, end, first, ownReason } = warning;
+    const inSameLog = failures.filter((failure) => failure.first.from === first.from);
+    if (end !== undefined) return false;
+    if (ownReason !== "" && inSameLog.some((failure) => failure.first.line === first.line)) return true;
+    if (shows !== undefined || level !== "ERROR") return false;
+
+    if (of === "cut") return isAboutCuts(warning, failures);
+    return ownReason !== "" && inSameLog.length > 0 && WORK[of]?.test(wordsOf(warning)) === true;
   });
+}
+
+/** The end that cuts a connection logs why, so the error may be in the log of either. */
+function isAboutCuts({ first }: LoggedWarning, cuts: readonly Failure[]): boolean {
+  const caller = senderIn(first.text);
+  return caller !== "" && cuts.some((cut) => caller === (cut.first.from === first.from ? cut.to : cut.from));
 }
 
 /** Three hosts or more are silent. A list, or a join that worked, would show that others answer. */
@@ -93,8 +110,14 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
       ...aboutFailure(kind, failure),
       isEffect: true,
       hasOwnError: true,
-      sentence: msg`An agent reports "${wordsOf(ownError)}". That is probably why connections were cut.`,
-      evidence: [ownError, failure].map(quoted),
+      sentence:
+        kind === "connectionCut"
+          ? msg`An agent reports "${wordsOf(ownError)}". That is probably why connections were cut.`
+          : msg`The agent reports "${wordsOf(ownError)}: ${ownError.ownReason}". ${sentence}`,
+      evidence: (ownError.first.line === failure.first.line && ownError.first.from === failure.first.from
+        ? [ownError]
+        : [ownError, failure]
+      ).map(quoted),
       liveCheck: checkOfRequests(all),
     };
 

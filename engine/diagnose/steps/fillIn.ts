@@ -17,6 +17,7 @@ import type {} from "../catalog/lookup.ts";
 import { USUAL_CAUSES } from "../catalog/usualCauses.ts";
 import { isEffect, type FailureError } from "../evidence/failure.ts";
 import { membersPath } from "../evidence/pods.ts";
+import { ownReasonOf } from "../input/failures.ts";
 import type { MessageGroup } from "../input/messageGroups.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
 import { listPeers } from "../model/checks.ts";
@@ -55,7 +56,7 @@ export function usuallyOf(group: MessageGroup): Message {
 
   // An error of the network is no failure if the other end called. The entry then knows more about it.
   if (match?.of.usually !== undefined) return inWordsOf(kind, match.of.usually);
-  return usuallyOfError(match?.of.fails?.(match.names)?.error, kind);
+  return ownReasonOf(group) === "" ? usuallyOfError(match?.of.fails?.(match.names)?.error, kind) : "";
 }
 
 export function usuallyOfError(error: FailureError | undefined, kind: ProductId): Message {

@@ -17,6 +17,7 @@ import { raftBetween } from "../model/raftGroups.ts";
 import { namesOf } from "../model/words.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
+import { correctStart } from "./startStep.ts";
 import { isRing, type Pool } from "../model/pools.ts";
 import {
   caution,
@@ -335,6 +336,7 @@ export const FIRST = {
     say(msg`If one agent only moved, wait until its old address has failed. If both run, rename one.`),
     caution(msg`Don't force-leave the shared name: that can hit either agent.`),
   ],
+  correctStart,
   readLogLine: ({ todo = "" }) => todo,
   askKeepers: msg`Force-leave this name on each agent that still lists it, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const satisfies Readonly<Record<FirstStep, StepWords>>;

@@ -1,0 +1,34 @@
+/** A log that ends in a failed start. The agent's own error is the answer, whether or not the catalog knows it. */
+import { joinMessages, msg } from "../../base/message.ts";
+import { aboutNames } from "../evidence/subjects.ts";
+import type { Detector } from "../model/detector.ts";
+import { quoted } from "../model/finding.ts";
+
+/** What an agent puts before each error of a start. */
+const LEAD = /^(?:==> )?(?:agent: )?(?:(?:[Ee]rror starting agent|startup error): )?(?:error="?(.*?)"?$)?/;
+
+export const failedStarts: Detector = {
+  *inAll({ evidence }) {
+    for (const start of evidence.failedStarts) {
+      const { first, key, isOfSystemd } = start;
+      const error = first.text.replace(LEAD, "$1");
+      // The entry for "Error starting agent" only repeats the error.
+      const known = evidence.warnings.find(
+        (each) => each.key === key && each.topic !== key && each.shows === "cause",
+      );
+      yield {
+        id: `failedStart/${error}`,
+        kind: "failedStart",
+        subject: aboutNames([]),
+        certainty: "likely",
+        sentence: isOfSystemd
+          ? msg`systemd reports "${error}". The agent's own error isn't in these lines.`
+          : joinMessages([msg`The agent exited with "${error}".`, known?.means ?? ""]),
+        evidence: [quoted(start)],
+        loggedIn: first.from,
+        todo: known?.todo ?? "",
+        start,
+      };
+    }
+  },
+};
