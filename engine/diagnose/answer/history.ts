@@ -32,8 +32,6 @@ interface AgentRun extends Run {
   readonly beginMs: number;
   /** Troubles are logged as warnings, but their ends at INFO. A log without that level can't show an end. */
   readonly hasInfo: boolean;
-  /** The lines of its text with an error that ended an agent's last start. */
-  readonly failedLines: ReadonlySet<number>;
 }
 
 /** The last time that a run has a trouble with one peer. */
@@ -174,7 +172,7 @@ export class History {
 
     switch (ending) {
       case "start":
-        return this.wasRestarted(run) || (seen.endsStart && !run.failedLines.has(seen.line));
+        return this.wasRestarted(run) || seen.isOfReplacedStart;
       case "join":
         return this.shows(seen, "joined");
       case "member":
@@ -310,8 +308,6 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
     messages.groups.flatMap(({ key, first }) => (/^(?:INFO|DEBUG|TRACE)/.test(first.level) ? key : [])),
   );
 
-  const failedLines = new Set(evidence.failedStarts.map(({ first }) => first.line));
-
   return messages.runs.map((run) => {
     const hasInfo = [...run.latest.keys()].some((key) => infoKeys.has(key));
     const moments = [...run.latest.values()].flatMap((peers) => [...peers.values()]);
@@ -319,7 +315,6 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
     return {
       ...run,
       hasInfo,
-      failedLines,
       log: logs.get(run.number),
       beginMs: times[0] ?? NaN,
       endMs: times.at(-1) ?? NaN,

@@ -11,11 +11,13 @@ export const failedStarts: Detector = {
   *inAll({ evidence }) {
     for (const start of evidence.failedStarts) {
       const { first, key, isOfSystemd } = start;
-      const error = first.text.replace(LEAD, "$1");
+      const error = first.text
+        .replace(LEAD, "$1")
+        .replace(/ component=\S+$/, "")
+        .replaceAll('\\"', '"');
       // The entry for "Error starting agent" only repeats the error.
-      const known = evidence.warnings.find(
-        (each) => each.key === key && each.topic !== key && each.shows === "cause",
-      );
+      const known = evidence.warnings.find((each) => each.key === key && each.topic !== key);
+      const cause = known?.shows === "cause" ? known : undefined;
       yield {
         id: `failedStart/${error}`,
         kind: "failedStart",
@@ -23,10 +25,11 @@ export const failedStarts: Detector = {
         certainty: "likely",
         sentence: isOfSystemd
           ? msg`systemd reports "${error}". The agent's own error isn't in these lines.`
-          : joinMessages([msg`The agent exited with "${error}".`, known?.means ?? ""]),
+          : joinMessages([msg`The agent exited with "${error}".`, cause?.means ?? ""]),
         evidence: [quoted(start)],
         loggedIn: first.from,
-        todo: known?.todo ?? "",
+        todo: cause?.todo ?? "",
+        usually: known?.shows === "effect" ? [known.usually] : [],
         start,
       };
     }

@@ -122,8 +122,13 @@ export const failedConnections: Detector = {
 /** All other causes have their words and their fix in the catalog: "bind: address already in use". */
 export const loggedCauses: Detector = {
   *inAll({ evidence }) {
-    const ofStarts = new Set(evidence.failedStarts.map(({ key }) => key));
-    for (const warning of evidence.warnings.filter(({ key }) => !ofStarts.has(key)))
+    // The finding of a failed start has its cause, however many lines repeat that.
+    const ofStarts = evidence.warnings.filter(({ key }) =>
+      evidence.failedStarts.some((start) => start.key === key),
+    );
+    for (const warning of evidence.warnings.filter(
+      ({ topic }) => !ofStarts.some((each) => each.topic === topic),
+    ))
       if (warning.severity === "error" && warning.shows === "cause" && !warning.isFailure)
         yield aboutWarning(warning);
   },

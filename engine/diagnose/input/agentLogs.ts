@@ -248,7 +248,7 @@ const PROGRAMS: readonly (readonly [Writer, RegExp])[] = [
   ["metallb", /speakerlist\.go:|component\W{1,5}Member[Ll]ist\b|MetalLB speaker/],
   ["metallb", /\b[Nn]ode event(?:\\*"|: event=| - forcing)/],
   ["alertmanager", /\b(?:cluster|delegate)\.go:\d+ .{0,200}?component=cluster\b/],
-  ["alertmanager", /Starting Alertmanager|initialize gossip mesh|alertmanager: error: /],
+  ["alertmanager", /Starting [Aa]lertmanager|initialize gossip mesh|alertmanager: error: /],
 ];
 
 function programOf(product: AgentLog["product"], line: string): Writer {

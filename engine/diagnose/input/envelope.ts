@@ -86,7 +86,20 @@ function openOne(outer: Opened, hostColumn: number, depth: number): readonly Ope
   let inner = openJson(bare);
   if (inner.length === 0) inner = openCsv(bare, hostColumn);
   if (inner.length === 0 && datedAt >= 0) inner = openQuoted(bare);
-  return inner.length === 0 ? [bare] : inner.flatMap((one) => open(one, -1, depth + 1));
+  return inner.length === 0 ? [openPrinted(bare)] : inner.flatMap((one) => open(one, -1, depth + 1));
+}
+
+/** The mark before what an agent prints, behind a time or a label. */
+const PRINTED = /(?<=(?:[\]|:]|\d:\d\d:\d\d\S{0,20}) {1,9})==> /;
+
+/** Like a date and a level, that mark shows where an unknown envelope ends. */
+function openPrinted(outer: Opened): Opened {
+  const head = outer.text.slice(0, PREFIX_CHARS);
+  const at = head.indexOf("==> ") > 0 ? head.search(PRINTED) : -1;
+  if (at < 0) return outer;
+
+  const before = head.slice(0, at);
+  return { host: outer.host || hostIn(before), time: outer.time || before, text: outer.text.slice(at) };
 }
 
 const TWO_LEVELS = new RegExp(`${LEVEL}.*?${LEVEL}`, "s");

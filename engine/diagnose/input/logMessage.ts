@@ -238,8 +238,8 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     if (line.messages[0]?.level || below.length === CONTINUATION_LINES_MAX) break;
     const text = line.text.slice(0, 2 * HEAD_CHARS);
     const plain = openContinuation(text, above);
-    // Before Consul 1.7 the parts of an error were not indented.
-    const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? occurred:$/.test(above);
+    // Before Consul 1.7 the parts of an error were not indented, and those about a config still aren't.
+    const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? (?:occurred|decoding):$/.test(above);
     // YAML's errors, and some of Nomad's, stand below a colon.
     const isBelowColon =
       above.endsWith(":") && /^ {2,}[a-z]/.test(plain) && isStartError(lines[at]?.messages[0]?.text ?? "");

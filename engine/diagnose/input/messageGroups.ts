@@ -111,25 +111,23 @@ export class MessageCounter {
     section: string,
   ): void {
     const { match, causes } = parsed;
-    const seen = { message, parsed, line: cursor.line.text, section };
-    const endsStart = message.isProse !== true && this.starts.follow(seen);
-    const place = placeOf(message, parsed, cursor.line.number, run, endsStart);
+    const key = keyOf(message, parsed);
+    const { number: line, text: whole } = cursor.line;
+
+    const quote = (): TextLine => {
+      const { text, more } = splitMessage(message.text);
+      return { from: this.from, line, text: inOneLine([text, ...more].map(hiderFor(message, cursor))) };
+    };
+    const start =
+      message.isProse === true
+        ? undefined
+        : this.starts.follow({ message, match, line: whole, section, key, quote });
+    const place = placeOf(message, parsed, line, run, start);
     for (const { kind, peer } of parsed.turns) this.runs.note(kind, peer, place);
 
     this.count += 1;
     const failure = this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
-
-    let key =
-      match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
-    for (const { of } of causes) key += `|${of.id}`;
-    if (message.isProse === true) key += "|prose";
-
-    if (endsStart) {
-      const { text, more } = splitMessage(message.text);
-      const error = inOneLine([text, ...more].map(hiderFor(message, cursor)));
-      this.starts.fail(seen, { key, first: { from: this.from, line: place.line, text: error } });
-    }
 
     const group = this.groups.get(key) ?? this.open(key, message, parsed, cursor, below);
     if (group === undefined) return;
@@ -224,6 +222,12 @@ export class MessageCounter {
   }
 }
 
+function keyOf({ level, text, isProse }: LogLine, { match, causes }: Meaning): string {
+  let key = match?.of.id ?? `${level}?${text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
+  for (const { of } of causes) key += `|${of.id}`;
+  return isProse === true ? `${key}|prose` : key;
+}
+
 /** Raft, RPC and yamux wait this long, so their last timeouts are logged after the problem is fixed. */
 const TIMEOUT_MS = 10_000;
 /** A probe is logged at its end. In a WAN pool, it takes this long. */
@@ -235,14 +239,14 @@ function placeOf(
   { match }: Meaning,
   line: number,
   run: number,
-  endsStart: boolean,
+  start: Place["start"],
 ): Place {
   const { id, call = "gossip", isOnlyCounted } = match?.of ?? {};
   let waitedMs = id === "udp-broken-tcp-works" ? PROBE_MS : 0;
   if (call !== "gossip" && TIMED_OUT.test(text)) waitedMs = TIMEOUT_MS;
 
   // Copy the substring, or it would keep the whole chunk of text in memory.
-  return { run, line, waitedMs, endsStart, time: isOnlyCounted ? time : copyText(time) };
+  return { run, line, waitedMs, start, time: isOnlyCounted ? time : copyText(time) };
 }
 
 function hiderFor(message: LogLine, cursor: Cursor): (text: string) => string {

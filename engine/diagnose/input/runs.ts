@@ -1,6 +1,7 @@
 /** Records the last occurrence of each kind of message, failure and turn in each run of an agent. */
 import { copyText } from "../../base/collections.ts";
 import { timeAsWritten, timeIn } from "./logLine.ts";
+import type { Start } from "./starts.ts";
 
 export interface Moment {
   readonly line: number;
@@ -12,7 +13,8 @@ export interface Latest extends Moment {
   readonly lastedMs: number;
   readonly count: number;
   readonly time: string | undefined;
-  readonly endsStart: boolean;
+  /** It was logged in a start that failed, and that wasn't the agent's last. */
+  readonly isOfReplacedStart: boolean;
 }
 
 /** The lines of one `AgentLog`, which has the same number. */
@@ -29,8 +31,7 @@ export interface Place {
   readonly time: string;
   /** How long before its line a call that timed out began, ms. */
   readonly waitedMs: number;
-  /** It is the error with which a start ended. */
-  readonly endsStart: boolean;
+  readonly start: Start | undefined;
 }
 
 export function isAfter(one: Moment, other: Moment): boolean {
@@ -82,12 +83,12 @@ function latestOf(ends: Ends): Latest {
   const first = momentOf(ends.first);
   const last = momentOf(ends.last);
   const isReversed = isAfter(first, last);
-  const { time, endsStart } = isReversed ? ends.first : ends.last;
+  const { time, start } = isReversed ? ends.first : ends.last;
   return {
     ...(isReversed ? first : last),
     count: ends.count,
     time: timeAsWritten(time),
-    endsStart,
+    isOfReplacedStart: start?.isReplaced === true,
     lastedMs: Math.abs((last.atMs ?? 0) - (first.atMs ?? 0)),
   };
 }

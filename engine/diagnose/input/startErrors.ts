@@ -7,13 +7,13 @@ import { HIDDEN, isSecretName } from "../../base/hideSecrets.ts";
  */
 const PROGRESS = new RegExp(
   [
-    String.raw`^(?:Starting|Load(?:ed|ing)|Reloading|Joining|Gracefully|Caught|Log data|View and|Newer)\b`,
-    String.raw`^(?:WARNING|Warning|DEPRECAT\w+|No configuration files|Config enable_syslog|Failed to (?:check|reload))\b`,
-    String.raw`^\w+ (?:agent|server|Agent) (?:running|started|configuration)\b`,
+    String.raw`^(?:Starting|Loaded|Reloading|Joining|Gracefully|Caught|Log data|View and|Newer|Usage)\b`,
+    String.raw`^(?:WARNING|Warning|DEPRECAT\w+|No configuration files|Config enable_syslog|Failed to (?:check for updates|reload))\b`,
+    String.raw`^(?:Consul|Nomad|Serf) agent (?:running|started|configuration)\b|^Vault \w+ (?:configuration|started|triggered)`,
     // Other commands, the script of Consul's image, and `tail`.
     String.raw`^(?:Saved|Using|Found|Created|Monitoring|Evaluation|Downloading|Installing)\b|^\d{4}-| saved to\b|(?:\.{3}| <==)$`,
     // Vagrant and Packer name a machine, and Homebrew prints headings.
-    String.raw`^(?!Error)[\w.-]+:(?:$| +(?!Error|Failed|Invalid|Unknown|Unable|Cannot)[^a-z'"\d])|^[A-Z][a-z]+!?$`,
+    String.raw`^(?!Error)[\w.-]+:(?:$| +(?!Error|Failed|Invalid|Unknown|Unable|Cannot)[^a-z'"\d])|^(?:default|[a-z-]+\d+): |^[A-Z][a-z]+!?$`,
   ].join("|"),
 );
 

@@ -4,123 +4,161 @@ import { detached } from "../../base/json.ts";
 import type { FailedStart } from "../evidence/failure.ts";
 import type { LogLine } from "./line.ts";
 import { timeAsWritten, timeIn } from "./logLine.ts";
-import type { ParsedMessage } from "./logMessage.ts";
+import type { Meaning } from "../catalog/lookup.ts";
 import { isStartError } from "./startErrors.ts";
 import { PREFIX_CHARS } from "./tokens.ts";
 
 const BEGINS =
-  /^(?:==> )?(?:Starting (?:\w+ agent\.|Alertmanager|Loki|Tempo|application)|agent: Serf agent starting)/;
+  /^(?:==> )?(?:Starting (?:\w+ agent\.|[Aa]lertmanager|Loki|Tempo|application)|agent: Serf agent starting)/;
 /** Only an agent that has started writes these. Consul's "Log data will now stream in" comes too early. */
 const RUNS =
   /^(?:==> |agent: )?(?:\w+ agent (?:running|started)!|Synced |Caught:? signal|Listening on|gossip settled|(?:Loki|Tempo|Application) started)/;
+const SHUTS_DOWN = /^(?:agent: )?(?:[Rr]equesting shutdown|Exit code: )/;
 /** An agent that fails to start logs its last line within this time, ms. */
 const EXITED_MS = 60_000;
 
 /** These end a start, even where the text doesn't show its beginning. */
 const ENDS_START = /^(?:unable to initialize gossip mesh|error running (?:loki|application|Tempo))\b/;
-/** The files in which Alertmanager and the rings' programs set themselves up. */
+/** The files in which Alertmanager sets itself up. It exits at their first error. */
 const SETUP_FILE = /\b(?:main|coordinator)\.go\b/;
 
 const PROGRAM = "(consul|nomad|serf|alertmanager|loki|mimir|tempo)";
 const SYSLOG_TAG = new RegExp(String.raw`\b${PROGRAM}\[\d+\]: `);
+/** systemd writes one of these for each exit with an error. */
 const UNIT_FAILED = new RegExp(
-  String.raw`^[\w-]*?${PROGRAM}(?:-server|-agent|@[\w-]+)?\.service: (?:Failed with result 'exit-code'|Failed at step )`,
+  String.raw`^[\w-]{0,40}?${PROGRAM}(?:-server|-agent|@[\w-]+)?\.service(?:: Failed with result 'exit-code'|: Failed at step | failed\.$)`,
 );
 
 /** Beyond this many hosts, the others count as one. */
 const HOSTS_MAX = 2_000;
 
-/** What a line shows of an agent. `runs` ends a failed start. */
-type Outcome = FailedStart | "runs";
-
-interface Agent {
-  phase: "unknown" | "starting" | "running" | "reloading";
-  /** Viewers may show the newest line first, so either may be the latest. */
-  first: Outcome | undefined;
-  last: Outcome | undefined;
-  /** Its first two times, and its last. */
-  readonly times: string[];
-  /** The first time since its last start or error. */
-  sinceMs: number | undefined;
-}
-
 /** A message with its surroundings. */
-export interface Seen {
+export interface Seen extends Pick<Meaning, "match"> {
   readonly message: LogLine;
-  readonly parsed: ParsedMessage;
   /** The whole line, with its envelope. */
   readonly line: string;
   /** The heading and the prompt above it, which tell agents apart as a host in the envelope does. */
   readonly section: string;
+  readonly key: string;
+  /** The message without its secrets. Few messages need it. */
+  readonly quote: () => FailedStart["first"];
+}
+
+/** One start of an agent. All of its lines share this. */
+export interface Start {
+  /** It failed, and a later one worked, or failed with an error of its own. */
+  isReplaced: boolean;
+}
+
+class Agent {
+  phase: "unknown" | "starting" | "failed" | "running" | "reloading" = "unknown";
+  start: Start = { isReplaced: false };
+  isAlertmanager = false;
+  private failed: Start | undefined;
+  /** The last error of this start. It is the reason if the agent then shuts down. */
+  lastError: FailedStart | undefined;
+  /** How the first and the last start in the text went. Viewers may show the newest line first. */
+  private first: FailedStart | "runs" | undefined;
+  private last: FailedStart | "runs" | undefined;
+  /** Its first two times, and its last. */
+  private readonly times: string[] = [];
+  /** The first time since its last start or error. */
+  private sinceMs: number | undefined;
+
+  get hasFailed(): boolean {
+    return typeof this.last === "object";
+  }
+
+  get failure(): FailedStart | undefined {
+    const [first = NaN, second = NaN, last = second] = this.times.map((time) => timeIn(time) ?? NaN);
+    const latest = first > second && second >= last ? this.first : this.last;
+    return latest === "runs" ? undefined : latest;
+  }
+
+  noteTime(time: string): void {
+    if (time !== this.times.at(-1)) this.times[Math.min(this.times.length, 2)] = time;
+  }
+
+  enter(phase: Agent["phase"]): void {
+    this.phase = phase;
+    this.start = { isReplaced: false };
+    this.lastError = undefined;
+    this.sinceMs = undefined;
+  }
+
+  fail(error: FailedStart): void {
+    if (this.failed !== undefined && this.failed !== this.start) this.failed.isReplaced = true;
+    const isRepeat = typeof this.last === "object" && this.last.first.text === error.first.text;
+
+    this.last = { ...error, count: 1 + (isRepeat ? (this.last as FailedStart).count : 0) };
+    this.first ??= this.last;
+    this.failed = this.start;
+    this.phase = "failed";
+    this.sinceMs = undefined;
+  }
+
+  /** Without the proof of a new start, the errors after a failed one may be those of the agent that runs now. */
+  run(isProved: boolean): void {
+    if (this.failed !== undefined && isProved) this.failed.isReplaced = true;
+    this.failed = undefined;
+    this.last = "runs";
+    this.first ??= this.last;
+    this.enter("running");
+  }
+
+  hasOutlivedStart(atMs = NaN): boolean {
+    if (!Number.isNaN(atMs)) this.sinceMs ??= atMs;
+    return Math.abs(atMs - (this.sinceMs ?? NaN)) > EXITED_MS;
+  }
 }
 
 export class StartWatcher {
   /** By host, and then by the program that syslog names; "" if it names none. */
   private readonly hosts = new Map<string, Map<string, Agent>>();
 
-  /** Follows the message. Returns whether it is an error that ends a start, which the caller then passes to `fail`. */
-  follow(seen: Seen): boolean {
+  /** Returns the start that the message belongs to. */
+  follow(seen: Seen): Start {
     const { level, text, time } = seen.message;
     const agent = this.agentOf(seen);
-    const { times } = agent;
-    if (level !== "" && time !== "" && time !== times.at(-1) && !text.startsWith("==> "))
-      times[Math.min(times.length, 2)] = time;
+    const isPrinted = level === "ERROR" && isStartError(text);
+    const isLogged = level !== "" && !isPrinted;
+    if (isLogged) agent.noteTime(time);
+    agent.isAlertmanager ||= /^Starting alertmanager/i.test(text);
 
-    if (BEGINS.test(text)) Object.assign(agent, { phase: "starting", sinceMs: undefined });
-    else if (text.startsWith("==> Reloading")) agent.phase = "reloading";
-    else if (agent.phase === "reloading" && text.startsWith("==> Error")) return false;
-    else if (UNIT_FAILED.test(text)) return endsUnit(agent);
-    else if (endsStart(seen, agent)) return true;
-    else if (agent.phase !== "running" && showsRunning(seen, agent)) this.markRunning(seen);
-    return false;
-  }
-
-  fail(seen: Seen, { first, key }: Pick<FailedStart, "first" | "key">): void {
-    const agent = this.agentOf(seen);
-    const before = agent.last === "runs" || agent.last?.first.text !== first.text ? 0 : agent.last.count;
-    const failed = detached({
-      first,
-      key,
-      count: before + 1,
-      lastTime: timeAsWritten(seen.message.time),
-      isOfSystemd: UNIT_FAILED.test(seen.message.text),
-    });
-    Object.assign(agent, {
-      phase: "unknown",
-      first: agent.first ?? failed,
-      last: failed,
-      sinceMs: undefined,
-    });
+    if (BEGINS.test(text)) agent.enter("starting");
+    else if (text.startsWith("==> Reloading")) agent.enter("reloading");
+    else if (level === "" && UNIT_FAILED.test(text)) followUnit(seen, agent);
+    else if (isPrinted || endsStart(seen, agent)) followError(seen, agent, isPrinted);
+    else if (agent.phase === "running") return agent.start;
+    else if (RUNS.test(text)) this.markRunning(seen, true);
+    else if (isLogged && agent.hasOutlivedStart(timeIn(time))) this.markRunning(seen, false);
+    else if (agent.phase === "starting" && level === "ERROR") agent.lastError = errorOf(seen);
+    else if (agent.phase === "starting" && agent.lastError && SHUTS_DOWN.test(text))
+      agent.fail(agent.lastError);
+    return agent.start;
   }
 
   end(): FailedStart[] {
-    return [...this.hosts.values()]
-      .flatMap((agents) => [...agents.values()])
-      .flatMap(({ first, last, times }) => (runsBackwards(times) ? first : last) ?? [])
-      .filter((outcome) => outcome !== "runs");
+    return [...this.hosts.values()].flatMap((agents) =>
+      [...agents.values()].flatMap(({ failure }) => failure ?? []),
+    );
   }
 
   /** A line without a program's name may be of any program of its host. */
-  private markRunning(seen: Seen): void {
+  private markRunning(seen: Seen, isProved: boolean): void {
     const program = programOf(seen);
     for (const [name, agent] of this.agentsOn(seen))
-      if (name === program || name === "" || program === "")
-        Object.assign(agent, { phase: "running", first: agent.first ?? "runs", last: "runs" });
+      if (name === program || name === "" || program === "") agent.run(isProved);
   }
 
   private agentOf(seen: Seen): Agent {
     const agents = this.agentsOn(seen);
     const program = programOf(seen);
+    // A script may start the agent, and syslog then has the script's name.
     const known = agents.get(program) ?? (UNIT_FAILED.test(seen.message.text) ? agents.get("") : undefined);
     if (known !== undefined) return known;
 
-    const agent: Agent = {
-      phase: "unknown",
-      first: undefined,
-      last: undefined,
-      times: [],
-      sinceMs: undefined,
-    };
+    const agent = new Agent();
     agents.set(copyText(program), agent);
     return agent;
   }
@@ -136,36 +174,38 @@ export class StartWatcher {
   }
 }
 
-function runsBackwards(times: readonly string[]): boolean {
-  const [first = NaN, second = NaN, last = second] = times.map((time) => timeIn(time) ?? NaN);
-  return first > second && second >= last;
-}
-
 function programOf({ message: { host, text }, line }: Seen): string {
   if (host === "") return "";
   return (UNIT_FAILED.exec(text) ?? SYSLOG_TAG.exec(line.slice(0, PREFIX_CHARS)))?.[1] ?? "";
 }
 
-function endsStart({ message: { level, text }, parsed, line }: Seen, { phase }: Agent): boolean {
-  if (parsed.match?.of.id === "consul-start-failed") return true;
+function endsStart(
+  { message: { level, text }, match, line }: Seen,
+  { phase, isAlertmanager }: Agent,
+): boolean {
+  if (match?.of.id === "consul-start-failed") return true;
   if (level === "PANIC") return phase === "starting";
-  if (level !== "ERROR") return false;
-  if (isStartError(text)) return true;
-  return phase !== "running" && (ENDS_START.test(text) || (phase === "starting" && SETUP_FILE.test(line)));
+  if (level !== "ERROR" || phase === "running") return false;
+  return ENDS_START.test(text) || (phase === "starting" && isAlertmanager && SETUP_FILE.test(line));
+}
+
+function followError(seen: Seen, agent: Agent, isPrinted: boolean): void {
+  // An agent that can't reload its config prints the same error, and runs on.
+  if (agent.phase === "reloading" && isPrinted && seen.message.text.startsWith("==> Error")) return;
+
+  // Nomad prints its error, and then logs it.
+  const isSameStart = agent.phase === "starting" || (agent.phase === "failed" && !isPrinted);
+  if (!isSameStart) agent.enter("starting");
+  agent.fail(errorOf(seen));
 }
 
 /** systemd's word counts only where the agent left none. Consul's servers exit with 1 when they are stopped, too. */
-function endsUnit(agent: Agent): boolean {
-  const hasRun = agent.phase === "running";
-  const hasReason = typeof agent.last === "object" && agent.phase !== "starting";
-  agent.phase = "unknown";
-  return !hasRun && !hasReason;
+function followUnit(seen: Seen, agent: Agent): void {
+  if (agent.phase === "running" || agent.phase === "reloading") agent.enter("unknown");
+  else if (agent.phase === "starting" || !agent.hasFailed)
+    agent.fail(agent.lastError ?? { ...errorOf(seen), isOfSystemd: true });
 }
 
-function showsRunning({ message: { level, text, time }, parsed: { turns } }: Seen, agent: Agent): boolean {
-  if (RUNS.test(text) || turns.some(({ kind }) => kind === "elected")) return true;
-
-  const atMs = level === "" ? undefined : timeIn(time);
-  agent.sinceMs ??= atMs;
-  return Math.abs((atMs ?? NaN) - (agent.sinceMs ?? NaN)) > EXITED_MS;
+function errorOf({ key, quote, message: { time } }: Seen): FailedStart {
+  return detached({ key, first: quote(), count: 1, lastTime: timeAsWritten(time), isOfSystemd: false });
 }

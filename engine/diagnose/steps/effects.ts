@@ -79,6 +79,9 @@ const WORK: Readonly<Partial<Record<FailureCase, RegExp>>> = {
 
 /** An error that the catalog doesn't know: in the failure's own line, or in one about the same work or the same agents. */
 function statedReason(of: FailureCase, failures: readonly Failure[], all: Pools): LoggedWarning | undefined {
+  // The reason for each address that a join has tried says more than the error that sums them up.
+  if (of === "notJoined" && all.evidence.failures.some(({ purpose }) => purpose === "join")) return undefined;
+
   return all.evidence.warnings.find((warning) => {
     const { shows, level, end, first, ownReason } = warning;
     const inSameLog = failures.filter((failure) => failure.first.from === first.from);

@@ -89,7 +89,7 @@ it.each([
   ["Failed to resolve kiln.store.svc.cluster.local: no such host", "kubectl -n store get endpoints kiln"],
   ['[ERROR] agent.client: RPC failed: error="dial tcp <server>:8300: i/o timeout"', "firewall"],
   ["* Failed to join 10.8.0.4:8301: dial tcp 10.8.0.4:8301: i/o timeout", "`retry_join`"],
-  ["error loading config from mimir.yaml: no such field", 'reports "error loading config'],
+  ["error loading config from mimir.yaml: no such field", 'exited with "error loading config'],
   ["==> Multiple private IPv4 addresses found. Please configure one", "“Multiple private"],
 ])("the answer to `%s` has `%s`", (line, words) => {
   expect(answer(line)).toContain(words);
