@@ -70,7 +70,7 @@ const FAILED_CALLS = [
 export const EXPLANATIONS: readonly Explanation[] = [
   // What the members and their lists show explains the failed calls in a log.
   {
-    causes: [...MERGE_KINDS, ...HEALTH_KINDS, "datacenterCut", "failedStart", ...IN_LISTS],
+    causes: [...MERGE_KINDS, ...HEALTH_KINDS, "datacenterCut", ...IN_LISTS],
     effects: FAILED_CALLS,
     share: "failedCall",
     evenIfPossible: true,

@@ -4,20 +4,14 @@ import { aboutNames } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import { quoted } from "../model/finding.ts";
 
-/** What an agent puts before each error of a start. */
-const LEAD = /^(?:==> )?(?:agent: )?(?:(?:[Ee]rror starting agent|startup error): )?(?:error="?(.*?)"?$)?/;
-
 export const failedStarts: Detector = {
   *inAll({ evidence }) {
     for (const start of evidence.failedStarts) {
       const { first, key, isOfSystemd } = start;
-      const error = first.text
-        .replace(LEAD, "$1")
-        .replace(/ component=\S+$/, "")
-        .replaceAll('\\"', '"');
-      // The entry for "Error starting agent" only repeats the error.
-      const known = evidence.warnings.find((each) => each.key === key && each.topic !== key);
-      const cause = known?.shows === "cause" ? known : undefined;
+      const error = withoutWrapping(first.text);
+      const known = evidence.warnings.find((each) => each.key === key);
+      // Without a reason that the catalog knows, the entry for "Error starting agent" only repeats the error.
+      const cause = known?.shows === "cause" && known.topic !== key ? known : undefined;
       yield {
         id: `failedStart/${error}`,
         kind: "failedStart",
@@ -35,3 +29,12 @@ export const failedStarts: Detector = {
     }
   },
 };
+
+/** Strips what agents and their loggers put around an error. */
+function withoutWrapping(line: string): string {
+  return line
+    .replace(/^(?:==> )?(?:agent: )?(?:(?:[Ee]rror starting agent|startup error): )?/, "")
+    .replace(/(?<=^|: )error="?(.*?)"?$/, "$1")
+    .replace(/ component=\S+$/, "")
+    .replaceAll('\\"', '"');
+}

@@ -19,6 +19,8 @@ const EXITED_MS = 60_000;
 
 /** These end a start, even where the text doesn't show its beginning. */
 const ENDS_START = /^(?:unable to initialize gossip mesh|error running (?:loki|application|Tempo))\b/;
+/** With `retry_max`, an agent runs for a while before it gives up its first join. */
+const GIVES_UP = /\bmax(?:imum)? (?:join|retry) .{0,30}, exiting\b/i;
 /** The files in which Alertmanager sets itself up. It exits at their first error. */
 const SETUP_FILE = /\b(?:main|coordinator)\.go\b/;
 
@@ -185,7 +187,9 @@ function endsStart(
 ): boolean {
   if (match?.of.id === "consul-start-failed") return true;
   if (level === "PANIC") return phase === "starting";
-  if (level !== "ERROR" || phase === "running") return false;
+  if (level !== "ERROR") return false;
+  if (GIVES_UP.test(text)) return true;
+  if (phase === "running") return false;
   return ENDS_START.test(text) || (phase === "starting" && isAlertmanager && SETUP_FILE.test(line));
 }
 

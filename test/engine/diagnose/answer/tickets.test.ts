@@ -74,7 +74,7 @@ it.each([
 it("a join that has tried an address keeps that address's reason", () => {
   const { text } = answer([
     '[WARN]  agent: Join cluster failed, will retry: error="Failed to join 10.8.0.9:8301: dial tcp 10.8.0.9:8301: connect: connection refused"',
-    '[ERROR] agent: Retry join failed: error="agent: max join LAN retry exhausted, exiting"',
+    '[ERROR] agent: Retry join failed: error="too many attempts"',
   ]);
   expect(text.split("\n")[0]).toContain("10.8.0.9:8301");
 });

@@ -105,6 +105,18 @@ it("a log gets its all-clear back when the agent has started", () => {
   expect(diagnosed([REFUSED, REFUSED, ...healthy(20)]).verdict).toBe("apart");
 });
 
+it("an agent that gives up joining has failed to start, and the reason of its join is shown too", () => {
+  const refused = "Failed to join 10.8.0.9:8301: dial tcp 10.8.0.9:8301: connect: connection refused";
+  const diagnosis = diagnosed([
+    ...healthy(0),
+    at(0, `[WARN]  agent: Join cluster failed, will retry: error="${refused}"`, 3),
+    at(0, `[WARN]  agent: Join cluster failed, will retry: error="${refused}"`, 4),
+    at(0, `[WARN]  agent: Join cluster failed, will retry: error="${refused}"`, 5),
+    at(0, '[ERROR] agent: Retry join failed: error="agent: max join LAN retry exhausted, exiting"', 6),
+  ]);
+  expect(diagnosisText(diagnosis)).toMatch(/^.*Failed start.*retry exhausted[^]*10\.8\.0\.9:8301/);
+});
+
 it("only the last of several errors counts", () => {
   const { findings } = diagnosed([`==> Error starting agent: ${PORT_TAKEN}`, REFUSED]);
   expect(findings.map(({ sentence }) => textOf(sentence))).toEqual([expect.stringContaining("bind_addr")]);
