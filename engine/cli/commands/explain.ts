@@ -65,8 +65,9 @@ export async function runExplain(
   const together = diagnoseRead(texts);
   const explained = explainMessages(joinSummaries(texts.map(({ messages }) => messages)), together);
   const { lists, raft, stores } = joinEvidence(texts.map(({ evidence }) => evidence));
+  const hasConfig = texts.some(({ config }) => config !== undefined);
 
-  if (explained.messages + lists.length + raft.length + stores.length === 0) {
+  if (explained.messages + lists.length + raft.length + stores.length === 0 && !hasConfig) {
     const long = texts.find(({ isCutOff }) => isCutOff);
     const problem = long ? textOf(tooLong(long.name)) : "give a log line or an error, or pipe a log in";
     stderr.write(`lanekeeper explain: ${escapeControlChars(problem)}\n`);
@@ -83,12 +84,17 @@ export async function runExplain(
     return 0;
   }
 
+  if (explained.messages === 0 && hasConfig && output === "text") {
+    stdout.write(diagnosisText(together, [], terminal, all));
+    return 1;
+  }
+
   stdout.write(
     output === "json"
       ? `${jsonText(explainJson(explained, together))}\n`
       : explainText(explained, { all, answer: firstAnswer(together), terminal }),
   );
-  return explained.unknown === 0 ? 0 : 1;
+  return explained.unknown === 0 && !hasConfig ? 0 : 1;
 }
 
 /** Matches a word that is more likely a mistyped file name than a log line. */

@@ -28,7 +28,7 @@ export function correctStart({ program, todo = "", usually = [], start }: Situat
   if (!ABOUT_CONFIG.test(error))
     return [START_AGAIN, ...(hasRaft(program) || program === "memberlist" ? [COPY_FIRST] : [])];
 
-  // The linter reads Alertmanager's flags, but not its file.
+  // The linter reads Alertmanager's flags, but not its file. Stays English: it is a command.
   if (ABOUT_ALERTMANAGERS_FILE.test(error))
     return [
       say(msg`Correct that file, and check it before the next start:`, term("amtool check-config FILE")),
