@@ -6,6 +6,7 @@ import type { Hints } from "../view/report/inputs.ts";
 import type { Accepted, Problem } from "../view/report/report.ts";
 import { leadershipOf, type Seen } from "../view/seen.ts";
 import { afterRemoval, removalOf } from "../view/servers.ts";
+import { datacentersIn } from "../view/subject.ts";
 import { PLAIN_NAME } from "./remedies.ts";
 import type { Retired } from "./retired.ts";
 
@@ -30,14 +31,22 @@ export function retiredLine(
 /** `isListRead`: no member is hidden, so the failed ones can't be one side of an unseen merge. */
 export function leftoversLine(
   problems: readonly Problem[],
+  { remote }: Seen,
   isListRead: boolean,
   { leaveAll, isOneLook }: Hints,
 ): Message {
-  const { names } = problems.find(({ kind }) => kind === "leftovers") ?? {};
-  if (names === undefined) return "";
+  const leftovers = problems.find(({ kind }) => kind === "leftovers");
+  if (leftovers === undefined) return "";
+  const { names, subject } = leftovers;
   const count = names.length;
 
-  const mayRemove = isListRead && leaveAll !== undefined && !problems.some(({ check }) => check === "merges");
+  const places = datacentersIn(subject);
+  const areAllRemote = places.length > 0 && places.every((name) => remote.includes(name));
+  const mayRemove =
+    isListRead &&
+    !areAllRemote &&
+    leaveAll !== undefined &&
+    !problems.some(({ check }) => check === "merges");
   const removal = mayRemove ? msg`To remove those that are gone for good, run \`${leaveAll}\`.` : "";
   if (isOneLook) return ofUnknownAge(names, problems, removal);
 

@@ -148,7 +148,7 @@ function compose(
     backgroundLines: {
       retired: retiredLine(retired, problems, seen),
       federated: federatedNews(seen),
-      leftovers: leftoversLine(problems, isListRead, hints),
+      leftovers: leftoversLine(problems, seen, isListRead, hints),
       accepted: acceptedLine(accepted),
     },
     step: nextStep(problems, seen, isListRead, hints),

@@ -21,6 +21,8 @@ export interface FederatedDatacenter {
   readonly size: number;
   readonly mayFail: number | undefined;
   readonly failedClients: readonly string[];
+  /** For each of them, when a watch first had it as failed, ms since 1970; 0 if it was so from the start. */
+  readonly failedAtMs?: readonly number[];
   /** False if ACLs may hide failed clients, or the catalog didn't answer. */
   readonly areClientsRead: boolean;
 }

@@ -11,6 +11,7 @@ import { NO_TRAFFIC, stateCode, type MemberState, type PoolView } from "./view.t
 interface Row {
   readonly name: string;
   readonly state: MemberState;
+  readonly stateSinceMs?: number;
   readonly tags: Readonly<Record<string, string>>;
 }
 
@@ -75,11 +76,13 @@ function serverRows({ name, servers, unread }: FederatedDatacenter, wan: PoolVie
   return [...ofRaft, ...onlyInWan];
 }
 
-function clientRows({ name: dc, failedClients }: FederatedDatacenter): Row[] {
-  return failedClients.map((name) => ({
+function clientRows({ name: dc, failedClients, failedAtMs = [] }: FederatedDatacenter): Row[] {
+  const tags = { role: CONSUL.roles.client ?? "", dc };
+  return failedClients.map((name, at) => ({
     name,
     state: "failed",
-    tags: { role: CONSUL.roles.client ?? "", dc },
+    stateSinceMs: failedAtMs[at] ?? 0,
+    tags,
   }));
 }
 
@@ -92,10 +95,11 @@ function tableOf(
   const idOf = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
   const columns = allocateColumns(rows.length);
 
-  const tagSets = rows.map(({ name, state, tags }, id) => {
+  const tagSets = rows.map(({ name, state, stateSinceMs = 0, tags }, id) => {
     columns.name[id] = idOf(name);
     columns.datacenter[id] = idOf(datacenter);
     columns.state[id] = stateCode(state);
+    columns.stateSinceMs[id] = stateSinceMs;
     columns.tags[id] = id + 1;
     return Object.entries(tags).flat().map(idOf);
   });

@@ -59,7 +59,7 @@ export function linkDetails({
       [t`A check needs`, isFederated && kind === "question" ? t`an answered ping between their servers` : ""],
       ...(isFederated && from.datacenter !== to.datacenter ? portsBetween(from, to) : []),
     ],
-    accounts: [...saidBy(from, to), ...saidBy(to, from)],
+    accounts: from.view === to.view ? [...saidBy(from, to), ...saidBy(to, from)] : [],
     problems,
   };
 }

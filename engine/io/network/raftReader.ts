@@ -66,7 +66,7 @@ export class RaftReader {
   private otherLeaders = new Map<string, LeaderProbe>();
   /** Nomad's other regions, whose Autopilot is read too. */
   private readonly regions = new Map<string, NomadRegion>();
-  /** Consul's other datacenters. */
+  /** Consul's other datacenters, also those that a restarted server has forgotten. They may return without a server. */
   private readonly datacenters = new Map<string, ConsulDatacenter>();
   /** The regions in the first member list, also those that were down. */
   private firstRegions: ReadonlySet<string | undefined> | undefined;
@@ -315,8 +315,7 @@ export class RaftReader {
     this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
     const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
     if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
-    for (const readers of [this.regions, this.datacenters])
-      for (const name of readers.keys()) if (!this.otherLeaders.has(name)) readers.delete(name);
+    for (const name of this.regions.keys()) if (!this.otherLeaders.has(name)) this.regions.delete(name);
 
     const probes = names === undefined ? [] : [...this.otherLeaders.values()];
     this.sweep ??= sendAll(probes, now).finally(() => (this.sweep = undefined));
@@ -348,7 +347,9 @@ export class RaftReader {
     }
 
     const isRead = this.home !== undefined && names?.ok === true;
-    const datacenters = isRead ? [...this.datacenters.values()].map(({ facts }) => facts) : undefined;
+    const datacenters = isRead
+      ? [...this.otherLeaders.keys()].flatMap((name) => this.datacenters.get(name)?.facts ?? [])
+      : undefined;
     return { reports, problems, hasFailed, datacenters };
   }
 
@@ -362,7 +363,8 @@ export class RaftReader {
       this.regions.set(cluster, region);
       return region.probe;
     }
-    const datacenter = new ConsulDatacenter(http, failed, cluster, this.home);
+    const datacenter =
+      this.datacenters.get(cluster) ?? new ConsulDatacenter(http, failed, cluster, this.home);
     this.datacenters.set(cluster, datacenter);
     return datacenter.probe;
   }

@@ -161,6 +161,9 @@ function whyLeftOut(
 ): string | undefined {
   const { view } = whole;
   const places = whole.placesOf(row);
+  if (places.every((place) => place.view.info.isForwarded))
+    return t`A force-leave works only in their own datacenter. Ask an agent there.`;
+
   const states = places.filter((place) => isAnswering(place.view)).flatMap(currentStates);
   if (states.some(isActive)) return t`A member that some agent still sees alive would come back at once.`;
 

@@ -7,10 +7,12 @@
  *     our certificate expires    unread, and a second incident opens: we are blind
  *     ams is read as good        ended
  */
+import { msg } from "../../base/message.ts";
 import type { Background, Condition } from "../background.ts";
 import { hasNature } from "../problemKinds.ts";
 import type { Check } from "../report/parts.ts";
 import { isOrWasMerge, type Problem, type Report } from "../report/report.ts";
+import { leadershipOf } from "../seen.ts";
 import { fullName, whereIs } from "../subject.ts";
 import { LISTED_MS } from "../timings.ts";
 import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
@@ -121,7 +123,7 @@ export function track(
 
   const lasting: Incident[] = [];
   for (const known of open.values()) {
-    const incident = readAgain(known, report, nowMs);
+    const incident = readAgain(afterOutage(known, report), report, nowMs);
     if (incident.symptoms.length > 0) lasting.push(incident);
     else if (pending.some((each) => belongsTo(known, each))) lasting.push(known);
     else events.push(end(known, report, nowMs));
@@ -293,6 +295,31 @@ function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
     endedAtMs,
     isAccepted: isAccepted(incident, report),
     isUnlisted: isUnlisted(incident, report),
+  };
+}
+
+/** Once a leader is back, all that may be left of an outage is that servers are missing. */
+function afterOutage(incident: Incident, report: Report): Incident {
+  const placeOf = ({ subject }: Tracked): string => whereIs(subject).join();
+  const outage = incident.symptoms.find(
+    (each) =>
+      isOutage(each) &&
+      each.servers !== undefined &&
+      Boolean(leadershipOf(placeOf(each), report.seen).leader) &&
+      recoveryOf({ ...each, servers: 0 }, report) === "good" &&
+      fateOf(each, report) === "forgotten",
+  );
+  if (outage === undefined) return incident;
+
+  const rest: Tracked = {
+    ...outage,
+    kind: "serversDown",
+    harms: outage.harms.filter((harm) => harm.startsWith("server/")),
+  };
+  return {
+    ...incident,
+    label: msg`Too few servers in ${placeOf(outage)}`,
+    symptoms: incident.symptoms.map((each) => (each === outage ? rest : each)),
   };
 }
 

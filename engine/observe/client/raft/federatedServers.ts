@@ -11,6 +11,7 @@ import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
 import { NEWS_MS } from "../../../view/background.ts";
 import type { FederatedServer } from "../../../view/federated.ts";
 import { compareNames } from "../../../view/nameOrder.ts";
+import type { RaftPeer } from "../../../view/servers.ts";
 import { LISTED_MS, SETTLED_MS } from "../../../view/timings.ts";
 
 export class FederatedServers {
@@ -26,10 +27,11 @@ export class FederatedServers {
     this.updateSize(now, listed.filter(({ peer }) => peer.voter).length);
 
     const current = listed.map(
-      ({ peer, isGone }) => ({ ...peer, state: isGone ? "failed" : "alive" }) as const,
+      ({ peer, isGone }) =>
+        ({ ...peer, node: this.nameOf(peer), state: isGone ? "failed" : "alive" }) as const,
     );
     const dropped = this.servers
-      .filter(({ node, voter }) => voter && !current.some((each) => each.node === node))
+      .filter(({ id, node, voter }) => voter && !current.some((each) => each.node === node || each.id === id))
       .filter(({ node }) => running < this.size && now - (this.goneSince.get(node) ?? now) < LISTED_MS)
       .map((server) => ({ ...server, leader: false, state: "left" }) as const);
 
@@ -40,6 +42,11 @@ export class FederatedServers {
       ...server,
       isDown: now - (this.goneSince.get(server.node) ?? now) >= SETTLED_MS,
     }));
+  }
+
+  /** A leader that has restarted has no name for a peer that has been down since. */
+  private nameOf({ id, node, address }: RaftPeer): string {
+    return node || (this.servers.find((known) => known.id === id)?.node ?? address);
   }
 
   /** While servers are replaced, there are more for a while. So a larger number counts only once it has lasted. */

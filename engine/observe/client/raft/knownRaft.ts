@@ -4,6 +4,7 @@ import { lastElection } from "../../../protocol/products/agentFacts.ts";
 import { decodeSerfPushPull } from "../../../protocol/serf/pushPullMessage.ts";
 import type { SharedRaft } from "../../../view/sameCluster.ts";
 import type { LiveFindings } from "../findings/liveFindings.ts";
+import { FailureDates } from "./failureDates.ts";
 import { RaftAnswers, withShared, type RaftReport } from "./raftAnswers.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
@@ -12,6 +13,7 @@ const KNOWN_MS = 600_000;
 
 export class KnownRaft {
   private readonly answers = new RaftAnswers();
+  private readonly failureDates = new FailureDates();
   private ofServers: readonly RaftReport[] = [];
   private ofApis: readonly RaftReport[] = [];
   private shared: SharedRaft["answers"] = [];
@@ -33,7 +35,7 @@ export class KnownRaft {
     if (read.length > 0 || isOutdated) this.viewBuilder.set("raft", read);
     if (isOutdated) this.findings.touch();
 
-    const federated = reports[0]?.federated;
+    const federated = reports[0]?.federated && this.failureDates.add(nowMs, reports[0].federated);
     if (JSON.stringify(federated) !== JSON.stringify(this.viewBuilder.get("federated")))
       this.viewBuilder.set("federated", federated);
 

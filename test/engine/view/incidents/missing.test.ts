@@ -87,6 +87,15 @@ describe("two failed servers of five", () => {
     expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`)))).toEqual(["unread"]);
   });
 
+  it("keep a lost quorum's incident open under their own name, once a leader is back", () => {
+    const lost = reportOn(
+      withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), "quorumLost", /s[45]/, { subject }),
+    );
+    const playback = new Playback();
+    expect(after(lost, reportOn(fra(SERVERS)), playback)).toEqual(["unread"]);
+    expect(playback.tracking.open.map(({ label }) => textOf(label))).toEqual(["Too few servers in fra"]);
+  });
+
   it("are over when Raft is as large as before", () => {
     expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left fra-s6 fra-s7`, 5)))).toEqual([
       "Over",

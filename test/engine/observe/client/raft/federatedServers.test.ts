@@ -37,3 +37,16 @@ it("misses none that is back or replaced", () => {
 it("learns that a datacenter has grown", () => {
   expect(goneAfter(["1 2 3", 5], ["1 2 3 4 5", 900], ["1 2 3 4", 60])).toEqual(["5 down"]);
 });
+
+it("has a name for a peer that a restarted leader doesn't know", () => {
+  const server = (node: string) => ({
+    peer: { id: "3", node, address: "10.2.0.3:8300", voter: true, leader: false },
+    ...{ index: 0, lastContact: "", isHealthy: false, isGone: true },
+  });
+  const known = new FederatedServers();
+  const namesAfter = (node: string): string[] => {
+    known.update(0, [server(node)]);
+    return known.servers.map((each) => each.node);
+  };
+  expect(["", "ams-3", ""].map(namesAfter)).toEqual([["10.2.0.3:8300"], ["ams-3"], ["ams-3"]]);
+});
