@@ -181,13 +181,13 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       status: "ok",
       headline: msg`No problem found in ${place}, but many of its clients are accepted as failed`,
     };
+  if (seen.isOnePartition === true)
+    return { status: "ok", headline: msg`This partition of ${place} is healthy` };
   if (isLeaderOwnWitness(seen))
     return {
       status: "ok",
       headline: msg`${place} ${count}{is|are} healthy, as far as the leader itself can tell`,
     };
-  if (seen.isOnePartition === true)
-    return { status: "ok", headline: msg`This partition of ${place} is healthy` };
 
   const headline =
     seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;

@@ -78,7 +78,7 @@ export class ConsulDatacenter {
     if (owner === "stranger" || owner === "failed") return owner;
 
     const withToken = owner === "ours";
-    const autopilot = await this.ask(`health ${owner}`, now, () =>
+    const autopilot = await this.ask(`health/${owner}`, now, () =>
       http.autopilotIn("consul", name, withToken),
     );
     if (!autopilot.ok && isFailure(autopilot.error)) return "failed";

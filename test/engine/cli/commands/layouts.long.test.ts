@@ -67,7 +67,7 @@ const PARTITION = { env: { CONSUL_PARTITION: "pay" } };
 it.each([
   ["mesh gateways between overlapping networks", { datacenters: ["fra", "ams"] }, "ams (3 of 3 servers"],
   ["redundancy zones", { size: 6, voters: 3 }, "6 of 6 run"],
-  ["servers without a WAN port", { lanTags: {} }, "no server has a WAN port"],
+  ["servers without a WAN port", { lanTags: {} }, "no other datacenter"],
 ])("%s are healthy", async (_, layout, words) => {
   const { code, out } = await runBuilt(["check-pool", await serve(layout)]);
   expect(out).toContain("fra is healthy");
