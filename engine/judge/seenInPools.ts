@@ -121,7 +121,7 @@ export function seenInCluster(cluster: WholeCluster): Seen {
     areFollowersRead: false,
   }));
   const asked = lans.filter((pool) => !isSilent(pool)).flatMap((pool) => leadershipIn(pool.view));
-  const servers = [...asked.map((each) => withAutopilot(withLeaderName(each, wan), forwarded)), ...counted];
+  const servers = [...asked.map((each) => withAutopilot(each, wan, forwarded)), ...counted];
   const elsewhere = [...remote, ...forwarded.map(({ info }) => info.name)];
 
   return {
@@ -143,10 +143,16 @@ function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Se
   return { down: seenIn(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
 }
 
-/** A leader that was only named by its address gets its name, and its datacenter's votes. */
-function withAutopilot(servers: Leadership, forwarded: readonly PoolView[]): Leadership {
+/** Adds another datacenter's votes, and a name for its leader. The WAN pool's name says where that is, so it comes first. */
+function withAutopilot(
+  servers: Leadership,
+  wan: PoolView | undefined,
+  forwarded: readonly PoolView[],
+): Leadership {
+  const named = withLeaderName(servers, wan);
   const summary = forwarded.find(({ info }) => info.name === servers.cluster)?.servers?.[0];
-  return summary === undefined || !servers.leader ? servers : { ...servers, ...summary };
+  if (summary === undefined || !servers.leader) return named;
+  return { ...servers, ...summary, ...(named !== servers && { leader: named.leader }) };
 }
 
 /** All sources read the same pool here, so any that answers stands in for the first. */

@@ -35,7 +35,8 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
   const { ports } = raftProductOf(tally.pool.kind).api;
   const names = down.map(({ name }) => name);
   const asked = running.filter((server) => !raft.unheard.includes(server));
-  if (cause === "portBlocked" && raft.mayHaveLeader && asked.length === 1)
+  const isOnlyNamedAgent = asked.length === 1 && raft.answers.every(({ proof }) => proof !== undefined);
+  if (cause === "portBlocked" && raft.mayHaveLeader && isOnlyNamedAgent)
     return [ofOneServer(tally, servers, raft)];
 
   const haveAllAnswered = running.length > 0 && raft.unheard.length === 0;
@@ -85,7 +86,7 @@ function ofOneServer(tally: Tally, servers: Servers, { unheard, answers }: RaftC
     about: aboutPeers(servers),
     who,
     others: other,
-    sentence: msg`${who} knows no leader, so writes through it fail. ${namesOf(unheard)} ${unheard.length}{is alive in gossip, and wasn't|are alive in gossip, and weren't} asked. Unless they have a leader, every write fails.`,
+    sentence: msg`${who} knows no leader, so writes through it fail. ${namesOf(unheard)} ${unheard.length}{is|are} alive in gossip, but Lanekeeper has no answer from there. Unless they have a leader, every write fails.`,
     evidence: answers.map(
       ({ from, peers }) => msg`${from}: no leader, and ${peers.length}{one peer|# peers}.`,
     ),

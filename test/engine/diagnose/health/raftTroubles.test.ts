@@ -29,7 +29,7 @@ function membersOf(script: string): Member[] {
 
 /**
  * `said` has a word for each server that answers: `2:1:123` is s2, with the leader s1 and the peers s1 to s3. With
- * `:reached` after it, a request has reached that leader.
+ * `:reached` after it, a request has reached that leader. With `:unchecked`, it is an API that had none to ask.
  */
 function ask(script: string, said: string, lastContactMs?: number) {
   const members = membersOf(script);
@@ -41,7 +41,7 @@ function ask(script: string, said: string, lastContactMs?: number) {
       reporter: addressOf(own),
       self: `s${own}`,
       status,
-      ...(outcome === "reached" && { proof: { outcome } as const }),
+      ...((outcome === "reached" || outcome === "unchecked") && { proof: { outcome } as const }),
     };
   });
   const raftAnswers = new RaftAnswers().update(0, reports, () => members);
@@ -58,6 +58,7 @@ describe("the answers on the RPC port", () => {
     ["no first election", "aaa", "1:: 2:: 3::", "noLeader holdFirstElection"],
     ["too few for a first election", "aa", "1:: 2::", "noLeader holdFirstElection"],
     ["a blocked port", "aaa", "1::123 2::123 3::123", "noLeader openRpc"],
+    ["only the named API, beside servers that run", "aaa", "1::123:unchecked", "noLeader askOtherServer"],
     ["gossip that lags", "aaf", "1::123", "noLeader openRpc"],
     ["two failed", "aff", "1::123", "quorumLost startPeers"],
     ["two known by name only", "ann", "1::123", "quorumLost startPeers"],
