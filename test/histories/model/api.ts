@@ -43,7 +43,8 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "/v1/operator/raft/configuration": { by: "leader", answer: bodies.configuration, anonymous: DENIED },
   "/v1/operator/autopilot/health": { by: "leader", answer: bodies.autopilot, anonymous: DENIED },
   "/v1/peerings": { by: "leader", answer: bodies.emptyList, anonymous: DENIED, isGrpc: true },
-  // The product asks for this route of Nomad to tell the two apart.
+  // The product asks for these routes of a ring and of Nomad to tell the products apart.
+  "/memberlist": { by: "agent", answer: () => ({ status: 404, body: "" }) },
   "/v1/regions": { by: "agent", answer: () => ({ status: 404, body: "" }) },
 };
 
