@@ -67,3 +67,4 @@ export { mergedPool } from "./view/remediation.ts";
 export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall/rulesView.ts";
 export { recoveryPage } from "./remediate/runbook/lostQuorum.ts";
 export { isClusterRunning } from "./io/clusterControl.ts";
+export { findConsul } from "./simulate/testCluster/real/consul.ts";

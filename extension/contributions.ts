@@ -86,6 +86,8 @@ export const RECORDING_EDITOR = "lanekeeper.recording";
 export const STATUS_CLICK = "lanekeeper.statusMenu";
 /** What a click on the row of members that aren't contacted runs. */
 export const INCLUDE_MEMBERS = "lanekeeper.pool.includeMembers";
+/** What the button of the message about a missing `consul` runs. */
+export const CHOOSE_CONSUL = "lanekeeper.cluster.chooseConsul";
 export const WALKTHROUGH = "lanekeeper.start";
 
 /** Commands of test clusters. */
@@ -106,6 +108,10 @@ export const CLUSTER_COMMANDS = {
   terminal: "lanekeeper.cluster.terminal",
   agentLog: "lanekeeper.cluster.agentLog",
   consulUi: "lanekeeper.cluster.consulUi",
+  stopMember: "lanekeeper.cluster.stopMember",
+  pauseMember: "lanekeeper.cluster.pauseMember",
+  startMember: "lanekeeper.cluster.startMember",
+  memberLog: "lanekeeper.cluster.memberLog",
 } as const;
 
 export const ALL_COMMANDS: readonly string[] = [
@@ -115,7 +121,7 @@ export const ALL_COMMANDS: readonly string[] = [
   UNMIX_COMMANDS,
   RECORDING_COMMANDS,
   CLUSTER_COMMANDS,
-  { STATUS_CLICK, INCLUDE_MEMBERS },
+  { STATUS_CLICK, INCLUDE_MEMBERS, CHOOSE_CONSUL },
 ].flatMap((group) => Object.values<string>(group));
 
 export const VIEWS = {

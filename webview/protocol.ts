@@ -14,6 +14,7 @@ import type { PoolUpdate } from "../engine/view/poolMirror.ts";
 import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/view/poolStatus.ts";
 import type { Remediation } from "../engine/view/remediation.ts";
 import { RULE_SCOPES, type RulesView } from "../engine/view/rules.ts";
+import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testMembers.ts";
 import type { PoolView } from "../engine/view/view.ts";
 import type { WireAnswer } from "../engine/view/wireMessages.ts";
 import type { PackedCoordinates, PackedLists, PackedTexts } from "./packing.ts";
@@ -95,10 +96,13 @@ export type Push =
   | { readonly kind: "selection"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
 
-export type ShownCluster = Pick<ClusterStatus, "runs" | "state" | "speed" | "faults" | "scenario"> & {
-  /** Only for the demo. */
-  readonly guide?: Guide | undefined;
-};
+export type ShownCluster = Pick<ClusterStatus, "name" | "state" | "speed" | "faults" | "scenario"> &
+  TestMembers & {
+    /** The datacenters that have a quorum to lose. */
+    readonly withQuorum: readonly string[];
+    /** Only for the demo. */
+    readonly guide?: Guide | undefined;
+  };
 
 /** The demo's current step. */
 export interface Guide {
@@ -168,6 +172,7 @@ const CLUSTER_ACTIONS = [
   "agentLog",
   "consulUi",
   "fault",
+  "clearFaults",
   "pause",
   "resume",
   "step",
@@ -286,14 +291,13 @@ function sheetSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema
 }
 
 function testClusterSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema<number>) {
+  const names = v.pipe(v.array(shortText), v.maxLength(MEMBERS_MAX), v.readonly());
   return {
-    injectFault: v.strictObject({
-      kind: v.picklist(["kill", "pause", "leave", "partition"]),
-      pool: v.exactOptional(shortText),
-      member: index,
+    actOnAgents: v.strictObject({
+      action: v.picklist([...AGENT_ACTIONS, "leave", "restart", "disconnect"]),
+      agents: names,
     }),
-    restartAgent: v.strictObject({ pool: shortText, member: index }),
-    openAgentLog: v.strictObject({ pool: shortText, member: index }),
+    forceLeave: v.strictObject({ agent: shortText, members: names }),
     undoFault: v.strictObject({ id: index }),
     steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
     /** The button of the demo's step with this id. */

@@ -20,7 +20,7 @@ import { CLI } from "../view/commandWords.ts";
 const VERSION = 1;
 const ANSWER_MS_MAX = 15_000;
 /** These commands wait for real agents to leave or start. */
-const SLOW_COMMANDS: readonly ClusterCommand["kind"][] = ["fault", "undo", "clearFaults", "restart"];
+const SLOW_COMMANDS: readonly ClusterCommand["kind"][] = ["fault", "undo", "clearFaults", "start", "restart"];
 const SLOW_ANSWER_MS_MAX = 100_000;
 
 function controlFolder(): string {

@@ -176,6 +176,8 @@ export type ClusterCommand =
   | { readonly kind: "fault"; readonly request: FaultRequest }
   | { readonly kind: "undo"; readonly id: number }
   | { readonly kind: "clearFaults" }
+  /** Starts the stopped ones among these members, and lets the paused ones go on. */
+  | { readonly kind: "start"; readonly targets: FaultTargets }
   /** Starts members again, whether they run or were stopped. */
   | { readonly kind: "restart"; readonly targets: FaultTargets }
   /** In virtual time only, like the five below. */

@@ -15,6 +15,8 @@ export interface CommandGroup {
   readonly where: string;
   readonly lines: readonly string[];
   readonly undo?: readonly string[];
+  /** What the lines do in a test cluster, so that a page that steers it can do that instead. */
+  readonly forceLeave?: { readonly agent: string; readonly members: readonly string[] };
 }
 
 /** A member by the id of its pool, as a page or a menu names it. */

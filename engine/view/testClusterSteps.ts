@@ -8,6 +8,7 @@ import { isMerge, kindRow } from "./findingKinds.ts";
 import type { Step } from "./report/parts.ts";
 import { datacentersIn, type Subject } from "./subject.ts";
 import { clusterCommand, type RealAgents, type TestClusterInfo } from "./testClusterInfo.ts";
+import { agentName } from "./testMembers.ts";
 import type { FindingRow } from "./view.ts";
 
 /** A finding, or another problem of a report. */
@@ -39,17 +40,17 @@ function needsRunbook(kind: string): boolean {
 
 export function stepInTestCluster(cluster: TestClusterInfo, trouble: Trouble): Step {
   const { real } = cluster;
-  if (real === undefined) return builtInStep(cluster, trouble);
-
   const { kind, names } = trouble;
-  const stopped = real.agents
-    .filter(({ name, datacenter }) => names.includes(name) || names.includes(`${name}.${datacenter}`))
-    .map(({ name }) => name);
-  if (!ABOUT_STOPPED.includes(kind) || stopped.length === 0)
+  const named = ABOUT_STOPPED.includes(kind) ? [...new Set(names.map(agentName))] : [];
+  if (real === undefined) return builtInStep(cluster, kind, named);
+
+  const stopped = real.agents.map(({ name }) => name).filter((name) => named.includes(name));
+  if (stopped.length === 0)
     return [
       {
         text: msg`Wait a minute, or bring back all agents that are stopped or paused:`,
         commands: [clusterCommand(cluster, "undo")],
+        revives: [],
       },
     ];
 
@@ -57,15 +58,16 @@ export function stepInTestCluster(cluster: TestClusterInfo, trouble: Trouble): S
     {
       text: msg`Start ${listed(stopped)} again:`,
       commands: [clusterCommand(cluster, "restart", ...stopped)],
+      revives: stopped,
     },
     ...(kind === "quorumLost" ? recoveryStep(real, trouble, stopped) : []),
   ];
 }
 
-function builtInStep(cluster: TestClusterInfo, { kind }: Trouble): Step {
+function builtInStep(cluster: TestClusterInfo, kind: string, revives: readonly string[]): Step {
   const undo = withValues(CLI.undoFaults, cluster.name);
   return [
-    { text: msg`If a fault is still active, end it with ${undo}.` },
+    { text: msg`If a fault is still active, end it with ${undo}.`, revives },
     ...(kindRow(kind)?.check === "servers" ? [{ text: NO_RAFT }] : []),
   ];
 }

@@ -306,15 +306,7 @@ export class DashboardPanel {
   }
 
   sendCluster(): void {
-    const { status, guide } = this.services.clusters.ofPool(this.poolId) ?? {};
-    const cluster = status && {
-      runs: status.runs,
-      state: status.state,
-      speed: status.speed,
-      faults: status.faults,
-      scenario: status.scenario,
-      guide,
-    };
+    const cluster = this.services.clusters.ofPool(this.poolId)?.shown;
     if (this.state === "ready") this.push({ kind: "cluster", cluster });
   }
 

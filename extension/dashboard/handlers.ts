@@ -1,6 +1,6 @@
 /** Handles the requests of the dashboard's page, one function per request. */
 import * as vscode from "vscode";
-import { memberRow, type AgentMetricsAnswer, type RecordingCommand } from "../../engine/index.ts";
+import { type AgentMetricsAnswer, type RecordingCommand } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Handlers, MemberCommand, PoolCommand, RequestName } from "../../webview/protocol.ts";
 import {
@@ -14,7 +14,7 @@ import {
 import type { ObserveArgument } from "../pools/poolPick.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
-import { commandOfButton, isButton } from "../testClusters/buttons.ts";
+import { commandOfButton, commandOnAgents, isButton } from "../testClusters/buttons.ts";
 import type { TestCluster } from "../testClusters/testCluster.ts";
 import { sheetHandlers } from "../unmix/commandSheets.ts";
 import { openLog } from "../testClusters/realAgents.ts";
@@ -172,33 +172,20 @@ function runbookHandlers(poolId: string, services: Services) {
 function clusterHandlers(
   poolId: string,
   { clusters, sessions, remediations }: Services,
-): Pick<
-  Handlers,
-  "injectFault" | "restartAgent" | "openAgentLog" | "undoFault" | "steerCluster" | "followGuide" | "practice"
-> {
+): Pick<Handlers, "actOnAgents" | "forceLeave" | "undoFault" | "steerCluster" | "followGuide" | "practice"> {
   const cluster = (): TestCluster => {
     const found = clusters.ofPool(poolId);
     if (found === undefined) throw new Error(t`This pool isn't in a running test cluster.`);
     return found;
   };
 
-  const agentName = (pool: string, member: number): string => {
-    const view = clusters.ofPool(pool) === cluster() ? sessions.get(pool)?.view : undefined;
-    if (view === undefined) throw new Error(t`This pool isn't in a running test cluster.`);
-    // In the WAN pool, a server's name ends with its datacenter.
-    return memberRow(view, member).name.replace(/\..*/, "");
-  };
-
   return {
-    restartAgent: async ({ pool, member }) => {
-      await cluster().order({ kind: "restart", targets: [agentName(pool, member)] });
+    actOnAgents: async ({ action, agents }) => {
+      if (action === "log") await openLog(cluster(), agents[0]);
+      else await cluster().order(commandOnAgents(action, agents));
     },
-    openAgentLog: ({ pool, member }) => openLog(cluster(), agentName(pool, member)),
-    injectFault: async ({ kind, pool = poolId, member }) => {
-      const targets = [agentName(pool, member)];
-      await cluster().inject(
-        kind === "partition" ? { kind, from: targets, to: ["all"], isOneWay: false } : { kind, targets },
-      );
+    forceLeave: async (asked) => {
+      await cluster().order({ kind: "forceLeave", ...asked, prune: false });
     },
     undoFault: async ({ id }) => {
       await cluster().order({ kind: "undo", id });

@@ -154,7 +154,7 @@ function lensesOf(
   const { start } = toRange(lens);
   const line = new vscode.Range(start, start);
   const name = lane.site === "" || lane.site === lane.name ? lane.name : t`${lane.name} of ${lane.site}`;
-  const commands: vscode.Command[] = [{ title: name, command: `${VIEWS.agentConfigs}.focus` }];
+  const commands: vscode.Command[] = [];
 
   if (live !== undefined) {
     const alive = t`${live.alive} alive now`;
@@ -169,7 +169,10 @@ function lensesOf(
     commands.push({ title, command: LINT_ACTIONS.showConflict, arguments: [conflict] });
   }
 
-  return commands.map((command) => new vscode.CodeLens(line, command));
+  // The name alone would only repeat the line below it.
+  if (commands.length === 0) return [];
+  const named = { title: name, command: `${VIEWS.agentConfigs}.focus` };
+  return [named, ...commands].map((command) => new vscode.CodeLens(line, command));
 }
 
 const HCL_FILE = /\.(?:hcl|nomad|consul)$/i;

@@ -1,7 +1,13 @@
-/** What the buttons above a test cluster's dashboard do to it. No VS Code here. */
-import { USUAL_TURNS, type ClusterCommand, type ClusterStatus } from "../../engine/view/cluster.ts";
+/** What the buttons of a test cluster and of its members do to it. No VS Code here. */
+import {
+  USUAL_TURNS,
+  type ClusterCommand,
+  type ClusterStatus,
+  type Fault,
+} from "../../engine/view/cluster.ts";
 import { memberDatacenter, type PoolView } from "../../engine/view/view.ts";
 import { t } from "../../webview/l10n.ts";
+import type { Params } from "../../webview/protocol.ts";
 
 const BUTTONS = ["merge", "sicken", "loseQuorum", "pause", "resume", "step", "nextStep"] as const;
 type Button = (typeof BUTTONS)[number];
@@ -44,4 +50,17 @@ export function commandOfButton(
     .find(({ datacenter, state, role }) => datacenter !== home && state === "running" && role !== "rogue");
   if (other === undefined) return { kind: "joinNewCluster", through: own.name };
   return { kind: "join", agent: other.name, through: own.name };
+}
+
+export function commandOnAgents(
+  action: Exclude<Params<"actOnAgents">["action"], "log">,
+  targets: readonly string[],
+): ClusterCommand {
+  if (action === "start" || action === "restart") return { kind: action, targets };
+
+  const fault: Fault =
+    action === "disconnect"
+      ? { kind: "partition", from: targets, to: ["all"], isOneWay: false }
+      : { kind: action === "stop" ? "kill" : action, targets };
+  return { kind: "fault", request: { fault } };
 }

@@ -1,14 +1,17 @@
 /** The commands for test clusters. From the palette they get no row, and ask the user instead. */
 import * as vscode from "vscode";
+import type { AgentAction } from "../../engine/view/testMembers.ts";
 import { t } from "../../webview/l10n.ts";
-import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
+import { CHOOSE_CONSUL, CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst, onCommand } from "../log.ts";
 import { cancellable, chooseOne, showStatusMessage, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
+import { commandOnAgents } from "./buttons.ts";
 import { askCluster, askFault, askScenario } from "./clusterQuestions.ts";
-import type { TestCluster } from "./testCluster.ts";
+import { chooseConsul } from "./consulProgram.ts";
+import type { ClusterStart, TestCluster } from "./testCluster.ts";
 import type { TestClusters } from "./testClusters.ts";
 import { openConsulUi, openLog, openTerminal } from "./realAgents.ts";
 
@@ -26,13 +29,18 @@ export function registerClusterCommands(services: Services, dashboards: Dashboar
       return cluster === undefined ? undefined : act(cluster, row);
     };
 
+  const startAndShow = async (start: ClusterStart): Promise<void> => {
+    const location = { viewId: VIEWS.pools };
+    await show(await vscode.window.withProgress({ location }, () => clusters.start(start)));
+  };
   const startAfter = (ask: typeof askCluster) => async (): Promise<void> => {
     const start = await ask(clusters.list().map(({ name }) => name));
-    const location = { viewId: VIEWS.pools };
-    if (start !== undefined)
-      await show(await vscode.window.withProgress({ location }, () => clusters.start(start)));
+    if (start !== undefined) await startAndShow(start);
   };
 
+  onCommand(CHOOSE_CONSUL, async (start: ClusterStart) => {
+    if (await chooseConsul(start)) await startAndShow(start);
+  });
   onCommand(CLUSTER_COMMANDS.start, startAfter(askCluster));
   onCommand(CLUSTER_COMMANDS.scenario, startAfter(askScenario));
   onCommand(CLUSTER_COMMANDS.dashboard, onOne(show, "running"));
@@ -63,6 +71,30 @@ export function registerClusterCommands(services: Services, dashboards: Dashboar
     onOne((cluster) => openLog(cluster), "real"),
   );
   onCommand(CLUSTER_COMMANDS.consulUi, onOne(openConsulUi, "real"));
+  registerMemberActions(clusters);
+}
+
+/** The commands of a member's row and dot. */
+function registerMemberActions(clusters: TestClusters): void {
+  onCommand(CLUSTER_COMMANDS.stopMember, onMembers(clusters, "stop"));
+  onCommand(CLUSTER_COMMANDS.pauseMember, onMembers(clusters, "pause"));
+  onCommand(CLUSTER_COMMANDS.startMember, onMembers(clusters, "start"));
+  onCommand(CLUSTER_COMMANDS.memberLog, async (row?: TreeRow) => {
+    const cluster = await chooseCluster(clusters, row, "real");
+    if (cluster !== undefined) await openLog(cluster, row?.agent);
+  });
+}
+
+/** The side bar also passes its selection, if the row is in it. */
+function onMembers(clusters: TestClusters, action: Exclude<AgentAction, "log">) {
+  return async (row?: TreeRow, selection: readonly TreeRow[] = []): Promise<void> => {
+    const cluster = clusters.get(row?.cluster ?? "");
+    if (cluster === undefined || row?.agent === undefined)
+      throw new Error(t`Choose this in the menu of a test cluster's member.`);
+
+    const others = selection.flatMap((each) => (each.cluster === row.cluster ? (each.agent ?? []) : []));
+    await cluster.order(commandOnAgents(action, [...new Set([row.agent, ...others])]));
+  };
 }
 
 /** Its runbooks go with it, because they could never finish. */
@@ -117,8 +149,8 @@ async function setSpeed(cluster: TestCluster): Promise<void> {
 }
 
 async function injectFault(cluster: TestCluster): Promise<void> {
-  const request = await askFault(cluster);
-  if (request !== undefined) await cluster.order({ kind: "fault", request });
+  const fault = await askFault(cluster);
+  if (fault !== undefined) await cluster.inject(fault);
 }
 
 /** Undoes the fault of the row, or all faults. */

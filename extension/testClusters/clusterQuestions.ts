@@ -1,4 +1,4 @@
-/** Asks which test cluster to start, and which fault to inject: what, to whom, for how long. */
+/** Asks which test cluster to start, and which fault to inject: what, and to whom. */
 import type * as vscode from "vscode";
 import {
   expectedOf,
@@ -8,16 +8,19 @@ import {
   SERF_CLUSTER,
   type ClusterSpec,
   type Fault,
-  type FaultRequest,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { askText, chooseOne, pickOne } from "../quickInput.ts";
+import { chooseOne, pickOne, typedPickStep } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
+import { hasConsul } from "./consulProgram.ts";
 import { faultMenu, realFaultMenu } from "./faultMenu.ts";
 import type { ClusterStart, TestCluster } from "./testCluster.ts";
 
-type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> & { readonly isEncrypted?: boolean };
+type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> &
+  Pick<ClusterStart, "accident"> & { readonly isEncrypted?: boolean };
+type Preset = vscode.QuickPickItem & { readonly shape: Shape };
+type Typed = vscode.QuickPickItem & Pick<Shape, "datacenters">;
 
 const USUAL_NAMES = { sockets: "loopback", simulated: "simulated", real: "consul" } as const;
 
@@ -36,66 +39,41 @@ const TEN_THOUSAND = [
 
 /** The cluster that the user chose, with a free name; undefined if they cancelled. */
 export async function askCluster(taken: readonly string[]): Promise<ClusterStart | undefined> {
-  const presets: readonly (vscode.QuickPickItem &
-    Pick<ClusterStart, "accident"> & { readonly shape?: Shape })[] = [
-    {
-      label: t`Two Consul datacenters, and a Serf cluster`,
-      detail: t`33 built-in members on loopback, for merges and network faults. They have no Raft.`,
-      shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "sockets" },
-    },
-    {
-      label: t`The same, simulated`,
-      detail: t`Stop time, step, or run up to 1000× faster. Nothing is sent.`,
-      shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "simulated" },
-    },
-    {
-      label: t`Real Consul`,
-      detail: t`Runs your own consul as two datacenters of 3 servers and 1 client, with Raft, API, and UI.`,
-      shape: { product: "consul", datacenters: REAL_DATACENTERS, runs: "real" },
-    },
-    {
-      label: t`Two merged pools, to practice`,
-      detail: t`Six Serf-like members on loopback. Separate them with the runbook.`,
-      shape: { product: "serf", datacenters: TWO_SMALL, runs: "sockets" },
-      accident: { kind: "join", agent: "dc2-client-1", through: "dc1-client-1" },
-    },
-    {
-      label: t`Ten thousand, simulated`,
-      detail: t`Two datacenters of about 5,000 members in simulated time. Needs about 500 MB of memory.`,
-      shape: { product: "consul", datacenters: TEN_THOUSAND, runs: "simulated" },
-    },
-    {
-      label: t`Three members, loopback`,
-      detail: t`Plain Serf agents in one pool`,
-      shape: { product: "serf", datacenters: [{ name: "dc1", servers: 0, clients: 3 }], runs: "sockets" },
-    },
-  ];
+  const isConsulFound = await hasConsul();
+  const real: Preset = {
+    label: t`Real Consul`,
+    description: isConsulFound ? "" : t`needs the consul program`,
+    detail: t`Runs your own consul as two datacenters of 3 servers and 1 client, with Raft, API, and UI.`,
+    shape: { product: "consul", datacenters: REAL_DATACENTERS, runs: "real" },
+  };
+  const builtIn: Preset = {
+    label: t`Two Consul datacenters, and a Serf cluster`,
+    detail: t`33 built-in members on loopback, for merges and network faults. They have no Raft.`,
+    shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "sockets" },
+  };
   const guided = {
     label: t`A guided accident…`,
     detail: t`See step by step how pools merge, in simulated time`,
   };
-  const custom = { label: t`Custom…`, detail: t`Datacenters, servers, clients, product, kind` };
+  const custom = {
+    label: t`Custom…`,
+    detail: t`Your own datacenters, simulated time, or merged pools to practice on`,
+  };
 
-  const chosen = await pickOne<(typeof presets)[number]>([...presets, guided, custom], {
+  const presets = isConsulFound ? [real, builtIn] : [builtIn, real];
+  const chosen = await pickOne<vscode.QuickPickItem & Partial<Preset>>([...presets, guided, custom], {
     title: t`Start Test Cluster`,
     placeHolder: t`Which members? They never touch a real pool.`,
   });
-  if (chosen === undefined) return undefined;
   if (chosen === guided) return askScenario(taken);
 
-  const shape = chosen.shape ?? (await askShape());
+  const shape = chosen === custom ? await askCustom() : chosen?.shape;
   if (shape === undefined) return undefined;
 
+  const { accident, ...members } = shape;
+  const name = await freeName(USUAL_NAMES[shape.runs], taken);
   const defaults = { isEncrypted: false, label: "", seed: 1, addressRange: readSettings().testClusterRange };
-  return {
-    spec: {
-      name: await freeName(USUAL_NAMES[shape.runs], taken),
-      ...defaults,
-      ...shape,
-    },
-    scenario: undefined,
-    accident: chosen.accident,
-  };
+  return { spec: { name, ...defaults, ...members }, scenario: undefined, accident };
 }
 
 export async function askScenario(taken: readonly string[]): Promise<ClusterStart | undefined> {
@@ -122,19 +100,61 @@ export async function askScenario(taken: readonly string[]): Promise<ClusterStar
   return { spec: { name, seed: 7, addressRange: "127.77.0.0/16", ...empty }, scenario: chosen.id };
 }
 
-async function askShape(): Promise<Shape | undefined> {
-  const text = await askText({
-    title: t`Start Test Cluster`,
-    prompt: t`Datacenters, each as NAME=SERVERS+CLIENTS`,
-    value: "dc1=3+12,dc2=3+12",
-    validateInput: (value) => {
-      const parsed = parseDatacenters(value);
-      return parsed.ok ? undefined : parsed.error;
-    },
-  });
-  const datacenters = parseDatacenters(text ?? "");
-  if (text === undefined || !datacenters.ok) return undefined;
+/** The datacenters that the user types, or one of the rarer presets. */
+async function askCustom(): Promise<Shape | undefined> {
+  const itemsFor = (text: string): readonly (Preset | Typed)[] => {
+    const parsed = parseDatacenters(text);
+    if (!parsed.ok) return [];
+    if (parsed.value.length === 0) return rarePresets();
 
+    const detail = t`Your own datacenters, each as NAME=SERVERS+CLIENTS`;
+    return [{ label: text, detail, datacenters: parsed.value }, ...rarePresets()];
+  };
+
+  const answer = await typedPickStep(
+    { title: t`Start Test Cluster`, step: 1, totalSteps: 1 },
+    {
+      placeholder: t`Datacenters, each as NAME=SERVERS+CLIENTS`,
+      value: "dc1=3+12,dc2=3+12",
+      items: itemsFor,
+      whyNone: t`Write each datacenter as NAME=SERVERS+CLIENTS in lower case, such as dc1=3+12,dc2=3+12`,
+    },
+  );
+  if (answer.kind !== "next") return undefined;
+  return "shape" in answer.value ? answer.value.shape : askShape(answer.value.datacenters);
+}
+
+function rarePresets(): Preset[] {
+  return [
+    {
+      label: t`Three members, loopback`,
+      detail: t`Plain Serf agents in one pool`,
+      shape: { product: "serf", datacenters: [{ name: "dc1", servers: 0, clients: 3 }], runs: "sockets" },
+    },
+    {
+      label: t`Two merged pools, to practice`,
+      detail: t`Six Serf-like members on loopback. Separate them with the runbook.`,
+      shape: {
+        product: "serf",
+        datacenters: TWO_SMALL,
+        runs: "sockets",
+        accident: { kind: "join", agent: "dc2-client-1", through: "dc1-client-1" },
+      },
+    },
+    {
+      label: t`Two datacenters and a Serf cluster, simulated`,
+      detail: t`Stop time, step, or run up to 1000× faster. Nothing is sent.`,
+      shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "simulated" },
+    },
+    {
+      label: t`Ten thousand, simulated`,
+      detail: t`Two datacenters of about 5,000 members in simulated time. Needs about 500 MB of memory.`,
+      shape: { product: "consul", datacenters: TEN_THOUSAND, runs: "simulated" },
+    },
+  ];
+}
+
+async function askShape(datacenters: Shape["datacenters"]): Promise<Shape | undefined> {
   const kinds = [
     { label: t`Consul on loopback`, product: "consul", runs: "sockets" },
     { label: t`Consul in simulated time`, product: "consul", runs: "simulated" },
@@ -144,7 +164,7 @@ async function askShape(): Promise<Shape | undefined> {
   ] as const;
   const kind = await pickOne(kinds, { title: t`Start Test Cluster` });
   if (kind === undefined) return undefined;
-  const shape = { product: kind.product, runs: kind.runs, datacenters: datacenters.value };
+  const shape = { product: kind.product, runs: kind.runs, datacenters };
   // Real agents always have a key.
   if (kind.runs === "real") return shape;
 
@@ -165,15 +185,10 @@ async function freeName(base: string, taken: readonly string[]): Promise<string>
   return name;
 }
 
-/** The fault that the user chose, and how long it lasts; undefined if they cancelled. */
-export async function askFault(cluster: TestCluster): Promise<FaultRequest | undefined> {
+/** The fault that the user chose; undefined if they cancelled. It lasts until it is undone. */
+export async function askFault(cluster: TestCluster): Promise<Fault | undefined> {
   const who = await askTarget(cluster);
-  if (who === undefined) return undefined;
-  const fault = await askKind(cluster, who);
-  if (fault === undefined) return undefined;
-  const lasting = await askDuration();
-  if (lasting === undefined) return undefined;
-  return { fault, ...(lasting.forMs === undefined ? {} : { forMs: lasting.forMs }) };
+  return who === undefined ? undefined : askKind(cluster, who);
 }
 
 async function askTarget({ status }: TestCluster): Promise<string | undefined> {
@@ -193,14 +208,4 @@ function askKind({ status }: TestCluster, who: string): Promise<Fault | undefine
     label: textOf(faultText(fault)),
     detail: textOf(expectedOf(fault)),
   }));
-}
-
-async function askDuration(): Promise<{ readonly forMs: number | undefined } | undefined> {
-  const items = [
-    { label: t`until you clear it`, forMs: undefined },
-    { label: t`for 30 s`, forMs: 30_000 },
-    { label: t`for 2 min`, forMs: 120_000 },
-    { label: t`for 10 min`, forMs: 600_000 },
-  ];
-  return pickOne(items, { placeHolder: t`For how long?` });
 }

@@ -1,14 +1,14 @@
 /** The faults that *Inject Fault…* offers. No VS Code here. */
 import { STOP_KINDS, USUAL_TURNS, type AgentStatus, type Fault } from "../../engine/index.ts";
+import { canLoseQuorum } from "../../engine/view/testMembers.ts";
 
 type Agent = Pick<AgentStatus, "name" | "datacenter"> & Partial<Pick<AgentStatus, "product" | "role">>;
 
 /** Real agents share one address, so they can have no network faults. */
-export function realFaultMenu(agents: readonly Agent[], who: string): Fault[] {
+export function realFaultMenu(agents: readonly AgentStatus[], who: string): Fault[] {
   const targets = [who];
-  const servers = agents.filter(({ datacenter, role }) => datacenter === who && role === "server");
   const stops = STOP_KINDS.map((kind) => ({ kind, targets }));
-  return servers.length > 1 ? [{ kind: "loseQuorum", targets }, ...stops] : stops;
+  return canLoseQuorum(agents, who) ? [{ kind: "loseQuorum", targets }, ...stops] : stops;
 }
 
 /** `who` is the name of a datacenter or of an agent. */

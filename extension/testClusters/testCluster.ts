@@ -19,11 +19,12 @@ import {
   type WorkerReply,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import type { Guide } from "../../webview/protocol.ts";
+import type { Guide, ShownCluster } from "../../webview/protocol.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import { PoolSession } from "../pools/poolSession.ts";
 import { Thread } from "../thread.ts";
 import { realPools } from "./realPools.ts";
+import { canLoseQuorum, testMembersOf } from "../../engine/view/testMembers.ts";
 import { withTestSteps } from "../../engine/view/testClusterSteps.ts";
 
 /** How long a cluster may take to stop before its thread is terminated, ms. */
@@ -72,6 +73,24 @@ export class TestCluster {
 
   get isRunning(): boolean {
     return this.worker !== undefined;
+  }
+
+  /** What its dashboard gets. */
+  get shown(): ShownCluster | undefined {
+    if (this.status === undefined) return undefined;
+    const { name, state, speed, faults, scenario, agents, real } = this.status;
+    const datacenters = new Set(real?.agents.map(({ datacenter }) => datacenter));
+    const withQuorum = [...datacenters].filter((datacenter) => canLoseQuorum(agents, datacenter));
+    return {
+      name,
+      state,
+      speed,
+      faults,
+      scenario,
+      withQuorum,
+      guide: this.guide,
+      ...testMembersOf(this.status),
+    };
   }
 
   get firstPoolId(): string | undefined {

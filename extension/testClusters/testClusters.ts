@@ -5,6 +5,7 @@ import { CONTEXTS } from "../contributions.ts";
 import { setContext } from "../log.ts";
 import { requireNetwork, type Sessions } from "../pools/sessions.ts";
 import { readSettings } from "../settings.ts";
+import { requireConsul } from "./consulProgram.ts";
 import { DEMO_NAME, TestCluster, type ClusterStart } from "./testCluster.ts";
 import { testClusterOf } from "../../engine/index.ts";
 
@@ -42,21 +43,26 @@ export class TestClusters implements vscode.Disposable {
     return this.ofPool(this.sessions.inFront ?? "");
   }
 
-  /** Starts a test cluster. Rejects with the reason if it fails to start. */
+  /** Starts a test cluster. Rejects with the reason if it fails to start; one that has never run isn't listed then. */
   async start(start: ClusterStart): Promise<TestCluster> {
-    const running = this.clusters.get(start.spec.name);
-    if (running?.isRunning === true)
-      throw new Error(t`The test cluster ${start.spec.name} is already running.`);
-    if (start.spec.runs !== "simulated") requireNetwork();
+    const { name, runs } = start.spec;
+    const { updatesPerSecondMax, consulPath } = readSettings();
+    if (runs !== "simulated") requireNetwork();
+    if (runs === "real") await requireConsul(consulPath, start);
+
+    const earlier = this.clusters.get(name);
+    if (earlier?.isRunning === true) throw new Error(t`The test cluster ${name} is already running.`);
 
     const cluster = this.add(start);
-    const { updatesPerSecondMax, consulPath } = readSettings();
     const started = cluster.run(this.workerPath, updatesPerSecondMax, consulPath);
     this.changed();
-    await Promise.all([started, this.store()]);
+    await started;
 
     this.changed();
-    if (cluster.failure !== undefined) throw new Error(t`The test cluster didn't start: ${cluster.failure}.`);
+    const { failure } = cluster;
+    await (failure !== undefined && earlier === undefined ? this.delete(name) : this.store());
+    if (failure !== undefined) throw new Error(t`The test cluster didn't start: ${failure}.`);
+
     if (start.accident !== undefined) await cluster.order(start.accident);
     return cluster;
   }

@@ -1,5 +1,6 @@
 /** The row of a test cluster, with its datacenters and faults below it. No VS Code here. */
 import type { ClusterStatus } from "../../engine/index.ts";
+import { actionsOn, agentName, testMembersOf, type TestMembers } from "../../engine/view/testMembers.ts";
 import { t } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { CLUSTER_COMMANDS, COMMANDS } from "../contributions.ts";
@@ -63,8 +64,25 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
     expansion: "expanded",
     click: [CLUSTER_COMMANDS.dashboard, { cluster: name }],
     tooltip: [size, ...status.notes].join("\n"),
-    below: () => [...faults, ...(observed?.below?.() ?? [])],
+    below: () => [...faults, ...withActions(observed?.below?.() ?? [], name, testMembersOf(status))],
   };
+}
+
+/** Adds to the row of each member, however deep, what can be done to its agent: `member.alive.stop.pause.log`. */
+function withActions(rows: readonly TreeRow[], cluster: string, members: TestMembers): TreeRow[] {
+  return rows.map((row) => {
+    const { below, memberName } = row;
+    if (below !== undefined) return { ...row, below: () => withActions(below(), cluster, members) };
+    if (memberName === undefined) return row;
+
+    const agent = agentName(memberName);
+    return {
+      ...row,
+      cluster,
+      agent,
+      contextValue: [row.contextValue, ...actionsOn(members, agent)].join("."),
+    };
+  });
 }
 
 /** In simulated time, the chosen speed, and the real one if that is clearly lower. */

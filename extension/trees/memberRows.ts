@@ -107,6 +107,7 @@ function memberItem(
     contextValue: view.info.isForwarded ? "" : `member.${stateOf(view.columns.state[member])}`,
     poolId,
     member,
+    memberName: memberName(view, member),
     click: openDashboard(whole.own.info.id, { member, of: poolId }),
   };
 }

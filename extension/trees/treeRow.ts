@@ -28,8 +28,10 @@ export interface TreeRow extends BaseRow<RowIcon> {
   /** "" for a row that is about no pool. */
   readonly poolId: string;
   readonly member?: MemberId;
-  /** Name of a test cluster, and the id of one of its faults. */
+  readonly memberName?: string;
+  /** Name of a test cluster, of one of its agents, and the id of one of its faults. */
   readonly cluster?: string;
+  readonly agent?: string;
   readonly fault?: number;
   readonly runbookId?: string;
   readonly ruleSetId?: string;

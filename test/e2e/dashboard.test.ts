@@ -22,6 +22,7 @@ beforeAll(async () => {
   workbench = await Workbench.open({ folder, extension: path.resolve("."), settings: SETTINGS });
   await workbench.showViews();
   await workbench.run("Lanekeeper: Start Test Cluster…");
+  await workbench.choice("Custom…").click();
   await workbench.row("Three members, loopback").click();
   dashboard = await workbench.webview(".foot");
   await dashboard.getByText("3 alive").first().waitFor();
@@ -124,7 +125,6 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await workbench.quickInput.locator("input.input").first().fill("client-1");
     await workbench.choice("client-1").click();
     await workbench.choice("is stopped").click();
-    await workbench.row("until you clear it").first().click();
     const rows = dashboard.locator(".event-table tbody tr");
     await rows.filter({ hasText: "failed" }).first().waitFor();
     const what = (await rows.locator("td:nth-child(3)").allTextContents()).reverse();

@@ -248,7 +248,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("consul force-leave east-c1");
     await agents.get("east-s1")?.command("force-leave", "east-c1");
-    await foot("1 failed · 1 left");
+    await foot("1 failed · 1 has left");
   });
 
   it("is observed again after a reload, with its key, its ranges and its API", async () => {
@@ -257,7 +257,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await topRows().filter({ hasText: "west unreachable" }).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
-    await foot(/^4 alive.* · 1 failed · 1 left/);
+    await foot(/^4 alive.* · 1 failed · 1 has left/);
     await expectSpareServer(page);
     expect([
       await topRows().count(),

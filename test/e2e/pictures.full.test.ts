@@ -100,7 +100,6 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.getByText("nyc", { exact: true }).first().click();
     await workbench.row(/nyc is cut off from \w+ and/).click();
-    await workbench.choice("until you clear it").click();
     const dashboard = await workbench.webview(".drawing");
     await dashboard.locator(".link-label.kind-broken").first().waitFor();
     await dashboard.locator(".last-minutes", { hasText: "nyc unreachable; ongoing" }).waitFor();

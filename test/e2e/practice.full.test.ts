@@ -26,6 +26,7 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   const choose = (text: string) =>
     workbench.quickInput.locator(".monaco-list-row", { hasText: text }).first().click();
   await workbench.run("Lanekeeper: Start Test Cluster…");
+  await choose("Custom…");
   await choose("Two merged pools");
   const page = await workbench.webview(".next-step, .findings");
   const button = (text: string) => page.locator("vscode-button", { hasText: text }).first();

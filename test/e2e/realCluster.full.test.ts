@@ -86,7 +86,7 @@ describe.skipIf(isSkipped)("a test cluster of real Consul", () => {
   it("opens an agent's log", async () => {
     await (await dashboard()).getByRole("button", { name: /^dc2-client-1/ }).click();
     await workbench.screenshot("real-member");
-    await click("Open Log");
+    await click("Log");
     await workbench.page.locator(".tab.active", { hasText: "dc2-client-1.log" }).waitFor();
     await workbench.run("View: Close All Editors");
   });
@@ -108,7 +108,6 @@ describe.skipIf(isSkipped)("a custom cluster of built-in members", () => {
     await workbench.choice("ams is cut off from nyc").waitFor();
     await workbench.screenshot("real-fault-menu");
     await workbench.choice("ams is cut off from nyc").click();
-    await workbench.choice("until you clear it").click();
     await headline(/WAN/);
     await workbench.screenshot("real-link-cut");
 

@@ -59,12 +59,11 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.quickInput.locator("input.input").first().fill("dc1-client-3");
     await workbench.row("dc1-client-3").first().waitFor();
     await workbench.answer();
-    await workbench.row("dc1-client-3 is stopped").first().click();
-    await workbench.row("until you clear it").first().waitFor();
+    await workbench.choice("dc1-client-3 is stopped").waitFor();
     // A look elsewhere leaves the question open.
     const dashboard = await workbench.webview(".foot");
     await dashboard.locator(".foot").click();
-    await workbench.row("until you clear it").first().click();
+    await workbench.choice("dc1-client-3 is stopped").click();
     await workbench
       .row(/is (stopped|cut off)/)
       .locator(".codicon-flame")

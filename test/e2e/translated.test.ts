@@ -45,6 +45,7 @@ afterAll(async () => {
 it.skipIf(isSkipped)("shows the pool in the language of the editor", async () => {
   await workbench.showViews();
   await workbench.run("Lanekeeper: Start Test Cluster…");
+  await workbench.choice("Custom…").click();
   await workbench.row("Three members, loopback").click();
   const dashboard = await workbench.webview(".foot");
   await dashboard.getByRole("tab", { name: "[Overview]" }).waitFor();

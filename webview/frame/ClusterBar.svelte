@@ -2,6 +2,7 @@
   /** Steers a test cluster: causes trouble in it, opens its tools, moves its time, and shows a scenario's step. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
   import { hasMerge } from "../../engine/view/report/report.ts";
+  import { memberDatacenter } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -20,6 +21,7 @@
       ? t`This is a test cluster of real Consul.`
       : t`This is a test cluster. Its built-in members have no Raft.`,
   );
+  const home = $derived(dashboard.pool.view === undefined ? "" : memberDatacenter(dashboard.pool.view, 0));
   const fault = $derived(faults.at(-1));
   const mergeObstacle = $derived.by(() => {
     if (isReal) return "";
@@ -72,12 +74,17 @@
       title={t`Run consul and the printed commands there`}
       onclick={steer("terminal")}
     />
-    <Button
-      label={t`Lose the Quorum`}
-      look="tool"
-      title={t`Kill a majority of this datacenter's servers`}
-      onclick={steer("loseQuorum")}
-    />
+    {#if cluster.withQuorum.includes(home)}
+      <button
+        type="button"
+        class="tool"
+        title={t`Stop a majority of the servers of ${home}`}
+        onclick={steer("loseQuorum")}
+        use:passFocus
+      >
+        {t`Lose the Quorum`}
+      </button>
+    {/if}
   {:else if scenario === undefined}
     <Button
       label={t`Merge the Pools`}

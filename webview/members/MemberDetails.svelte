@@ -53,6 +53,9 @@
     {#if mark !== undefined && mark.look !== member.state}<StateBadge state={member.state} {mark} />{/if}
     {#if raftText(view, id) !== ""}<span class="chip">{raftText(view, id)}</span>{/if}
   </p>
+  {#if dashboard.cluster !== undefined}
+    <TestMemberButtons cluster={dashboard.cluster} member={member.name} />
+  {/if}
   {#if accusations.length > 0}
     <h3>{t`Suspected by`}</h3>
     <ul>
@@ -83,9 +86,6 @@
         <Button label={t`Copy Address`} look="tool" onclick={() => dashboard.copy(member.address)} />
       {/if}
     </p>
-    {#if dashboard.cluster !== undefined}
-      <TestMemberButtons pool={view.info.id} member={id} isReal={dashboard.cluster.runs === "real"} />
-    {/if}
   {/if}
   {@render children?.()}
   {#if !view.info.isForwarded}

@@ -1,40 +1,46 @@
 <script lang="ts">
-  /** What can be done to one member of a test cluster. */
+  /** What can be done to one member of a test cluster: what its menu offers, and then the rarer faults. */
+  import { actionsOn, agentName } from "../../engine/view/testMembers.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
+  import type { Params, ShownCluster } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
-  let { pool, member, isReal }: { pool: string; member: number; isReal: boolean } = $props();
+  let { cluster, member }: { cluster: ShownCluster; member: string } = $props();
 
-  const FAULTS = [
-    { kind: "kill", label: t`Kill`, title: t`Stop it without leaving the pool` },
-    { kind: "pause", label: t`Freeze`, title: t`Pause its process, as SIGSTOP does` },
-    { kind: "leave", label: t`Leave`, title: t`Have it leave the pool and stop` },
-    { kind: "partition", label: t`Disconnect`, title: t`Drop all packets to and from it` },
-  ] as const;
-  const faults = $derived(FAULTS.filter(({ kind }) => !isReal || kind !== "partition"));
+  type Action = Params<"actOnAgents">["action"];
+  const WORDS: Readonly<Record<Action, { label: string; title: string }>> = {
+    stop: { label: t`Stop`, title: t`End it at once, as a crash does` },
+    pause: { label: t`Pause`, title: t`Freeze its process, as SIGSTOP does` },
+    start: { label: t`Start`, title: t`Let it run again` },
+    log: { label: t`Log`, title: t`Open the agent's log` },
+    leave: { label: t`Leave`, title: t`Have it leave the pool and stop` },
+    restart: { label: t`Restart`, title: t`Stop it, and start it again` },
+    disconnect: { label: t`Disconnect`, title: t`Drop all packets to and from it` },
+  };
+
+  const agent = $derived(agentName(member));
+  const possible: readonly Action[] = $derived(actionsOn(cluster, agent));
+  const isRunning = $derived(possible.includes("pause"));
+  const isReal = $derived(cluster.runs === "real");
 </script>
 
-<p class="offers-row" role="group" aria-label={t`Inject a fault`}>
-  {#each faults as { kind, label, title } (kind)}
-    <Button
-      {label}
-      look="tool"
-      {title}
-      onclick={() => dashboard.send("injectFault", { kind, pool, member })}
-    />
-  {/each}
+<!-- A button stays in its place when it has nothing to do, so that no other moves under the pointer. -->
+{#snippet button(action: Action, isPossible = possible.includes(action))}
   <Button
-    label={t`Restart`}
+    {...WORDS[action]}
     look="tool"
-    title={t`Start it again, whether it runs or was stopped`}
-    onclick={() => dashboard.send("restartAgent", { pool, member })}
+    obstacle={isPossible ? "" : isRunning ? t`It is running.` : t`It isn't running.`}
+    onclick={() => dashboard.send("actOnAgents", { action, agents: [agent] })}
   />
-  {#if isReal}
-    <Button
-      label={t`Open Log`}
-      look="tool"
-      onclick={() => dashboard.send("openAgentLog", { pool, member })}
-    />
-  {/if}
+{/snippet}
+
+<p class="offers-row" role="group" aria-label={t`Test member`}>
+  {@render button("stop")}
+  {@render button("pause")}
+  {@render button("start")}
+  {#if isReal}{@render button("log")}{/if}
+  {@render button("leave", isRunning)}
+  {@render button("restart", isRunning)}
+  {#if !isReal}{@render button("disconnect", isRunning)}{/if}
 </p>

@@ -1,14 +1,30 @@
 /** Data for VS Code's context menu of a member, which opens by a right click, or by Shift+F10 on the focused one. */
 import type { ChosenMember } from "../../engine/view/commandSheet.ts";
-import type { MemberId } from "../../engine/view/view.ts";
-import type { Place, WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { actionsOn, agentName } from "../../engine/view/testMembers.ts";
+import { memberName, type MemberId } from "../../engine/view/view.ts";
+import { stateAt, type Place, type WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { dashboard } from "../state/dashboard.svelte.ts";
 
-/** No command works on a member that no pool lists. */
 export function memberMenu({ view, id }: Place): string | undefined {
-  if (view.info.isForwarded) return undefined;
+  // Only a test cluster's commands work on a member that no pool lists.
+  const inPool = !view.info.isForwarded && {
+    webviewSection: "member",
+    poolId: view.info.id,
+    member: id,
+    members: [id],
+    memberState: stateAt({ view, id }),
+  };
 
-  const about = { poolId: view.info.id, member: id, members: [id] };
-  return JSON.stringify({ webviewSection: "member", preventDefaultContextMenuItems: true, ...about });
+  const { cluster } = dashboard;
+  const agent = agentName(memberName(view, id));
+  const inTest = cluster && {
+    cluster: cluster.name,
+    agent,
+    agentActions: actionsOn(cluster, agent).join("."),
+  };
+
+  if (!inPool && !inTest) return undefined;
+  return JSON.stringify({ preventDefaultContextMenuItems: true, ...inPool, ...inTest });
 }
 
 /** For an element around the members. VS Code adds its data to that of the member that is clicked. */

@@ -17,6 +17,7 @@
   import { runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
+  import TestStep from "./TestStep.svelte";
 
   interface Props {
     whole: WholeCluster;
@@ -53,6 +54,7 @@
         ? firstContact(own, finding, pool.log.fromMs)
         : undefined}
     {@const runbookStep = runbookStepFor(finding, whole, remedy.runbook)}
+    {@const revives = finding.brief?.step[0]?.revives}
     <li class="finding is-{problem.tone}">
       <p class="finding-sentence">
         <span class="certainty certainty-{certainty}">{CERTAINTY_LABELS[certainty]}</span>
@@ -91,7 +93,11 @@
       {:else if finding.firstStep !== "" && problem !== lead}
         <p>
           <strong>{t`First step:`}</strong>
-          <Sentence text={finding.firstStep} />
+          {#if revives !== undefined && dashboard.cluster !== undefined && pool.isLive}
+            <TestStep cluster={dashboard.cluster} agents={revives} />
+          {:else}
+            <Sentence text={finding.firstStep} />
+          {/if}
           <OpenPortsButton {problem} />
         </p>
       {/if}

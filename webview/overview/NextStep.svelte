@@ -13,6 +13,7 @@
   import { runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
+  import TestStep from "./TestStep.svelte";
 
   let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
@@ -32,8 +33,10 @@
   {#if runbookStep !== undefined}
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
-    {#each step as { text, commands = [], caution, needsSource, opensPortsFor }, at (at)}
-      {#if opensPortsFor !== undefined && worst !== undefined}
+    {#each step as { text, commands = [], caution, needsSource, opensPortsFor, revives }, at (at)}
+      {#if revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive}
+        <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
+      {:else if opensPortsFor !== undefined && worst !== undefined}
         <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
       {:else if needsSource && lead !== undefined && dashboard.pool.isLive}
         <p>

@@ -7,7 +7,7 @@ import { t } from "../l10n.ts";
 import type { Group } from "./groups.ts";
 import type { Link } from "./links.ts";
 import { countsText, type Card } from "./picture.ts";
-import { roundTripText } from "./roundTrips.ts";
+import { roundTripWords } from "./roundTrips.ts";
 
 type Fact = readonly [name: string, value: string];
 
@@ -55,7 +55,7 @@ export function linkDetails({
     facts: [
       [t`State`, label],
       [t`Seen to pass`, proofs.map((proof) => PROOFS[proof]).join(", ")],
-      [t`Round trip`, roundTripMs === undefined ? "" : t`about ${roundTripText(roundTripMs)}`],
+      [t`Round trip`, roundTripMs === undefined ? "" : roundTripWords(roundTripMs)],
       [t`A check needs`, isFederated && kind === "question" ? t`an answered ping between their servers` : ""],
       ...(isFederated && from.datacenter !== to.datacenter ? portsBetween(from, to) : []),
     ],

@@ -55,6 +55,11 @@ export function roundTripText(ms: number): string {
   return t`${roundTripFigure(ms)} ms`;
 }
 
+/** For where there is room to say that it is an estimate. */
+export function roundTripWords(ms: number): string {
+  return ms < 1 ? t`under 1 ms` : t`about ${roundTripText(ms)}`;
+}
+
 function coordinatesOf({ view, ids }: Group): Coordinate[] {
   return ids
     .slice(0, SAMPLE)

@@ -1,11 +1,12 @@
 <script lang="ts">
   /** Commands to copy, by where they run: force-leaves for failed members, or the rules that open the cluster's ports. */
+  import { listed } from "../../engine/base/message.ts";
   import { ALLOW_FORMATS, type CommandSheet } from "../../engine/view/commandSheet.ts";
   import Button from "../controls/Button.svelte";
   import Dialog from "../controls/Dialog.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
-  import type { SheetSubject } from "../protocol.ts";
+  import type { Params, SheetSubject } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { keepState, keptState } from "../vscodeApi.ts";
 
@@ -21,6 +22,17 @@
     return subject.kind === "cleanUp"
       ? dashboard.ask("cleanUpCommands", subject.members === undefined ? {} : { members: subject.members })
       : dashboard.ask("allowRules", { members: subject.members, format });
+  }
+
+  /** The sheet closes when nothing is left to do, and to uncover an error. */
+  function apply(forceLeave: Params<"forceLeave">, isLast: boolean): void {
+    dashboard.ask("forceLeave", forceLeave).then(
+      () => isLast && onclose(),
+      (error: unknown) => {
+        dashboard.showError(error);
+        onclose();
+      },
+    );
   }
 </script>
 
@@ -71,14 +83,26 @@
         </table>
       {/if}
       {#each warnings as text, at (at)}<p>⚠ <Sentence {text} /></p>{/each}
-      {#each groups as { where, lines, undo }, at (at)}
+      {#each groups as { where, lines, undo, forceLeave }, at (at)}
         <section class="command-group">
-          <header>
-            <h3>{where}</h3>
-            {@render copyButton(t`Copy`, where, lines)}
-            {#if undo !== undefined}{@render copyButton(t`Copy Undo`, where, undo)}{/if}
-          </header>
-          <pre>{lines.join("\n")}</pre>
+          {#if forceLeave !== undefined && dashboard.cluster !== undefined}
+            <header>
+              <h3>{where}</h3>
+              <Button
+                label={t`Force-Leave ${listed(forceLeave.members)}`}
+                look="tool"
+                class="is-primary"
+                onclick={() => apply(forceLeave, groups.length === 1)}
+              />
+            </header>
+          {:else}
+            <header>
+              <h3>{where}</h3>
+              {@render copyButton(t`Copy`, where, lines)}
+              {#if undo !== undefined}{@render copyButton(t`Copy Undo`, where, undo)}{/if}
+            </header>
+            <pre>{lines.join("\n")}</pre>
+          {/if}
         </section>
       {/each}
       {#each notes as text, at (at)}<p class="quiet"><Sentence {text} /></p>{/each}

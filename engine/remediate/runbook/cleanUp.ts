@@ -2,6 +2,7 @@
 import { addTo, groupBy } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { NEWS_MS } from "../../view/background.ts";
 import {
   refusedSheet,
@@ -20,6 +21,8 @@ import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/role.ts";
 import { isKnownClient } from "../../view/seen.ts";
+import { clusterCommand, type TestClusterInfo } from "../../view/testClusterInfo.ts";
+import { agentName } from "../../view/testMembers.ts";
 import {
   idsWith,
   memberName,
@@ -34,7 +37,7 @@ import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView } from "../firewall/roster.ts";
 import { partitionsOf } from "./forceLeave.ts";
 import { forceLeaveLine } from "./leaveStyles.ts";
-import { agentsThatList } from "./listingAgents.ts";
+import { agentsThatList, membersThatList } from "./listingAgents.ts";
 
 const NAMES_MAX = 20;
 
@@ -66,17 +69,22 @@ export function cleanUpSheet(
     const names = leftOut.map((row) => lineText(memberName(whole.view, row))).sort(compareNames);
     return reason === undefined ? [] : t`Left out: ${listed(names, NAMES_MAX)}. ${reason}`;
   });
+  const { testCluster } = whole.own.info;
   const groups = [...groupBy(removable, (row) => shownDatacenter(whole.view, row))]
     .sort(([a], [b]) => compareNames(a, b))
-    .flatMap(([datacenter, own]) => commandsIn(datacenter, own, whole));
+    .flatMap(([datacenter, own]) =>
+      testCluster === undefined
+        ? commandsIn(datacenter, own, whole)
+        : commandsInTest(testCluster, datacenter, own, whole),
+    );
 
   const prune = t`They are then listed as left, which is harmless. Add \`-prune\` after \`force-leave\` only if a name must vanish at once, or is stuck at leaving.`;
   return {
-    summary: summaryOf(removable.length, rows.length),
+    summary: summaryOf(removable.length, rows.length, testCluster !== undefined),
     warnings: [...aboutFresh(removable, whole), ...warnings],
     groups,
     notes: [
-      ...(groups.length > 0 ? [prune] : []),
+      ...(groups.length > 0 && testCluster === undefined ? [prune] : []),
       ...(chosen === undefined ? aboutUnread(whole, report) : []),
     ],
   };
@@ -92,7 +100,8 @@ function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): s
     : [t`${listed(names, NAMES_MAX)} failed within the last ten minutes, and may come back.`];
 }
 
-function summaryOf(removable: number, considered: number): string {
+function summaryOf(removable: number, considered: number, isTest: boolean): string {
+  if (removable > 0 && isTest) return t`${removable}{1 failed member|# failed members} can be removed.`;
   if (removable > 0)
     return t`${removable}{1 failed member|# failed members} can be removed. ${removable}{If it is|For each that is} gone for good, run its command.`;
   return considered > 0
@@ -100,9 +109,7 @@ function summaryOf(removable: number, considered: number): string {
     : t`No agent that was asked lists a failed member.`;
 }
 
-function refusalOf({ own, pools }: WholeCluster, report: Report): string | undefined {
-  if (own.info.testCluster !== undefined)
-    return t`These commands would go to your shell's agent. In a test cluster, use ${CLI.leaveOne} for one member at a time.`;
+function refusalOf({ pools }: WholeCluster, report: Report): string | undefined {
   if (pools.every(({ isStale }) => isStale))
     return t`No agent gives a current member list, so nothing is known to have failed.`;
   if (!hasForceLeave(report.seen.kind))
@@ -193,8 +200,11 @@ function currentStates(place: Place): MemberState[] {
 }
 
 function listersOf(row: MemberId, whole: WholeCluster): string[] {
-  const places = whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view) && !view.info.isForwarded);
-  return [...new Set(places.flatMap(agentsThatList))];
+  return [...new Set(placesToAsk(row, whole).flatMap(agentsThatList))];
+}
+
+function placesToAsk(row: MemberId, whole: WholeCluster): Place[] {
+  return whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view) && !view.info.isForwarded);
 }
 
 /** Prefers the agents that list the most, so that the user logs in to few hosts. */
@@ -217,6 +227,22 @@ function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeC
         lines: names.map((name) => forceLeaveLine({ ...roster, partition }, name)),
       };
     });
+}
+
+/** The usual commands would go to whichever agent the user's shell names. */
+function commandsInTest(
+  cluster: TestClusterInfo,
+  datacenter: string,
+  rows: readonly MemberId[],
+  whole: WholeCluster,
+): CommandGroup[] {
+  const [lister] = rows.flatMap((row) => placesToAsk(row, whole)).flatMap(membersThatList);
+  if (lister === undefined) return [];
+
+  const agent = agentName(lister);
+  const members = rows.map((row) => memberName(whole.view, row)).sort(compareNames);
+  const line = clusterCommand(cluster, "force-leave", ...[agent, ...members].map(quoteIfNeeded));
+  return [{ where: t`In ${lineText(datacenter)}`, lines: [line], forceLeave: { agent, members } }];
 }
 
 function aboutUnread({ pools }: WholeCluster, { seen }: Report): string[] {

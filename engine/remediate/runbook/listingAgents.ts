@@ -2,13 +2,37 @@
 import { t } from "../../base/message.ts";
 import { isServer } from "../../view/datacenters.ts";
 import { isObserver } from "../../view/role.ts";
-import { idsWith, memberRow, stateCode, stateOf, type MemberId, type PoolView } from "../../view/view.ts";
+import {
+  idsWith,
+  memberName,
+  memberRow,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type PoolView,
+} from "../../view/view.ts";
 import { stateAt, type Place } from "../../view/wholeCluster.ts";
 import { isDown } from "../../view/memberStates.ts";
 import { lineText } from "../firewall/plainText.ts";
 
 /** The running agents that list this failed member, each as `fra-1 (10.1.0.4)`. Servers come first. */
-export function agentsThatList({ view, id }: Place): string[] {
+export function agentsThatList(place: Place): string[] {
+  return listersOf(place).map(({ member, address }) =>
+    member === undefined ? t`the agent at ${address}` : agentText(place.view, member),
+  );
+}
+
+/** The names of those agents, where they are known. */
+export function membersThatList(place: Place): string[] {
+  return listersOf(place).flatMap(({ member }) =>
+    member === undefined ? [] : memberName(place.view, member),
+  );
+}
+
+function listersOf({
+  view,
+  id,
+}: Place): { readonly member?: MemberId | undefined; readonly address: string }[] {
   const answering = view.reporters.filter(
     ({ problem, answeredAtMs }) => problem === undefined && answeredAtMs > 0,
   );
@@ -17,15 +41,12 @@ export function agentsThatList({ view, id }: Place): string[] {
   // A test cluster, or a Lanekeeper that has joined, has only its own list.
   if (lists.length === 0) {
     const agent = idsWith(view, view.columns.state, stateCode("alive")).find((each) => isAgent(view, each));
-    return agent === undefined ? [] : [agentText(view, agent)];
+    return agent === undefined ? [] : [{ member: agent, address: "" }];
   }
 
   return lists
     .filter(({ states }) => isDown(stateOf(states[id])))
-    .sort((a, b) => Number(isServer(view, b.member ?? -1)) - Number(isServer(view, a.member ?? -1)))
-    .map(({ member, address }) =>
-      member === undefined ? t`the agent at ${address}` : agentText(view, member),
-    );
+    .sort((a, b) => Number(isServer(view, b.member ?? -1)) - Number(isServer(view, a.member ?? -1)));
 }
 
 function isAgent(view: PoolView, id: MemberId): boolean {

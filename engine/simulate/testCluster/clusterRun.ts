@@ -170,6 +170,7 @@ export class ClusterRun {
       case "fault":
       case "undo":
       case "clearFaults":
+      case "start":
       case "restart":
         return cluster.faults.execute(command);
       case "table":

@@ -40,7 +40,7 @@ interface HeldFault<Own> {
   readonly cancelTimer: () => void;
 }
 
-type FaultCommand = Extract<ClusterCommand, { kind: "fault" | "undo" | "clearFaults" | "restart" }>;
+type FaultCommand = Extract<ClusterCommand, { kind: "fault" | "undo" | "clearFaults" | "start" | "restart" }>;
 
 export class Faults<Own extends Agent> {
   private readonly held = new Map<number, HeldFault<Own>>();
@@ -63,6 +63,8 @@ export class Faults<Own extends Agent> {
         return this.undo(command.id) ? ok("undone") : fail(t`fault ${command.id} doesn't exist`);
       case "clearFaults":
         return ok(t`faults ended: ${this.undoAll()}`);
+      case "start":
+        return this.start(command.targets);
       case "restart":
         return this.restart(command.targets);
     }
@@ -122,6 +124,18 @@ export class Faults<Own extends Agent> {
     if (!agents.ok) return agents;
     this.effects.stop(agents.value, fault.kind);
     return ok({ how: fault.kind, stopped: agents.value });
+  }
+
+  private start(targets: FaultTargets): Result<string, string> {
+    const named = agentsNamed(this.effects.agents, targets);
+    if (!named.ok) return named;
+    const paused = named.value.filter(({ state }) => state === "paused");
+    const ended = named.value.filter(({ state }) => state === "killed" || state === "left");
+
+    for (const held of [...this.held.values()]) this.release(held, named.value);
+    this.effects.bringBack(paused, "pause");
+    this.effects.bringBack(ended, "kill");
+    return ok(t`started: ${namesOf(named.value).join(", ")}`);
   }
 
   private restart(targets: FaultTargets): Result<string, string> {

@@ -196,11 +196,14 @@ export function markCounts(marks: readonly MemberMark[]): string[] {
   const urgencyOf = ([, [first]]: [string, MemberMark[]]): number => TROUBLED.indexOf(first?.look ?? "alive");
   return [...groupBy(marks, ({ word }) => word)]
     .sort((a, b) => urgencyOf(b) - urgencyOf(a))
-    .map(([word, { length }]) =>
-      word === t`leftover`
-        ? t`${wholeText(length)} ${length}{leftover|leftovers}`
-        : `${wholeText(length)} ${word}`,
-    );
+    .map(([word, { length }]) => countOfMark(word, length));
+}
+
+function countOfMark(word: string, count: number): string {
+  if (word === t`leftover`) return t`${wholeText(count)} ${count}{leftover|leftovers}`;
+  // "1 left" would read as "one remains".
+  if (word === stateWord("left")) return t`${wholeText(count)} ${count}{has|have} left`;
+  return `${wholeText(count)} ${word}`;
 }
 
 export function marksAt(members: MemberMarks["members"], rows: readonly MemberId[]): MemberMark[] {

@@ -53,6 +53,8 @@ export interface StepPart {
   readonly source?: string;
   /** The failed clients may be force-left, but `commands` doesn't have them all. A page offers a button. */
   readonly offersForceLeave?: boolean;
+  /** It ends a test cluster's fault, which may have stopped these agents. A page that steers the cluster has a button instead. */
+  readonly revives?: readonly string[];
   /** Its command writes the rules that open ports, also to these failed members. A page has a button instead. */
   readonly opensPortsFor?: readonly string[];
 }

@@ -8,16 +8,18 @@ export interface Consul {
   readonly program: string;
   /** Such as `1.21.4`. */
   readonly version: string;
+  readonly isEnterprise: boolean;
 }
 
 const VERSION_MS_MAX = 30_000;
 
-/** An agent reads many variables, also those of Vault and of clouds. It gets only these, which find and run a program. */
-const PASSED_ON = /^(?:PATH|HOME|USER|TMPDIR|TZ|LD_LIBRARY_PATH|XDG_\w+|(?:ASDF|MISE)_\w+_(?:VERSION|DIR))$/;
+/** An agent reads many variables, also those of Vault and of clouds. It gets only these, which find, run, and license a program. */
+const PASSED_ON =
+  /^(?:PATH|HOME|USER|TMPDIR|TZ|LD_LIBRARY_PATH|CONSUL_LICENSE(?:_PATH)?|XDG_\w+|(?:ASDF|MISE)_\w+_(?:VERSION|DIR))$/;
 
 export function agentVariables(): NodeJS.ProcessEnv {
   const passed = Object.entries(process.env).filter(([name]) => PASSED_ON.test(name));
-  return { ...Object.fromEntries(passed), CHECKPOINT_DISABLE: "1" };
+  return { ...Object.fromEntries(passed), CHECKPOINT_DISABLE: "1", OPTOUT_LICENSE_REPORTING: "true" };
 }
 
 /** `program` is a path, or a name in the PATH. */
@@ -30,10 +32,10 @@ export function findConsul(program = "consul"): Promise<Result<Consul, string>> 
       ["version"],
       { env: agentVariables(), timeout: VERSION_MS_MAX },
       (error, stdout, stderr) => {
-        const [, version] = /^Consul v?(\d+\.\d+\.\d+)/m.exec(stdout) ?? [];
+        const [, version, enterprise] = /^Consul v?(\d+\.\d+\.\d+)(\S*\+ent)?/m.exec(stdout) ?? [];
         const output = `${stdout}${stderr}`.trim().slice(0, 500) || (error?.message ?? "");
 
-        if (version !== undefined) resolve(ok({ program, version }));
+        if (version !== undefined) resolve(ok({ program, version, isEnterprise: enterprise !== undefined }));
         else if (error?.code === "ENOENT") resolve(fail(howToGet(program)));
         else resolve(fail(t`\`${program} version\` didn't print a version of Consul: ${output}`));
       },
@@ -80,6 +82,7 @@ export function agentConfig(agent: RealAgent, shared: SharedConfig, isReplacemen
     },
     encrypt: shared.gossipKey,
     disable_update_check: true,
+    ...(reportsLicenseUse(shared.consul) && { reporting: { license: { enabled: false } } }),
     retry_join: addressesOf(near, "lan"),
     retry_interval: "1s",
     // Makes SIGINT a graceful leave on servers too.
@@ -98,5 +101,16 @@ export function agentConfig(agent: RealAgent, shared: SharedConfig, isReplacemen
 
 /** Since 1.14, servers listen on port 8503 unless told not to. Earlier releases refuse that setting. */
 function hasGrpcTls({ version }: Consul): boolean {
-  return version.localeCompare("1.14", "en", { numeric: true }) >= 0;
+  return isFrom(version, "1.14");
+}
+
+/** Earlier releases refuse the setting. Source: Consul's manual, "Automated license utilization reporting". */
+function reportsLicenseUse({ version, isEnterprise }: Consul): boolean {
+  const backports = ["1.13.9", "1.14.8", "1.15.4"];
+  const first = backports.find((each) => version.startsWith(each.replace(/\d+$/, ""))) ?? "1.16";
+  return isEnterprise && isFrom(version, first);
+}
+
+function isFrom(version: string, first: string): boolean {
+  return version.localeCompare(first, "en", { numeric: true }) >= 0;
 }

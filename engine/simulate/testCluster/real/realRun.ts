@@ -98,6 +98,7 @@ export class RealRun {
         return this.effects.complete(() => this.inject(command.request));
       case "undo":
       case "clearFaults":
+      case "start":
       case "restart":
         return this.effects.complete(() => this.faults.execute(command));
       case "table":

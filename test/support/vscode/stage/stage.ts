@@ -10,6 +10,7 @@ import type { Workbench } from "../workbench.ts";
 export async function openStage(workbench: Workbench, script: string): Promise<Frame> {
   await workbench.showViews();
   await workbench.run("Lanekeeper: Start Test Cluster…");
+  await workbench.choice("Custom…").click();
   await workbench.row("Three members, loopback").click();
   const frame = await workbench.webview(".foot");
   await frame.getByText("3 alive").first().waitFor();

@@ -1,0 +1,184 @@
+/** A new user practices an outage on real Consul in a real VS Code, with only the mouse. No act takes more than two clicks. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { Frame, Locator } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findAgent, skip } from "../support/agents/agents.ts";
+import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
+
+const consul = findAgent("consul");
+const isSkipped = skip("vscode", canBoot() && consul !== undefined, "chromium or consul is not installed");
+const folder = mkdtempSync(path.join(tmpdir(), "lk-mouse-"));
+const SETTING = "lanekeeper.testCluster.consulPath";
+let workbench: Workbench;
+let page: Frame;
+
+beforeAll(async () => {
+  if (isSkipped) return;
+  const settings = { "window.autoDetectColorScheme": true };
+  const viewport = { width: 1440, height: 900 };
+  workbench = await Workbench.open({ folder, extension: path.resolve("."), settings, viewport });
+  await workbench.showViews();
+});
+
+afterAll(async () => {
+  if (!isSkipped) await workbench.close();
+  rmSync(folder, { recursive: true });
+});
+
+const button = (name: string | RegExp) => page.getByRole("button", { name, exact: true });
+const dot = (name: string) => page.locator("button.dot", { hasText: name });
+const row = (name: string) => workbench.row(new RegExp(`^${name}(?! (is|and) )`));
+const headline = (hasText: RegExp) => page.locator(".headline", { hasText }).waitFor();
+const startLink = () => workbench.page.getByText("start a test cluster");
+const menuItems = () => workbench.page.getByRole("menuitem").locator(".action-label");
+
+async function menuOf(member: Locator): Promise<string[]> {
+  await member.click({ button: "right" });
+  await menuItems().getByText("Copy Name").waitFor();
+  return menuItems().allInnerTexts();
+}
+
+/** A menu ignores a quick click just after it has opened. */
+const choose = (item: string) => menuItems().getByText(item).click({ delay: 300 });
+
+/** Clicks one of the icons that a row shows under the pointer. */
+async function clickOnRow(name: string, action: string): Promise<void> {
+  await row(name).hover();
+  await row(name).getByRole("button", { name: action }).click();
+}
+
+async function leaderOfDc1(): Promise<string> {
+  const leaders = await workbench.row(/^dc1-server-\d.*leader/).allInnerTexts();
+  return /dc1-server-\d/.exec(leaders.join())?.[0] ?? "";
+}
+
+/** Takes pictures in both themes and at two widths. `shown` must be in sight in each. */
+async function look(name: string, shown: Locator): Promise<void> {
+  for (const colorScheme of ["light", "dark"] as const) {
+    await workbench.page.emulateMedia({ colorScheme });
+    await page.locator(`body.vscode-${colorScheme}`).waitFor();
+    for (const width of [820, 1440]) {
+      await workbench.page.setViewportSize({ width, height: 900 });
+      await expect
+        .poll(() => page.evaluate(() => innerWidth < 820), { timeout: PATIENCE_MS })
+        .toBe(width === 820);
+      await shown.click({ trial: true });
+      await workbench.screenshot(`mouse-${name}-${colorScheme}-${width}`);
+    }
+  }
+}
+
+describe.skipIf(isSkipped)("without consul", () => {
+  it("offers to choose the program, leaves no row, and starts with the chosen one", async () => {
+    workbench.setForMachine({ [SETTING]: "/no/such/consul" });
+    await workbench.until(workbench.choice("needs the consul program"), () => startLink().click());
+    expect(await workbench.choice("").innerText()).toContain("Two Consul datacenters");
+    await workbench.choice("Real Consul").click();
+
+    const message = workbench.notice("/no/such/consul doesn't exist");
+    await message.waitFor();
+    await workbench.screenshot("mouse-missing");
+    expect(await workbench.row("test cluster ·").count()).toBe(0);
+
+    await message.getByRole("button", { name: "Choose the Program…" }).click();
+    await workbench.quickInput.getByText("Choose the consul program").waitFor();
+    await workbench.quickInput
+      .locator("input.input")
+      .first()
+      .fill(`${path.dirname(consul ?? "")}/`);
+    await workbench.quickInput.getByText("consul", { exact: true }).click();
+    await workbench.row(/8 alive.*with real Consul/).waitFor();
+
+    await workbench.row("with real Consul").click({ button: "right" });
+    await choose("Delete Test Cluster");
+    await workbench.run("View: Close All Editors");
+  });
+});
+
+describe.skipIf(isSkipped)("real Consul", () => {
+  it("is the first choice, and starts with two clicks", async () => {
+    await startLink().click();
+    await workbench.choice("Custom…").waitFor();
+    await workbench.screenshot("mouse-choices");
+    const choices = await workbench.quickInput.locator(".monaco-list-row").allInnerTexts();
+    expect(choices).toHaveLength(4);
+    expect(choices[0]).toContain("Real Consul");
+
+    await workbench.choice("Real Consul").click();
+    page = await workbench.webview(".cluster-bar");
+    await headline(/dc1 and dc2 are healthy/);
+  });
+
+  it("stops the leader from its dot, and shows the new one", async () => {
+    const leaders = page
+      .getByRole("group", { name: "dc1", exact: true })
+      .locator("button.dot", { hasText: "leader" });
+    const leader = await leaders.locator(".dot-name").innerText();
+
+    const items = await menuOf(dot(leader));
+    await workbench.screenshot("mouse-dot-menu");
+    expect(items.slice(0, 3)).toEqual(["Stop Member", "Pause Member", "Open Log"]);
+    expect(items.join()).not.toMatch(/Force-Leave|Start/);
+    await choose("Stop Member");
+
+    await leaders.filter({ hasNotText: leader }).waitFor();
+    await button(`Start ${leader}`).waitFor();
+    await expect.poll(leaderOfDc1, { timeout: PATIENCE_MS }).toMatch(new RegExp(`^(?!${leader})dc1`));
+    await look("new-leader", button(`Start ${leader}`));
+  });
+
+  it("loses the quorum with one click, and gets it back with the step's button", async () => {
+    await button("Lose the Quorum").click();
+    await headline(/dc1 has no leader/);
+    const startBoth = button(/^Start dc1-server-\d and dc1-server-\d$/);
+    await look("quorum-lost", startBoth);
+    expect(await button("Lose the Quorum").count()).toBe(0);
+    expect(await page.locator(".overview-page").innerText()).not.toContain("lanekeeper cluster");
+
+    await startBoth.click();
+    await workbench.row(/8 alive.*with real Consul/).waitFor();
+    await workbench.screenshot("mouse-recovering");
+    await headline(/dc1 and dc2 are healthy/);
+    await look("back", button("Lose the Quorum"));
+  });
+
+  it("pauses a member from its row, lets it go on, and opens its log", async () => {
+    await row("dc2").click();
+    await clickOnRow("dc2-server-1", "Pause Member");
+    await page.getByText("Active fault: dc2-server-1 is paused").waitFor();
+    await row("dc2-server-1").hover();
+    await row("dc2-server-1").getByRole("button", { name: "Start Member" }).waitFor();
+    await workbench.screenshot("mouse-row");
+    await clickOnRow("dc2-server-1", "Start Member");
+    await page.getByText("Active fault").waitFor({ state: "detached" });
+
+    await clickOnRow("dc2-server-1", "Open Log");
+    await workbench.page.locator(".tab.active", { hasText: "dc2-server-1.log" }).waitFor();
+    await workbench.page.locator(".tab", { hasText: "consul" }).click();
+    page = await workbench.webview(".cluster-bar");
+  });
+
+  it("stops clients from their details, and cleans them up", async () => {
+    await page.getByRole("tab", { name: "Overview" }).click();
+    for (const client of ["dc1-client-1", "dc2-client-1"]) {
+      await dot(client).click();
+      await page.getByRole("complementary", { name: `Details of ${client}` }).waitFor();
+      await button("Stop").click();
+      await dot(`${client}: failed`).waitFor();
+    }
+    await look("details", button("Start"));
+    expect(await seriousFindings(page)).toEqual([]);
+
+    await page.getByRole("tab", { name: "Members" }).click();
+    await page.getByRole("gridcell", { name: "dc1-client-1" }).click({ modifiers: ["Control"] });
+    await button("Force-Leave Commands").click();
+    await look("clean-up", button("Force-Leave dc1-client-1"));
+    await button("Force-Leave dc1-client-1").click();
+    await button("Force-Leave dc2-client-1").click();
+    await page.locator(".foot", { hasText: "2 have left" }).waitFor();
+    expect(workbench.violations).toEqual([]);
+  });
+});
