@@ -60,7 +60,8 @@ export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { runbookView } from "./remediate/runbook/runbookView.ts";
 export { cleanUpSheet } from "./remediate/runbook/cleanUp.ts";
-export { liveAllowSheet } from "./remediate/firewall/allow/allowSheet.ts";
+export { portsSheet } from "./remediate/firewall/allow/liveSheet.ts";
+export { addressTowards } from "./io/network/addresses.ts";
 export { leaveOne } from "./remediate/runbook/leaveOne.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";

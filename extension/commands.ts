@@ -22,6 +22,7 @@ import { registerDemo } from "./testClusters/demo.ts";
 import type { PoolsView } from "./trees/views.ts";
 import { registerFirewall } from "./unmix/firewall.ts";
 import { registerForceLeave } from "./unmix/forceLeave.ts";
+import { registerOpenPorts } from "./unmix/openPorts.ts";
 import { registerRuleSetCommands } from "./unmix/ruleSetCommands.ts";
 import { registerRunbookCommands } from "./unmix/runbookCommands.ts";
 
@@ -41,6 +42,7 @@ export function addCommands(services: Services, dashboards: Dashboards, tree: Po
   registerLintCommands(services);
   registerDiagnose(services);
   registerFirewall(services);
+  registerOpenPorts(services);
   registerForceLeave(services);
   registerRuleSetCommands(services);
   registerRunbookCommands(services, dashboards);

@@ -53,6 +53,7 @@ export const LINT_ACTIONS = {
 
 /** Commands about firewall rules and force-leave; the dashboard's handlers call some of them by id. */
 export const REMEDY_COMMANDS = {
+  openPorts: "lanekeeper.firewall.open",
   generateFirewall: "lanekeeper.firewall.generate",
   generateFirewallAs: "lanekeeper.firewall.generateAs",
   saveRuleSet: "lanekeeper.firewall.saveSet",

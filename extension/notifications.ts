@@ -90,7 +90,7 @@ async function notify(
   const show = t`Show`;
   // If isolating now would do harm, offer the runbook in place of firewall rules.
   const isRulesNext = isIsolationNext(view, merge) && !isCompared({ view, finding: merge });
-  const act = isRulesNext ? t`Firewall Rules…` : t`Separate Pools…`;
+  const act = isRulesNext ? t`Block Traffic…` : t`Separate Pools…`;
   const never = t`Don't Show for This Pool`;
   const isLikely = merge.certainty === "likely";
   const message = isLikely ? t`Likely merged: ${merge.sentence}` : textOf(merge.sentence);

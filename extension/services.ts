@@ -35,6 +35,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const startThread = recordingThreads(script("recordingWorker.mjs"));
   const linting = own(new Linting(script("lintWorker.mjs"), log));
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
+  const ruleSets = own(new RuleSets(workspaceState));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
   const statuses = own(
     new PoolStatuses(sessions, new Stories(workspaceState), () => runbooks.raftSessions()),
@@ -58,7 +59,12 @@ export function createServices(context: vscode.ExtensionContext) {
       startThread,
     },
     clusters: own(new TestClusters(script("clusterWorker.mjs"), sessions, workspaceState)),
-    ruleSets: own(new RuleSets(workspaceState)),
-    remediations: new Remediations(actions, own(new MergeCauses(sessions, runbooks, linting)), statuses),
+    ruleSets,
+    remediations: new Remediations(
+      actions,
+      own(new MergeCauses(sessions, runbooks, linting)),
+      statuses,
+      ruleSets,
+    ),
   };
 }

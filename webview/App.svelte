@@ -30,7 +30,8 @@
   import Timeline from "./pages/Timeline.svelte";
   import type { Page } from "./protocol.ts";
   import TimeBar from "./recording/TimeBar.svelte";
-  import CommandSheet from "./remediation/CommandSheet.svelte";
+  import CleanUpSheet from "./remediation/CleanUpSheet.svelte";
+  import OpenPortsSheet from "./remediation/OpenPortsSheet.svelte";
   import { dashboard } from "./state/dashboard.svelte.ts";
   import { keepState, keptState } from "./vscodeApi.ts";
 
@@ -161,8 +162,10 @@
   </div>
   {#if view !== undefined && dashboard.whole !== undefined}<Foot whole={dashboard.whole} />{/if}
 </div>
-{#if remedy.sheet !== undefined}
-  <CommandSheet subject={remedy.sheet} onclose={() => (remedy.sheet = undefined)} />
+{#if remedy.sheet?.kind === "cleanUp"}
+  <CleanUpSheet members={remedy.sheet.members} onclose={() => (remedy.sheet = undefined)} />
+{:else if remedy.sheet !== undefined}
+  <OpenPortsSheet path={remedy.sheet.only} onclose={() => (remedy.sheet = undefined)} />
 {/if}
 {#if isHelpShown}
   <ShortcutSheet arePlainOn={arePlainKeysOn} onplain={setPlainKeys} onclose={() => (isHelpShown = false)} />

@@ -6,7 +6,12 @@ import * as v from "valibot";
 import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/vitals.ts";
 import type { CheckResult } from "../engine/view/checkResult.ts";
 import type { ClusterStatus } from "../engine/view/cluster.ts";
-import { ALLOW_FORMATS, type ChosenMember, type CommandSheet } from "../engine/view/commandSheet.ts";
+import {
+  ALLOW_FORMATS,
+  type ChosenMember,
+  type CommandSheet,
+  type PortsSheet,
+} from "../engine/view/commandSheet.ts";
 import type { EventLog } from "../engine/view/event.ts";
 import type { KeyringAnswer } from "../engine/view/keyring.ts";
 import type { Playback } from "../engine/view/playback.ts";
@@ -18,6 +23,7 @@ import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testMembers.ts";
 import type { PoolView } from "../engine/view/view.ts";
 import type { WireAnswer } from "../engine/view/wireMessages.ts";
 import type { PackedCoordinates, PackedLists, PackedTexts } from "./packing.ts";
+import { TRAFFIC, type ClosedPath } from "../engine/view/closedPath.ts";
 
 /** The pages that have a tab, in the order of the tabs and of Alt+1, Alt+2, … */
 export const PAGES = ["overview", "members", "timeline", "separate"] as const;
@@ -48,8 +54,8 @@ export interface PageTarget {
 export type SheetSubject =
   /** Force-leaves for these members; by default for all that have failed. */
   | { readonly kind: "cleanUp"; readonly members?: readonly ChosenMember[] }
-  /** Rules that open the cluster's ports, also to the failed members of these names. */
-  | { readonly kind: "allow"; readonly members: readonly string[] };
+  /** Rules that open this path; by default all of the cluster's ports. */
+  | { readonly kind: "allow"; readonly only?: ClosedPath | undefined };
 
 /** In the place of a pool's id: the page that shows all observed pools. */
 export const ALL_POOLS = "*";
@@ -145,7 +151,7 @@ export interface DashboardSettings {
 
 /**
  * The two sides of firewall rules: those of an edge, these members against all others, or those that the user
- * chose in the command *Generate Firewall Rules…*.
+ * chose in the command *Block Traffic…*.
  */
 export type RulesSubject = Pick<Params<"previewRules">, "edge" | "members" | "choice">;
 
@@ -272,20 +278,22 @@ function rulesSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSc
       datacenters: v.exactOptional(v.strictTuple([shortText, shortText])),
     }),
     previewRules: v.strictObject(rules),
-    /** Opens the previewed rules as a document, or saves all their files in a new folder of the workspace. */
-    writeRules: v.strictObject({ ...rules, to: v.picklist(["document", "workspace"]) }),
+    /** Lists the previewed rules. It may also open them as a document, or save their files in a new folder of the workspace. */
+    writeRules: v.strictObject({ ...rules, to: v.picklist(["document", "workspace", "list"]) }),
   };
 }
 
 function sheetSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema<number>) {
   const chosen = v.strictObject({ poolId: shortText, member: index });
+  const names = v.pipe(v.array(shortText), v.maxLength(MEMBERS_MAX), v.readonly());
   return {
     cleanUpCommands: v.strictObject({
       members: v.exactOptional(v.pipe(v.array(chosen), v.maxLength(MEMBERS_MAX), v.readonly())),
     }),
     allowRules: v.strictObject({
-      members: v.pipe(v.array(shortText), v.maxLength(MEMBERS_MAX), v.readonly()),
-      format: v.picklist(ALLOW_FORMATS),
+      members: names,
+      only: v.exactOptional(v.strictObject({ traffic: v.picklist(TRAFFIC), at: names, to: names })),
+      format: v.exactOptional(v.picklist(ALLOW_FORMATS)),
     }),
   };
 }
@@ -368,7 +376,7 @@ interface Results {
   whoChanged: string;
   previewRules: RulesView;
   cleanUpCommands: CommandSheet;
-  allowRules: CommandSheet;
+  allowRules: PortsSheet;
 }
 
 type Schemas = ReturnType<typeof requestSchemas>;

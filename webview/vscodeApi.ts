@@ -20,8 +20,6 @@ export interface PageState {
   readonly columns?: readonly string[];
   /** Whether single keys, without Ctrl or Alt, are shortcuts. */
   readonly arePlainKeysOn?: boolean;
-  /** The firewall for which ports were last opened. */
-  readonly allowFormat?: string;
 }
 
 const api = acquireVsCodeApi();

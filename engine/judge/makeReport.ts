@@ -8,16 +8,18 @@ import { hasRaft } from "../base/products.ts";
 import { NO_BACKGROUND } from "../view/background.ts";
 import { hasWanNames, isWanOff } from "../view/federation.ts";
 import type { EarlierPings, Examined, Hints, LiveReadings } from "../view/report/inputs.ts";
-import type { Check } from "../view/report/parts.ts";
-import type { Report } from "../view/report/report.ts";
+import type { Check, Step } from "../view/report/parts.ts";
+import type { Problem, Report } from "../view/report/report.ts";
 import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { isReadFromMemory, type PoolView } from "../view/view.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
 import { conditionsFor } from "./accepted/acceptable.ts";
 import { stillOpen, withoutAccepted } from "./accepted/remainder.ts";
 import { setAside, type SetAside } from "./accepted/setAside.ts";
 import { acceptedLine, leftoversLine, retiredLine } from "./backgroundLines.ts";
 import { withUntriedAddresses } from "./clientAddresses.ts";
+import { thisMachineLine, toOpenPorts, withClosedPaths } from "./closedPaths.ts";
 import { withoutDuplicates } from "./duplicates.ts";
 import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { explain } from "./explain.ts";
@@ -82,10 +84,10 @@ function reportOn(readings: Readings, given: Hints): Report {
     for (const pool of cluster.pools)
       shares.set(
         pool.view.info.id,
-        compose(shareFor(pool, open, cluster), { aside, retired: [] }, hints, without),
+        compose(shareFor(pool, open, cluster), { aside, retired: [], cluster }, hints, without),
       );
 
-  const report = { ...compose({ reasons: open, seen }, { aside, retired }, hints, without), shares };
+  const report = { ...compose({ reasons: open, seen }, { aside, retired, cluster }, hints, without), shares };
   if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
   return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
 }
@@ -119,14 +121,20 @@ function gatherMembers({ cluster, examined, gaps = [], isFailing, cause }: Readi
   return { reasons: [unanswered], seen: NOTHING_SEEN };
 }
 
+interface Context {
+  readonly aside: readonly SetAside[];
+  readonly retired: readonly Retired[];
+  readonly cluster: WholeCluster | undefined;
+}
+
 function compose(
   gathered: Gathered,
-  { aside, retired }: { readonly aside: readonly SetAside[]; readonly retired: readonly Retired[] },
+  { aside, retired, cluster }: Context,
   hints: Hints,
   without: readonly Check[],
 ): Report {
   const seen = withoutAccepted(gathered.seen, aside, hints.isOneLook);
-  const { problems, notes, explained } = rate({ ...gathered, seen });
+  const { problems, notes, explained } = withClosedPaths(rate({ ...gathered, seen }), cluster);
   const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
     state,
@@ -136,6 +144,8 @@ function compose(
 
   const rows = rowsOf(problems, seen, hints, without);
   const isListRead = seen.alive > 0 && !problems.some(hidesMembers);
+  const stepFor = (first: readonly Problem[]): Step =>
+    nextStep([...first, ...problems], { seen, isListRead, cluster }, hints);
 
   return {
     ...headlineOf(problems, rows, seen, hints.sides),
@@ -148,11 +158,15 @@ function compose(
     backgroundLines: {
       retired: retiredLine(retired, problems, seen),
       federated: federatedNews(seen),
+      thisMachine: thisMachineLine(notes, hints),
       leftovers: leftoversLine(problems, seen, isListRead, hints),
       accepted: acceptedLine(accepted),
     },
-    step: nextStep(problems, seen, isListRead, hints),
-    steps: new Map(problems.map((first) => [first, nextStep([first, ...problems], seen, isListRead, hints)])),
+    step: stepFor([]),
+    steps: new Map([
+      ...problems.map((first) => [first, stepFor([first])] as const),
+      ...notes.map((note) => [note, toOpenPorts(note, cluster, hints)] as const),
+    ]),
     isRead:
       isListRead &&
       (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead)) &&

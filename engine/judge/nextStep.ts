@@ -7,14 +7,15 @@ import type { Hints } from "../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
 import { checkTitle, type Problem } from "../view/report/report.ts";
 import { placeOf, type Seen } from "../view/seen.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+import { toOpenPorts } from "./closedPaths.ts";
 import { isMergeInDoubt } from "./reason.ts";
 import { PLAIN_NAME, remediesFor } from "./remedies.ts";
 
 /** `problems` has the most urgent first. */
 export function nextStep(
   problems: readonly Problem[],
-  seen: Seen,
-  isListRead: boolean,
+  { seen, isListRead, cluster }: { seen: Seen; isListRead: boolean; cluster: WholeCluster | undefined },
   commands: Hints,
 ): Step {
   const [first] = problems;
@@ -22,9 +23,8 @@ export function nextStep(
 
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
-  const step = [...urgent, ...own, ...remediesFor(first, problems, seen, commands)].map((part) =>
-    withSource(part, commands),
-  );
+  const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, seen)];
+  const step = [...urgent, ...own].map((part) => withSource(part, commands));
 
   if (isMergeInDoubt(first))
     return [
@@ -32,6 +32,7 @@ export function nextStep(
       ...run(msg`If they are one pool:`, commands.onePool),
       ...run(msg`If they should be two, separate them:`, commands.separate),
     ];
+  if (first.finding !== undefined) step.push(...remedies);
   if (!holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)
     return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
@@ -42,6 +43,7 @@ export function nextStep(
     ...(isListedFailed(first)
       ? aboutFailed(first, seen, isCleanUp, commands)
       : withoutFinding(first, seen, commands)),
+    ...remedies,
   ];
 }
 

@@ -1,7 +1,6 @@
-/** What a step offers only while the whole report allows it: rules that open a port, and retiring a datacenter. */
+/** Retiring a datacenter, which a step offers only while the whole report allows it. */
 import { msg } from "../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../base/products.ts";
-import type { Hints } from "../view/report/inputs.ts";
 import { asAlternative, type Step } from "../view/report/parts.ts";
 import { suspectedMerge, suspectedSplit, type Problem } from "../view/report/report.ts";
 import { leadershipOf, placeOf, type Seen } from "../view/seen.ts";
@@ -9,22 +8,10 @@ import { leadershipOf, placeOf, type Seen } from "../view/seen.ts";
 /** Any other name could be taken for an option, or needs quotes. */
 export const PLAIN_NAME = /^\w[\w.-]*$/;
 
-/** A split may be a separation, and during a merge the rules would admit the other side. */
-export function remediesFor(problem: Problem, problems: readonly Problem[], seen: Seen, hints: Hints): Step {
+/** A split may be a separation, and during a merge the datacenter may be the other side. */
+export function remediesFor(problem: Problem, problems: readonly Problem[], seen: Seen): Step {
   if ((suspectedMerge({ problems }) ?? suspectedSplit({ problems })) !== undefined) return [];
-  return asAlternative([...toOpenPorts(problem, hints), ...toRetire(problem, seen)]);
-}
-
-function toOpenPorts({ kind, finding, step }: Problem, { openPorts }: Hints): Step {
-  const mayBeBlocked = finding?.brief?.mayBeBlocked ?? (kind === "offWan" && step !== undefined);
-  if (!mayBeBlocked || openPorts === undefined) return [];
-
-  // The members behind a broken link are listed as failed, and those are admitted only by name.
-  const members = failedNames(finding);
-  const named = members.length === 0 ? "" : ` --allow-from ${members.join(",")}`;
-  return [
-    { text: msg`For the hosts' own firewalls:`, commands: [openPorts + named], opensPortsFor: members },
-  ];
+  return asAlternative(toRetire(problem, seen));
 }
 
 function toRetire({ kind, finding, names }: Problem, seen: Seen): Step {

@@ -57,6 +57,9 @@ function statusOf(reason: Reason, seen: Seen): Mark {
   const { kind, finding, step = [], effect } = reason;
   if (effect !== undefined) return effect.status;
 
+  // The members were seen to reach it, so only our own way there is closed.
+  if (kind === "thisMachine" && finding?.certainty === "certain") return "ok";
+
   // Where minutes count, a script must not wait for certainty.
   if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
 

@@ -1,4 +1,5 @@
 /** Commands for the user to run, grouped by where they run. A terminal and the dashboard show the same sheet. */
+import type { ClosedPath } from "./closedPath.ts";
 
 export interface CommandSheet {
   /** The answer in a sentence or two. If there are no commands, it says why. */
@@ -17,6 +18,8 @@ export interface CommandGroup {
   readonly undo?: readonly string[];
   /** What the lines do in a test cluster, so that a page that steers it can do that instead. */
   readonly forceLeave?: { readonly agent: string; readonly members: readonly string[] };
+  /** It is needed only if the groups before it don't help. */
+  readonly isFallback?: true;
 }
 
 /** A member by the id of its pool, as a page or a menu names it. */
@@ -32,3 +35,18 @@ export function refusedSheet(why: string): CommandSheet {
 /** The firewalls for which there are rules that open ports. */
 export const ALLOW_FORMATS = ["nftables", "iptables", "ufw", "firewalld"] as const;
 export type AllowFormat = (typeof ALLOW_FORMATS)[number];
+
+export interface PortsRequest {
+  /** The failed members that are admitted too, and `HERE` for this machine. */
+  readonly members: readonly string[];
+  /** Without it, the rules are for the whole cluster. */
+  readonly only?: ClosedPath;
+  /** By default the one that was chosen last. */
+  readonly format?: AllowFormat;
+}
+
+export interface PortsSheet extends CommandSheet {
+  readonly format: AllowFormat;
+  /** Where this machine's pings come from, if it sends any. */
+  readonly ownAddress?: string;
+}

@@ -77,3 +77,11 @@ export function isWanOff(view: PoolView): boolean {
 export function hasWanNames(view: PoolView): boolean {
   return serversOf(view).every(({ name, datacenter }) => name.endsWith(`.${datacenter}`));
 }
+
+export function hasMeshGateways({
+  pools,
+}: {
+  readonly pools: readonly { readonly view: PoolView }[];
+}): boolean {
+  return pools.some(({ view }) => view.info.hasMeshGateways === true);
+}

@@ -24,11 +24,14 @@ import {
   type Reporter,
 } from "./view.ts";
 import { isIncomplete } from "./poolFacts.ts";
+import type { SavedBlock } from "./closedPath.ts";
 
 /** The runbooks that separate one pool. */
 export interface Remediation {
   /** Some pool of the cluster has an unfinished runbook. */
   readonly isSeparating?: boolean;
+  /** The rule sets that were written for the cluster's pools. */
+  readonly blocks?: readonly SavedBlock[];
   /** Newest first. */
   readonly runbooks: readonly RunbookView[];
   /**

@@ -50,6 +50,8 @@ export interface PoolInfo {
   readonly attach: Attach;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
+  /** Set if a server's API says that its datacenter reaches the others through mesh gateways. Gossip doesn't show that. */
+  readonly hasMeshGateways?: true;
   /** Set if no pool is read: `forwardedView.ts` has made this one from what an agent in another datacenter tells. */
   readonly isForwarded?: true;
   /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */

@@ -16,6 +16,7 @@ import {
   forgottenPeers,
   isOffWan,
   memberMarks,
+  rulesOffered,
   TROUBLED,
   type MemberMarks,
 } from "../../engine/view/report/memberMarks.ts";
@@ -51,7 +52,7 @@ export function memberRows(
   const shown = sortedByName(view, [...rows])
     .sort((a, b) => Number(first.has(b)) - Number(first.has(a)))
     .slice(0, MEMBERS_MAX)
-    .map((row) => ({ ...memberItem(whole, row, parentId), ...lookOf(whole, row, marks, merge) }));
+    .map((row) => ({ ...memberItem(whole, report, row, parentId), ...lookOf(whole, row, marks, merge) }));
   if (rows.length === shown.length) return shown;
 
   const more = plainRow(
@@ -96,15 +97,17 @@ export function attentionCount(whole: WholeCluster, report: Report, areMergesSho
 
 function memberItem(
   whole: WholeCluster,
+  report: Report,
   row: MemberId,
   parentId: string,
 ): Omit<TreeRow, "icon" | "description"> {
   const { view, id: member } = whole.placeOf(row);
   const poolId = view.info.id;
+  const menu = ["member", stateOf(view.columns.state[member]), rulesOffered(row, whole, report) ?? []].flat();
   return {
     id: `${parentId}/${member} ${poolId}`,
     label: shownName(view, member),
-    contextValue: view.info.isForwarded ? "" : `member.${stateOf(view.columns.state[member])}`,
+    contextValue: view.info.isForwarded ? "" : menu.join("."),
     poolId,
     member,
     memberName: memberName(view, member),

@@ -1,12 +1,13 @@
 /** The dashboard's requests for commands that concern the whole cluster: cleaning up, and opening ports. */
-import { refusedSheet } from "../../engine/view/commandSheet.ts";
+import { ALLOW_FORMATS, refusedSheet } from "../../engine/view/commandSheet.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Handlers } from "../../webview/protocol.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
+import { usualFirewallFormat } from "./firewall.ts";
 
 export function sheetHandlers(
-  { statuses, remediations }: Services,
+  { statuses, remediations, globalState }: Services,
   poolId: string,
 ): Pick<Handlers, "cleanUpCommands" | "allowRules"> {
   async function read() {
@@ -14,11 +15,11 @@ export function sheetHandlers(
     if (whole === undefined || report === undefined)
       throw new Error(t`This pool isn't being observed, so its members may have changed. Observe it again.`);
 
-    const { isSeparating } = await remediations.of(poolId);
+    const { isSeparating, blocks } = await remediations.of(poolId);
     const refusal = isSeparating
       ? refusedSheet(t`This cluster has an open runbook. Finish or remove it first.`)
       : undefined;
-    return { whole, report, refusal };
+    return { whole, report, refusal, blocks };
   }
 
   return {
@@ -27,8 +28,13 @@ export function sheetHandlers(
       return refusal ?? (await loadTools()).cleanUpSheet(whole, report, members);
     },
     allowRules: async (asked) => {
-      const { whole, report, refusal } = await read();
-      return refusal ?? (await loadTools()).liveAllowSheet(whole, report, asked);
+      const { refusal, ...cluster } = await read();
+      const usual = await usualFirewallFormat(globalState, asked.format);
+      const format = ALLOW_FORMATS.find((each) => each === usual.id) ?? ALLOW_FORMATS[0];
+      if (refusal !== undefined) return { ...refusal, format };
+
+      const { portsSheet, addressTowards } = await loadTools();
+      return portsSheet({ ...cluster, addressTowards }, { ...asked, format });
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Firewall rules: *Generate Firewall Rules…* leads to their preview, which opens or saves them. Nothing is run. */
+/** Rules that block: *Block Traffic…* leads to their preview, which opens or saves them. Nothing is run. */
 import { networkInterfaces } from "node:os";
 import * as vscode from "vscode";
 import {
@@ -73,17 +73,14 @@ export function rulesHandlers(
     if (session === undefined || view === undefined)
       throw new Error(t`This pool isn't being observed, so its members may have changed. Observe it again.`);
 
-    const { firewallFormatOf, previewRules, requestedSides } = await loadTools();
+    const { previewRules, requestedSides } = await loadTools();
     const sides =
       asked.choice === undefined
         ? requestedSides(completed(services, view), asked)
         : chosenSides.get(session)?.[asked.choice];
     if (sides === undefined) throw new Error(t`This pool was observed again. Choose the two sides again.`);
 
-    const picked = firewallFormatOf(asked.format ?? "");
-    if (picked !== undefined) await globalState.update(LAST_FIREWALL_FORMAT, picked.id);
-    const format = await usualFirewallFormat(globalState);
-
+    const format = await usualFirewallFormat(globalState, asked.format);
     const scope = asked.scope ?? usualScope();
     return previewRules(completed(services, view), sides, { ...asked, format, scope }, await policyOptions());
   }
@@ -103,9 +100,11 @@ interface FirewallFormatChoice extends vscode.QuickPickItem {
   readonly format: FirewallFormat | undefined;
 }
 
-/** The firewall format that the user works with: the last choice, or else the setting. */
-export async function usualFirewallFormat(memento: vscode.Memento): Promise<FirewallFormat> {
+/** The firewall format that the user works with: the last choice, or else the setting. `chosen` is a new choice. */
+export async function usualFirewallFormat(memento: vscode.Memento, chosen = ""): Promise<FirewallFormat> {
   const { firewallFormatOf, FIREWALL_FORMATS } = await loadTools();
+  if (firewallFormatOf(chosen) !== undefined) await memento.update(LAST_FIREWALL_FORMAT, chosen);
+
   return (
     firewallFormatOf(memento.get(LAST_FIREWALL_FORMAT, readSettings().defaultFirewallFormat)) ??
     FIREWALL_FORMATS[0]
@@ -139,7 +138,7 @@ export async function chooseFirewallFormat(
   return format;
 }
 
-type Destination = "document" | "folder" | "workspace";
+type Destination = "document" | "folder" | "workspace" | "list";
 
 /** Writes rules without a preview, and asks what the preview would ask. */
 async function writeUnseen(services: Services, click: Click, to: Destination, scope = usualScope()) {
@@ -164,9 +163,9 @@ async function writePolicy(
   };
   const files = [...format.render(policy), readme];
 
-  if (to === "document") {
+  if (to === "document" || to === "list") {
     await services.ruleSets.add(poolId, policy, format, files);
-    return openDocument(files[0] ?? readme);
+    return to === "list" ? undefined : openDocument(files[0] ?? readme);
   }
 
   const folder = await saveFiles(`rules-${policy.id}`, files, to === "workspace");

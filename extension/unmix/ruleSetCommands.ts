@@ -106,7 +106,7 @@ async function pick(ruleSets: RuleSets, click: Click): Promise<RuleSetRecord | u
   if (click.kind === "ruleSet") return find(ruleSets, click.id);
   const all = ruleSets.list();
   if (all.length === 0)
-    throw new NeedsFirst(t`No rule sets yet.`, t`Generate Firewall Rules…`, REMEDY_COMMANDS.generateFirewall);
+    throw new NeedsFirst(t`No rule sets yet.`, t`Block Traffic…`, REMEDY_COMMANDS.generateFirewall);
   return chooseOne(all, t`Which rule set?`, ({ names, firewallFormat, pool }) => ({
     label: `${names.a} | ${names.b}`,
     description: firewallFormat,

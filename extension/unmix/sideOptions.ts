@@ -17,6 +17,7 @@ import {
   type SidesRule,
   type Split,
 } from "../../engine/index.ts";
+import { isActive } from "../../engine/view/memberStates.ts";
 import { t } from "../../webview/l10n.ts";
 
 export interface SideOption {
@@ -40,6 +41,10 @@ const TRAITS: Readonly<Record<SideChoice["by"][number], string>> = {
   version: t`version`,
 };
 
+function hasLivingMember({ members }: SideChoice["a"]): boolean {
+  return members.some(({ state }) => isActive(state));
+}
+
 /** The selected members first, then the links between datacenters, then the groups of the census. */
 export function sideOptions(
   view: PoolView,
@@ -56,9 +61,10 @@ export function sideOptions(
     sides: sidesOfMembers(view, selection),
   };
   const wan = links(true, t`federated over the WAN; firewall rules end the federation`);
-  const groups = census.map(({ by, sides }) =>
-    named(sides, t`by ${by.map((trait) => TRAITS[trait]).join(", ")}`),
-  );
+  // Failed members that only their names set apart are leftovers, and no side.
+  const groups = census
+    .filter(({ by, a, b }) => by.some((trait) => trait !== "name") || [a, b].every(hasLivingMember))
+    .map(({ by, sides }) => named(sides, t`by ${by.map((trait) => TRAITS[trait]).join(", ")}`));
 
   const { members } = rosterOfView(view);
   const offered = new Set<string>();

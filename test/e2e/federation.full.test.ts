@@ -269,7 +269,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   });
 
   it("gives firewall rules for the datacenters on the screen, and says that they end the federation", async () => {
-    await workbench.run("Lanekeeper: Generate Firewall Rules…");
+    await workbench.run("Lanekeeper: Block Traffic…");
     await workbench.choice("end the federation").waitFor();
     await workbench.screenshot("federation-sides");
     await workbench.choice("Enter Sides…").click();

@@ -57,7 +57,7 @@ it.skipIf(isSkipped)(
     expect(await button("Merge the Pools").isDisabled()).toBe(true);
     await page.getByTitle("More actions", { exact: true }).click();
     await look("merge");
-    await button("Firewall Rules").click();
+    await button("Block Traffic…").click();
     await page.locator(".rules pre").waitFor();
     await look("rules");
     await button("Start Runbook…").click();

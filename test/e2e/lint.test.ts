@@ -130,7 +130,7 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
     const { page, quickInput } = workbench;
     const row = workbench.row("could merge with dc1").first();
     await row.hover();
-    await row.locator(".action-label[aria-label^='Generate Firewall Rules']").click();
+    await row.locator(".action-label[aria-label^='Block Traffic']").click();
     await workbench.choice("nftables").click();
     for (const [seed, side] of [
       ["10.2.0.11 (joined by dc2)", "Side A: dc2"],

@@ -108,7 +108,7 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
   });
 
   it("keeps the rules that block in the link's menu", async () => {
-    const block = page.getByRole("button", { name: "Firewall Rules to Block" });
+    const block = page.getByRole("button", { name: "Block Traffic on" });
     await page.locator(".link-state").click();
     expect(await block.isVisible()).toBe(false);
     await page.getByTitle("More actions for this link").click();
@@ -119,12 +119,15 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
 
   it("offers the rules that open a broken link", async () => {
     for (const name of ["ams-srv", "ams-web"]) agents.get(name)?.signal("SIGSTOP");
-    const button = page.locator(".next-step").getByRole("button", { name: "Rules That Open the Ports" });
+    const button = page.locator(".next-step").getByRole("button", { name: "Open Ports…" });
     await page.locator(".next-step", { hasText: "force-leave -wan" }).waitFor({ timeout: 150_000 });
     await workbench.screenshot("ordinary-broken-link");
     await button.click();
 
     await sheet().getByRole("combobox").selectOption("ufw");
+    await sheet().getByText(`allow from ${LOOPBACK}.1.1/32 to any port 8302 proto udp`).first().waitFor();
+    await sheet().getByRole("button", { name: "Rules for the Whole Cluster" }).click();
+    await sheet().getByText("Consul needs these ports open").waitFor();
     await sheet().getByText(`allow from ${LOOPBACK}.2.1/32 to any port 8302 proto udp`).first().waitFor();
     await lookAndClose("open-ports");
   });

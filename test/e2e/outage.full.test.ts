@@ -183,7 +183,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   it("gives firewall rules from the link between its datacenters", async () => {
     await page.locator(".link-state").click();
     await page.getByTitle("More actions for this link").click();
-    await page.getByRole("button", { name: "Firewall Rules to Block fra ↔ ams" }).click();
+    await page.getByRole("button", { name: "Block Traffic on fra ↔ ams" }).click();
     const preview = await workbench.webview(".rules pre");
     await workbench.screenshot("outage-1-rules");
     expect(await preview.locator(".rules").innerText()).toMatch(/federation.*8302/s);

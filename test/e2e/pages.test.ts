@@ -181,7 +181,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await details.getByTitle("More actions for this link").click();
     // Its left edge must not be cut off by the details.
     await details
-      .getByRole("button", { name: "Firewall Rules to Block fra ↔ sfo" })
+      .getByRole("button", { name: "Block Traffic on fra ↔ sfo" })
       .click({ trial: true, position: { x: 2, y: 8 } });
     await details.getByTitle("More actions for this link").click();
     expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Members", "Timeline"]);
@@ -274,7 +274,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     const page = await open("a", [snapshot(merged), { kind: "page", page: "separate" }], "light");
     await page.setViewportSize(NARROW);
     const rules = page.getByRole("region", { name: "Firewall rules" });
-    const show = () => page.getByRole("button", { name: "Firewall Rules", exact: true }).click();
+    const show = () => page.getByRole("button", { name: "Block Traffic…", exact: true }).click();
     await show();
     await rules
       .getByText(/dc2.*Drops tcp\+udp to port 8301 from 10\.1\./)
@@ -297,7 +297,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     );
     await page.getByTitle("More actions").click();
     await page.getByRole("button", { name: "Copy Incident Summary" }).waitFor();
-    expect(await page.getByRole("button", { name: "Firewall Rules", exact: true }).count()).toBe(0);
+    expect(await page.getByRole("button", { name: "Block Traffic…", exact: true }).count()).toBe(0);
     await look(page, "rules-raft");
   });
 
@@ -315,7 +315,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await page.getByText("Last known: 3 alive").waitFor();
     expect(await colour()).not.toBe(green);
     await page.locator(".table-body [role=row]").first().click();
-    expect(await page.getByRole("button", { name: "Firewall Rules" }).isDisabled()).toBe(true);
+    expect(await page.getByRole("button", { name: "Block Traffic…" }).isDisabled()).toBe(true);
     await look(page, "stale");
   });
 

@@ -79,7 +79,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await dashboard.locator(".headline", { hasText: "dc1 and dc2 have merged" }).waitFor();
     await workbench.row("Merged pools").first().waitFor();
     await workbench.screenshot("readme-dashboard");
-    await dashboard.locator(".link-label.kind-merge").getByText("Firewall Rules").click();
+    await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
     await dashboard.locator(".rules pre").waitFor();
     await workbench.screenshot("readme-rules");
   });

@@ -91,7 +91,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
     const counted = await countInput();
     await page.getByRole("button", { name: "Observe a Pool" }).click();
     await enterAddress(workbench, `${LOOPBACK}.31.1:7946`);
-    await workbench.notice("Likely merged").getByRole("button", { name: "Firewall Rules…" }).click();
+    await workbench.notice("Likely merged").getByRole("button", { name: "Block Traffic…" }).click();
     const preview = await workbench.webview(".rules pre");
     await preview.getByText(`Drops tcp+udp to port 7946 from ${LOOPBACK}.32.1`).waitFor();
     await workbench.screenshot("remedies-preview");
@@ -120,7 +120,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
   it("asks for a folder when the rules are saved by the former command", async () => {
     // The pool is being observed again, and has no members until its first answer.
     await workbench.until(workbench.quickInput.getByText("Create the folder rules-"), () =>
-      workbench.run("Lanekeeper: Save Firewall Rule Set…"),
+      workbench.run("Lanekeeper: Save Rules That Block Traffic…"),
     );
     const proposal = workbench.quickInput.locator("input.input").first();
     await eventually("the workspace to be proposed", async () =>
@@ -138,7 +138,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
   it("previews the rules with both sides filled in, asks nothing, and opens them", async () => {
     const row = workbench.row(/^dc22 members/).first();
     await row.hover();
-    await row.locator(".action-label[aria-label^='Generate Firewall Rules']").click();
+    await row.locator(".action-label[aria-label^='Block Traffic']").click();
     await (await workbench.webview(".rules pre")).getByText("Open rules.sh").click();
     await workbench.page.locator(".tab", { hasText: "rules.sh" }).waitFor();
     await workbench.page.locator(".codelens-decoration", { hasText: "Verify Isolation" }).waitFor();
@@ -184,7 +184,7 @@ describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
   });
 
   it("are offered as a side, beside the groups and typed sides", async () => {
-    await workbench.run("Lanekeeper: Generate Firewall Rules…");
+    await workbench.run("Lanekeeper: Block Traffic…");
     await workbench.choice("Selected members").getByText("| dc1-web-2, dc2-web-2").waitFor();
     await workbench.choice("dc1 | dc2").getByText("| dc2-web-1, dc2-web-2").waitFor();
     await workbench.screenshot("sides-offered");

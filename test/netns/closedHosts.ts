@@ -42,7 +42,10 @@ export function lanekeeper(lab: Lab, host: string, words: readonly string[], env
 /** The lines that are printed for some hosts, such as `the servers of fra`. */
 export function printedFor(hosts: string, { stdout, stderr }: Outcome): { apply: string; undo: string } {
   const [, apply = "", undo = ""] =
-    new RegExp(`^On ${hosts}, as root:\n((?: .*\n)+)\nTo undo that:\n((?: .*\n)+)`, "m").exec(stdout) ?? [];
+    new RegExp(
+      `^(?:If that doesn't help, on|On) ${hosts}, as root:\n((?: .*\n)+)\nTo undo that:\n((?: .*\n)+)`,
+      "m",
+    ).exec(stdout) ?? [];
   expect(apply, stdout + stderr).not.toBe("");
   return { apply, undo };
 }

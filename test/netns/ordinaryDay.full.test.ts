@@ -77,9 +77,13 @@ describe.skipIf(isSkipped)("on an ordinary day", { timeout: 600_000 }, () => {
     cpSync("test/fixtures/stored/v1/short-cure", `${consul.lab.folder}/a3/unmix`, { recursive: true });
     expect(await untilReport(/^[^]*UDP[^]*/, SOURCES, "a3")).not.toMatch(OPEN_PORTS);
 
-    await runOn("a2", printedFor("the clients of fra", rules).apply);
+    await runOn("a2", printedFor("a2 .*", rules).apply);
 
-    await untilReport(/check from a member/);
+    const admitted = await type(
+      await untilReport(/(?<=^\[ OK \][^]*admit\sthis\smachine,\srun\s`lanekeeper )[^`]*/),
+    );
+    await runOn("a2", printedFor("a2 .*", admitted).apply);
+    expect(await untilReport(/^\[ OK \][^]*/)).not.toContain("this machine");
     expect(await untilReport(HEALTHY, SOURCES, "a3")).not.toBe("");
     await consul.lab.unblock("a2");
   });
@@ -119,7 +123,7 @@ describe.skipIf(isSkipped)("on an ordinary day", { timeout: 600_000 }, () => {
     await consul.lab.drop("a1", "ip saddr 10.77.2.0/24");
     await consul.everywhere(["a1"], { "b1.ams": "failed" }, ["-wan"], 180_000);
     const rules = await type(await untilReport(OPEN_PORTS, API));
-    await runOn("a1", printedFor("the servers of fra", rules).apply);
+    await runOn("a1", printedFor("a1 .*", rules).apply);
 
     await consul.everywhere(["a1"], { "b1.ams": "alive" }, ["-wan"]);
     expect(await untilReport(HEALTHY, API)).not.toBe("");

@@ -12,7 +12,7 @@ export function allClear(clusters: readonly string[]): Report {
     explained: [],
     accepted: [],
     retired: [],
-    backgroundLines: { retired: "", federated: "", leftovers: "", accepted: "" },
+    backgroundLines: { retired: "", federated: "", thisMachine: "", leftovers: "", accepted: "" },
     step: [],
     steps: new Map(),
     isRead: true,

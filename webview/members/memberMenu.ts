@@ -1,11 +1,15 @@
 /** Data for VS Code's context menu of a member, which opens by a right click, or by Shift+F10 on the focused one. */
 import type { ChosenMember } from "../../engine/view/commandSheet.ts";
+import { rulesOffered } from "../../engine/view/report/memberMarks.ts";
 import { actionsOn, agentName } from "../../engine/view/testMembers.ts";
 import { memberName, type MemberId } from "../../engine/view/view.ts";
 import { stateAt, type Place, type WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { dashboard } from "../state/dashboard.svelte.ts";
 
 export function memberMenu({ view, id }: Place): string | undefined {
+  const { whole, report, cluster } = dashboard;
+  const row = whole?.rowOf({ view, id });
+
   // Only a test cluster's commands work on a member that no pool lists.
   const inPool = !view.info.isForwarded && {
     webviewSection: "member",
@@ -13,9 +17,9 @@ export function memberMenu({ view, id }: Place): string | undefined {
     member: id,
     members: [id],
     memberState: stateAt({ view, id }),
+    rules: whole && row !== undefined ? rulesOffered(row, whole, report) : undefined,
   };
 
-  const { cluster } = dashboard;
   const agent = agentName(memberName(view, id));
   const inTest = cluster && {
     cluster: cluster.name,

@@ -35,7 +35,7 @@
       t`How to Separate`,
       () => dashboard.send("openPool", { pool: source.view.info.id, page: "separate" }),
     ],
-    rules: [t`Firewall Rules`, () => dashboard.showRules({ edge: edgeOfFinding(view, finding)?.id ?? "" })],
+    rules: [t`Block Traffic…`, () => dashboard.showRules({ edge: edgeOfFinding(view, finding)?.id ?? "" })],
     includeMembers: [t`Include These Members…`, command("includeMembers")],
     onePool: [
       t`They Are Meant to Be One Pool`,

@@ -33,10 +33,10 @@
   {#if runbookStep !== undefined}
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
-    {#each step as { text, commands = [], caution, needsSource, opensPortsFor, revives }, at (at)}
+    {#each step as { text, commands = [], caution, needsSource, opens, revives }, at (at)}
       {#if revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive}
         <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
-      {:else if opensPortsFor !== undefined && worst !== undefined}
+      {:else if opens !== undefined && worst !== undefined}
         <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
       {:else if needsSource && lead !== undefined && dashboard.pool.isLive}
         <p>

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** Leads to the rules that open the ports, if this problem's step offers them. */
+  import { HERE } from "../../engine/view/closedPath.ts";
   import type { Problem } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
@@ -8,14 +9,14 @@
   let { problem }: { problem: Problem } = $props();
 
   const parts = $derived(dashboard.report.steps.get(problem) ?? []);
-  const members = $derived(parts.find(({ opensPortsFor }) => opensPortsFor !== undefined)?.opensPortsFor);
+  const only = $derived(parts.find(({ opens }) => opens !== undefined)?.opens);
 </script>
 
-{#if members !== undefined}
+{#if only !== undefined}
   <Button
-    label={t`Rules That Open the Ports`}
+    label={only.to.includes(HERE) ? t`Admit This Machine…` : t`Open Ports…`}
     look="tool"
     needsPool
-    onclick={() => dashboard.showSheet({ kind: "allow", members })}
+    onclick={() => dashboard.showSheet({ kind: "allow", only })}
   />
 {/if}

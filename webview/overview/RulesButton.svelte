@@ -15,13 +15,13 @@
 
 {#if pool.isLive && link.kind === "merge"}
   <Button
-    label={offersRules(link.to.view, link.finding) ? t`Firewall Rules` : t`How to Separate`}
+    label={offersRules(link.to.view, link.finding) ? t`Block Traffic…` : t`How to Separate`}
     {look}
     onclick={() => onrules(link)}
   />
 {:else if pool.isLive && whole !== undefined && isFederation(link, whole)}
   <MoreMenu
     label={t`More actions for this link`}
-    actions={[{ label: t`Firewall Rules to Block ${endsText(link)}`, run: () => onrules(link) }]}
+    actions={[{ label: t`Block Traffic on ${endsText(link)}`, run: () => onrules(link) }]}
   />
 {/if}

@@ -1,11 +1,13 @@
 /** The report's words for a page: the picture's names, and buttons instead of flags. Pure. */
 import { distinctProblems } from "../../engine/view/poolFacts.ts";
+import type { Remediation } from "../../engine/view/remediation.ts";
 import type { Hints } from "../../engine/view/report/inputs.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { groupsOf, hasLeft } from "./groups.ts";
 
-export function pageHints(whole: WholeCluster, mayOpenPorts = false): Hints {
+/** Without `remediation`, the page shows a past moment. */
+export function pageHints(whole: WholeCluster, remediation?: Remediation): Hints {
   const [toSettle = t`Open a check to see what is missing.`] = connectionNotes(whole);
   return {
     leader: t`this needs an answer from a server, on its RPC port or through an agent's API`,
@@ -14,7 +16,8 @@ export function pageHints(whole: WholeCluster, mayOpenPorts = false): Hints {
     toSettle: [{ text: toSettle }],
     toWait: [{ text: t`If it lasts, read the logs of those agents.` }],
     // The page has a button in place of the command.
-    openPorts: mayOpenPorts ? "" : undefined,
+    openPorts: remediation === undefined || remediation.isSeparating ? undefined : "",
+    blocks: remediation?.blocks,
     sides: sideNames(whole),
   };
 }

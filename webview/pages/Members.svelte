@@ -88,7 +88,7 @@
       />
       {#if !isRing}
         <Button
-          label={t`Firewall Rules`}
+          label={t`Block Traffic…`}
           needsPool
           onclick={() => dashboard.showRules({ members: selected })}
         />

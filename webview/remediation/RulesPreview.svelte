@@ -50,6 +50,12 @@
   function write(format: string, to: Params<"writeRules">["to"]): void {
     dashboard.send("writeRules", { ...request, format, to });
   }
+
+  /** Copied rules may be applied too, so no step may offer to open what they block. */
+  function copy(format: string, text: string): void {
+    dashboard.copy(text);
+    if (dashboard.pool.isLive) write(format, "list");
+  }
 </script>
 
 <section class="rules" aria-label={t`Firewall rules`}>
@@ -57,7 +63,7 @@
     <h2>
       {rules === undefined
         ? t`Firewall rules`
-        : t`Firewall rules that block ${rules.sides[0].name} and ${rules.sides[1].name} from each other`}
+        : t`Block traffic between ${rules.sides[0].name} and ${rules.sides[1].name}`}
     </h2>
     {#if onclose !== undefined}<Button label={t`Close`} look="link" onclick={onclose} />{/if}
   </header>
@@ -108,7 +114,7 @@
           onclick={() => write(format, "workspace")}
         />
         <Button label={t`Open ${file.name}`} needsPool onclick={() => write(format, "document")} />
-        <Button label={t`Copy ${file.name}`} onclick={() => dashboard.copy(file.text)} />
+        <Button label={t`Copy ${file.name}`} onclick={() => copy(format, file.text)} />
       {/if}
     </p>
     {#if file !== undefined}

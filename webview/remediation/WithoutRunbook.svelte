@@ -53,7 +53,7 @@
       onclick={() => dashboard.send("startRunbook", {})}
     />
     {#if !isRingView(view)}
-      <Button label={t`Firewall Rules…`} needsPool onclick={() => dashboard.send("chooseRuleSides", {})} />
+      <Button label={t`Block Traffic…`} needsPool onclick={() => dashboard.send("chooseRuleSides", {})} />
       <Button label={t`Verify Isolation…`} needsPool onclick={() => dashboard.send("verifyIsolation", {})} />
     {/if}
   </p>

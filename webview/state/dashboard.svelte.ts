@@ -95,7 +95,7 @@ class Dashboard {
     const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
     return makeReport(
       { cluster, pings: status?.pings, gaps: status?.gaps, background: status?.background },
-      cluster && pageHints(cluster, pool.isLive && this.remedy.current.isSeparating !== true),
+      cluster && pageHints(cluster, pool.isLive ? this.remedy.current : undefined),
     );
   });
   private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));

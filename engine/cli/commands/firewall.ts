@@ -135,10 +135,16 @@ function allowOptions(command: Command): Command {
     .addOption(
       new Option(
         "--allow-from <dc=ranges>",
-        "admit a datacenter from these IP ranges (default: its living members), or a failed member by its name; may be repeated",
+        "admit a datacenter from these IP ranges (default: its living members), a failed member by its name, watcher=RANGE, or this-machine; may be repeated",
       )
         .argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value])
         .implies({ allow: true }),
+    )
+    .addOption(
+      new Option(
+        "--only <traffic:ends>",
+        "open one path only, as check-pool prints it: udp:web-2, rpc:srv-1, or wan:ams:nyc",
+      ).implies({ allow: true }),
     )
     .addOption(onePoolOption());
 }

@@ -6,12 +6,13 @@ import { fail, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
+import { addressTowards } from "../../io/network/addresses.ts";
 import type { GossipProduct } from "../../lint/model/agent.ts";
 import { allowSheet, type AllowSheet, type HostRules } from "../../remediate/firewall/allow/allowSheet.ts";
-import type { AllowedSources, Layout } from "../../remediate/firewall/allow/layout.ts";
-import { liveLayout } from "../../remediate/firewall/allow/liveLayout.ts";
+import { liveSheet, type Wanted } from "../../remediate/firewall/allow/liveSheet.ts";
 import { parseSources } from "../../remediate/firewall/allow/sources.ts";
 import { commentText, fingerprint } from "../../remediate/firewall/plainText.ts";
+import { parsePath } from "../../view/closedPath.ts";
 import { ALLOW_FORMATS } from "../../view/commandSheet.ts";
 import { hasOpenRunbook } from "../input/openRunbook.ts";
 import { readCluster, type ClusterOptions } from "../input/readCluster.ts";
@@ -20,6 +21,7 @@ import { exitWith, terminalOf, warn, type CommandProblem } from "../terminal.ts"
 
 export interface AllowOptions extends ClusterOptions {
   readonly allowFrom?: readonly string[];
+  readonly only?: string;
   readonly product?: GossipProduct;
   /** Undefined if only the table is wanted. */
   readonly firewallFormat: string | undefined;
@@ -36,10 +38,10 @@ export async function firewallAllow(options: AllowOptions): Promise<number> {
 
   const sources = parseSources(allowFrom);
   if (!sources.ok) return exitWith(2, `--allow-from: ${sources.error}`);
-  const layout = await readLayout(options, sources.value);
-  if (!layout.ok) return exitWith(layout.error.code, layout.error.text);
-  const sheet = allowSheet(layout.value, sources.value, format);
-  if (!sheet.ok) return exitWith(2, sheet.error);
+  const only = options.only === undefined ? undefined : parsePath(options.only);
+  if (only?.ok === false) return exitWith(2, `--only: ${only.error}`);
+  const sheet = await readSheet(options, { sources: sources.value, only: only?.value, format });
+  if (!sheet.ok) return exitWith(sheet.error.code, sheet.error.text);
 
   if (await hasOpenRunbook())
     warn(t`./unmix has an open runbook. If it is about this cluster, finish it before you open ports.`);
@@ -64,30 +66,32 @@ export async function firewallAllow(options: AllowOptions): Promise<number> {
   return 0;
 }
 
-async function readLayout(
-  options: AllowOptions,
-  sources: AllowedSources,
-): Promise<Result<Layout, CommandProblem>> {
+async function readSheet(options: AllowOptions, wanted: Wanted): Promise<Result<AllowSheet, CommandProblem>> {
   const paths = sourcesOf(options);
   if (paths.length > 0 && paths.every((path) => existsSync(path))) {
+    if (wanted.only !== undefined) return fail({ code: 2, text: t`--only needs a live cluster.` });
+
     const { readConfigLayout } = await import("../input/configLayout.ts");
-    const layout = await readConfigLayout(paths, sources, options.product);
-    return layout.ok ? layout : fail({ code: 2, text: layout.error });
+    const layout = await readConfigLayout(paths, wanted.sources, options.product);
+    const sheet = layout.ok ? allowSheet(layout.value, wanted.sources, wanted.format) : layout;
+    return sheet.ok ? sheet : fail({ code: 2, text: sheet.error });
   }
 
   const cluster = await readCluster(options);
   if (!cluster.ok) return fail({ code: 2, text: cluster.error });
-  const layout = liveLayout(cluster.value.whole, cluster.value.report, sources);
-  return layout.ok ? layout : fail({ code: 1, text: layout.error });
+  const sheet = await liveSheet({ ...cluster.value, addressTowards }, wanted);
+  return sheet.ok ? sheet : fail({ code: sheet.error.isRefused ? 1 : 2, text: sheet.error.text });
 }
 
 function documentOf({ summary, table: ports, warnings, groups, notes }: AllowSheet): Document {
   return [
     title(summary),
-    table(
-      ports.head.map((name) => name.toUpperCase()),
-      ports.rows,
-    ),
+    ports === undefined
+      ? []
+      : table(
+          ports.head.map((name) => name.toUpperCase()),
+          ports.rows,
+        ),
     warning(...warnings),
     ...groups.flatMap(({ where, lines, undo }) => [
       [title(`${where}:`), script(lines)],
@@ -101,8 +105,7 @@ function documentOf({ summary, table: ports, warnings, groups, notes }: AllowShe
  * `allow-fra-servers.sh` and its undo. Their first comment marks them as generated. The undo's name has a fingerprint,
  * so that new rules don't overwrite the undo of older ones that are still in place.
  */
-function filesOf({ datacenter, role, where, lines, undo }: HostRules): { name: string; text: string }[] {
-  const hosts = datacenter === "" ? role : `${encodeURIComponent(datacenter)}-${role}`;
+function filesOf({ name: hosts, where, lines, undo }: HostRules): { name: string; text: string }[] {
   const undoName = `undo-${hosts}-${fingerprint(undo.join())}.sh`;
   const about = `Lanekeeper rule set that opens ports. ${commentText(where)}.`;
   const textOf = (comment: string, commands: readonly string[]): string =>

@@ -129,9 +129,7 @@ export class PoolWords {
         : view && this.howToPing(view),
       source,
       leaveAll: isInKubernetes ? undefined : `lanekeeper force-leave --failed ${this.wholeCluster()}`,
-      openPorts: isInKubernetes
-        ? undefined
-        : `lanekeeper firewall --allow ${this.wholeCluster()} --format nftables`,
+      openPorts: isInKubernetes ? undefined : `lanekeeper firewall --allow ${this.wholeCluster()}`,
     };
   }
 

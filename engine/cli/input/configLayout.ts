@@ -1,13 +1,22 @@
 /** `lanekeeper firewall --allow DIR`: takes a cluster's ports from its agent configs. Join addresses never count. */
 import { groupBy } from "../../base/collections.ts";
+import { portIn } from "../../base/hostPort.ts";
 import { listed, t } from "../../base/message.ts";
 import { federationListOf, hasRaft, productNamed, PRODUCTS } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { agentName, clusterOf, segmentsOf, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
+import { known } from "../../lint/model/source.ts";
 import { isLoopbackHost, isUnspecified } from "../../lint/model/host.ts";
-import type { AllowedSources, Host, Layout, Listener } from "../../remediate/firewall/allow/layout.ts";
+import { hasMeshGateways } from "../../lint/model/lane.ts";
+import {
+  throughGateways,
+  type AllowedSources,
+  type Host,
+  type Layout,
+  type Listener,
+} from "../../remediate/firewall/allow/layout.ts";
 import { readFleet } from "./configSource.ts";
 
 export async function readConfigLayout(
@@ -34,6 +43,7 @@ function layoutOf(fleet: Fleet, sources: AllowedSources, product?: GossipProduct
 
   const areFederated = (a: string, b: string): boolean =>
     mayFederate(fleet, byDatacenter.get(a), byDatacenter.get(b));
+  const usesGateways = (name: string): boolean => hasMeshGateways({ agents: byDatacenter.get(name) ?? [] });
   const apart = names.flatMap((a, at) =>
     names
       .slice(at + 1)
@@ -51,8 +61,12 @@ function layoutOf(fleet: Fleet, sources: AllowedSources, product?: GossipProduct
       listeners: own.flatMap(listenersOf).filter(({ port }) => port > 0),
       hosts: own.filter((agent) => names.length === 1 || clusterOf(agent) === name).flatMap(hostsOf),
     })),
-    areFederated,
-    warnings: [...(hasRaft(first.product) ? apart : []), ...aboutPlaceholders(agents)],
+    areFederated: (a, b) => areFederated(a, b) && !usesGateways(a) && !usesGateways(b),
+    warnings: [
+      ...(hasRaft(first.product) ? apart : []),
+      ...(names.some(usesGateways) ? [throughGateways(gatewayPorts(agents))] : []),
+      ...aboutPlaceholders(agents),
+    ],
   });
 }
 
@@ -138,6 +152,11 @@ function mayFederate(fleet: Fleet, some: readonly Agent[] = [], others: readonly
   if (lanes.length === 0 || otherLanes.length === 0 || [...some, ...others].some(joinsUnknownHost))
     return true;
   return lanes.some((lane) => otherLanes.some((other) => fleet.federates(lane, other)));
+}
+
+function gatewayPorts(agents: readonly Agent[]): number[] {
+  const addresses = agents.flatMap(({ settings }) => settings.list("primary_gateways"));
+  return [...new Set(addresses.flatMap(({ value }) => portIn(String(known(value) ?? "")) ?? []))];
 }
 
 function aboutPlaceholders(agents: readonly Agent[]): string[] {

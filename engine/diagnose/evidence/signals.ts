@@ -90,6 +90,8 @@ export type Signal = Dated &
     | States
     /** An agent joined at this address, under a new name or after it had left. */
     | { readonly kind: "started"; readonly address: string; readonly name: string }
+    /** A watch asked `from` to ping a member that misses our own pings. Too few are sent to show loss or a broken link. */
+    | { readonly kind: "relayed"; readonly from: string; readonly to: string; readonly isReached: boolean }
     /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */
     | { readonly kind: "tcpOnly"; readonly from: string; readonly to: string }
     /** `from` suspected `to`; `from` is "" if the accuser is unknown. */

@@ -75,6 +75,8 @@ function toDetection(
   return {
     id: `${facts.kind}:${about ?? [...members].sort().join(",")}`,
     members: tally.named(members),
+    affected: tally.named(affected),
+    poolType: tally.pool.poolType,
     subject: aboutMembers(tally.named(members)),
     who: tally.names(members.length > 0 ? members : affected),
     port: tally.port(members[0] ?? affected[0]),

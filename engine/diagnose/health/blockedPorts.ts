@@ -8,6 +8,7 @@ import { aboutMembers } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine } from "./sharedWords.ts";
+import { reachedBy, relayedTo } from "./silence.ts";
 import {
   isAnswered,
   isUnanswered,
@@ -67,16 +68,26 @@ export function udpBlocked(tally: Tally): Found[] {
 
   const everywhere = allWithoutUdp(tally.all("probe"));
   const silent = [...new Set([...answeringOnly(tally, "tcp", "udp", 3), ...everywhere])];
-  const onlyHere = silent.filter((member) => tally.peerProbes(member, "udp").some(isAnswered));
+  const onlyHere = silent.filter((member) => reachedBy(tally, member).length > 0);
   const blocked = silent.filter((member) => !onlyHere.includes(member));
   const found: Found[] = [];
   if (blocked.length > 0)
     found.push(everywhere.length > 0 ? noUdpAnywhere(tally, blocked) : noUdpFromHere(tally, blocked));
-  if (onlyHere.length > 0) {
-    const sentence = msg`UDP doesn't get through between this machine and ${tally.names(onlyHere)}.`;
-    found.push(thisMachine(onlyHere, sentence, msg`Requests over TCP are answered.`));
-  }
+  if (onlyHere.length > 0)
+    found.push(onlyFromHere(tally, onlyHere, msg`This machine gets answers over TCP, but not over UDP.`));
   return [...found, ...udpBlockedInLogs(tally)];
+}
+
+/** It is no trouble of the pool, since other members' pings are answered. */
+function onlyFromHere(tally: Tally, members: readonly string[], evidence: Message): Found {
+  const peers = [...new Set(members.flatMap((member) => reachedBy(tally, member)))].sort();
+  const sentence = msg`The members' pings reach ${tally.described(members)}, but this machine's don't. That doesn't harm the cluster.`;
+  return {
+    ...thisMachine(members, sentence, evidence),
+    certainty: "certain",
+    evidence: [evidence, msg`Pings from ${tally.names(peers)} are answered.`],
+    toBeCertain: "",
+  };
 }
 
 /** Without UDP there are no indirect pings, so a block at the members looks the same as one at this machine. */
@@ -98,7 +109,8 @@ function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
 function noUdpFromHere(tally: Tally, members: readonly string[]): Found {
   const missed = members.reduce((sum, member) => sum + missedHere(tally, member, "udp"), 0);
   const here = msg`This machine got answers over TCP, but none to its last ${missed} pings over UDP.`;
-  const peersOf = (member: string): string[] => sendersOf(tally.peerProbes(member, "udp"));
+  const peersOf = (member: string): string[] =>
+    sendersOf([...tally.peerProbes(member, "udp"), ...relayedTo(tally, member)]);
 
   if (members.every((member) => peersOf(member).length >= 2)) {
     const peers = tally.names([...new Set(members.flatMap(peersOf))].sort());
@@ -286,20 +298,39 @@ export function largePacketsDropped(tally: Tally): Found[] {
 const UNNOTICED_MISSES = 12;
 
 export function unreachableFromHere(tally: Tally): Found[] {
-  const members = tally.probed.filter((member) => {
-    const probes = tally.ownProbes(member);
-    if (probes.length < 3 || !probes.every(isUnanswered)) return false;
-    const fromPeers = tally.peerProbes(member);
-    if (fromPeers.length > 0) return fromPeers.some(isAnswered) && !tally.wasStopped(member);
-    const isAlive = tally.members.get(member)?.state === "alive" && !tally.isDoubted(member);
-    const decisive = probes[UNNOTICED_MISSES - 1];
-    if (!isAlive || decisive === undefined || tally.ownProbes(member, "tcp").length < 2) return false;
-    // Only a list read after the decisive miss proves that the pool still doesn't suspect the member.
-    const all = tally.all("probe");
-    return all.slice(all.indexOf(decisive)).some((probe) => probe.over === "tcp" && isAnswered(probe));
-  });
-  if (members.length === 0) return [];
+  const evidence = msg`No request from here was answered, over TCP or UDP.`;
+  const silent = tally.probed.filter((member) => isSilentHere(tally, member));
+  const reached = silent.filter((member) => reachedBy(tally, member).length > 0 && !tally.wasStopped(member));
+  const unnoticed = silent.filter((member) => isUnnoticed(tally, member));
 
-  const sentence = msg`This machine can't reach ${tally.described(members)}, but the pool can.`;
-  return [thisMachine(members, sentence, msg`No request from here was answered, over TCP or UDP.`)];
+  if (unnoticed.length === 0) return reached.length === 0 ? [] : [onlyFromHere(tally, reached, evidence)];
+  const members = [...reached, ...unnoticed];
+  return [
+    thisMachine(
+      members,
+      msg`This machine can't reach ${tally.described(members)}, but the pool can.`,
+      evidence,
+    ),
+  ];
+}
+
+/** A watch relays pings only to a member that has stopped answering, so its earlier answers don't count. */
+function isSilentHere(tally: Tally, member: string): boolean {
+  const probes = tally.ownProbes(member);
+  const missed = probes.slice(probes.map(isUnanswered).lastIndexOf(false) + 1);
+  const hasFallenSilent = relayedTo(tally, member).length > 0 && missed.some(({ over }) => over === "tcp");
+  return missed.length >= 3 && (missed.length === probes.length || hasFallenSilent);
+}
+
+/** No member's ping is known, but the pool doesn't suspect it. */
+function isUnnoticed(tally: Tally, member: string): boolean {
+  if (tally.peerProbes(member).length + relayedTo(tally, member).length > 0) return false;
+
+  const isAlive = tally.members.get(member)?.state === "alive" && !tally.isDoubted(member);
+  const decisive = tally.ownProbes(member)[UNNOTICED_MISSES - 1];
+  if (!isAlive || decisive === undefined || tally.ownProbes(member, "tcp").length < 2) return false;
+
+  // Only a list read after the decisive miss proves that the pool still doesn't suspect the member.
+  const all = tally.all("probe");
+  return all.slice(all.indexOf(decisive)).some((probe) => probe.over === "tcp" && isAnswered(probe));
 }

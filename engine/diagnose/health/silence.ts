@@ -1,8 +1,27 @@
 /** What probes and signs of life say about a member that doesn't answer. */
 import type { Signal } from "../evidence/signals.ts";
-import { isUnanswered, targetsOf, type Tally } from "../model/tally.ts";
+import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "../model/tally.ts";
+
+/** The last few pings that a watch has relayed to the member. Older ones may be from before a block, or its repair. */
+export function relayedTo(tally: Tally, member: string): Extract<Signal, { kind: "relayed" }>[] {
+  return tally
+    .about(member)
+    .filter((signal) => signal.kind === "relayed")
+    .slice(-RELAYED_MAX);
+}
+
+const RELAYED_MAX = 2;
+
+/** The members whose pings it answers. */
+export function reachedBy(tally: Tally, member: string): string[] {
+  return sendersOf([
+    ...tally.peerProbes(member, "udp").filter(isAnswered),
+    ...relayedTo(tally, member).filter(({ isReached }) => isReached),
+  ]);
+}
 
 export function isContact(signal: Signal): boolean {
+  if (signal.kind === "relayed") return signal.isReached;
   return signal.kind === "tcpOnly" || (signal.kind === "probe" && !isUnanswered(signal));
 }
 

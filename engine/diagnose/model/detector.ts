@@ -21,14 +21,13 @@ export interface Detector {
 }
 
 /** A detection with its members by name, as signals have them. */
-export interface Found extends Omit<Detection, "id" | "members" | "checks" | "subject"> {
+export interface Found extends Omit<Detection, "id" | "members" | "affected" | "checks" | "subject"> {
   /** Its `members`, unless it is stated. A finding without members must state it. */
   readonly subject?: Detection["subject"];
   /** The sick members, or both ends of a link. Empty if none is at fault, or the signals don't show which. */
   readonly members: readonly string[];
   /** Another cause that fits the signals too, and what would tell the two apart. */
   readonly toBeCertain?: Message;
-  /** Members that aren't at fault, but whose signals this finding explains. */
   readonly affected?: readonly string[];
   /** Distinguishes findings of the same kind where their members don't. */
   readonly about?: string;

@@ -16,7 +16,7 @@ import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { Brief } from "../../view/report/parts.ts";
 import { datacentersIn, type Subject } from "../../view/subject.ts";
-import type { DeadInstance, RaftPeer } from "../../view/view.ts";
+import type { DeadInstance, PoolType, RaftPeer } from "../../view/view.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { FailedStart, Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
@@ -57,6 +57,10 @@ export interface Situation extends Facts {
   readonly kind: FindingKind;
   readonly subject?: Subject;
   readonly members?: readonly Member[];
+  /** Members that aren't at fault, but whose signals the finding explains. */
+  readonly affected?: readonly Member[];
+  /** Of the pool whose signals show it. */
+  readonly poolType?: PoolType;
   /** What to call the members concerned, and those at the other end of a path. */
   readonly who?: Message;
   readonly others?: Message;

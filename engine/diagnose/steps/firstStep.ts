@@ -24,6 +24,7 @@ import {
   type Situation,
 } from "../model/finding.ts";
 import { ifStray } from "./healthSteps.ts";
+import { pathToOpen } from "./pathToOpen.ts";
 import { podsOfMissing } from "./serverPods.ts";
 import { FIRST } from "./steps.ts";
 import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts.ts";
@@ -31,20 +32,6 @@ import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts
 const ROWS: Readonly<Record<FindingKind, KindRow<FirstStep>>> = KINDS;
 
 const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
-/** The steps that ask for a port between members to be opened. Those for a split don't count: it may be intended. */
-const OPENING: readonly FirstStep[] = [
-  "openUdp",
-  "openTcp",
-  "openRpc",
-  "openWanPort",
-  "checkUdpAtBothEnds",
-  "checkLink",
-  "checkWanLink",
-  "checkRoute",
-  "checkRpcPath",
-  "reachFollower",
-  "correctAddress",
-];
 const JOINED_BY_STEP: readonly FindingKind[] = ["split", "notJoined", "viewsDiffer"];
 const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
 /** A runbook stops agents and closes ports on purpose, and the usual repair would undo that. */
@@ -109,13 +96,14 @@ function forbidsRepair(other: Candidate, candidate: Candidate): boolean {
   return isRepair && (forbidsCut(other) || other.kind === "splitRaft") && other.certainty !== "possible";
 }
 
-function briefOf({ members }: Candidate, step: FirstStep, parts: Parts): Brief {
+function briefOf(candidate: Candidate, step: FirstStep, parts: Parts): Brief {
+  const { members } = candidate;
   return {
     names: members.map(peerName).sort(compareNames),
     failed: members.flatMap(({ name, state }) => (state === "failed" ? name : [])).sort(compareNames),
     hasServers: members.some(isServer),
     step: inReport(parts),
-    mayBeBlocked: OPENING.includes(step),
+    closed: pathToOpen(candidate, step),
   };
 }
 

@@ -111,6 +111,7 @@ export class ConsulAgent implements ApiAgent {
           ? this.stats(self.value)?.clock
           : undefined,
       isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
+      hasMeshGateways: self.ok && self.value.hasMeshGateways,
       ...raft,
       coordinates,
     };

@@ -122,7 +122,7 @@ function federationKeys(lane: ConfigLane, primaries: ReadonlySet<string>): strin
   return lane.product === "consul" && hasMeshGateways(lane) ? [...seeds, `mesh gateways ${centre}`] : seeds;
 }
 
-const hasMeshGateways = memoize(({ agents }: ConfigLane): boolean =>
+export const hasMeshGateways = memoize(({ agents }: Pick<ConfigLane, "agents">): boolean =>
   agents.some(
     ({ settings }) => known(settings.scalar("connect.enable_mesh_gateway_wan_federation")) === true,
   ),

@@ -62,7 +62,7 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
           ...report,
           rows: report.rows.filter(({ status, problems }) => status !== "unchecked" || problems.length > 0),
         };
-  const backgroundLines = { retired: "", federated: "", leftovers: "", accepted: "" };
+  const backgroundLines = { retired: "", federated: "", thisMachine: "", leftovers: "", accepted: "" };
   return {
     atMs,
     examined,

@@ -195,6 +195,8 @@ export class Observer {
     const info = this.viewBuilder.get("info");
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
       this.viewBuilder.set("info", { ...info, encrypted: rest.isEncrypted });
+    if (rest.hasMeshGateways === true && info.hasMeshGateways === undefined)
+      this.viewBuilder.set("info", { ...this.viewBuilder.get("info"), hasMeshGateways: true });
 
     if (rest.views !== undefined) this.reporters.setViews(nowMs, rest.views, this.viewBuilder);
     this.raft.handleApis(nowMs, rest.views ?? [{ reporter, self, ...rest }, ...(rest.otherReports ?? [])]);

@@ -73,6 +73,7 @@ function redacted({ atMs, views, report, story, events }: ClusterState, redactor
       backgroundLines: {
         retired: "",
         federated: "",
+        thisMachine: "",
         leftovers: "",
         accepted:
           report.accepted.length === 0

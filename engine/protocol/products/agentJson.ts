@@ -32,6 +32,8 @@ export interface ConsulSelf {
   readonly wan: SerfStats | undefined;
   /** Raft's configuration as Go prints it; "" on a client. */
   readonly printedPeers: string;
+  /** A server that reaches other datacenters only through mesh gateways. */
+  readonly hasMeshGateways: boolean;
   /** What its configuration turns off. Only a server's says so for Connect and peering. */
   readonly disabled: Readonly<Record<"coordinates" | "connect" | "peering", boolean>>;
 }
@@ -123,6 +125,7 @@ export function readSelf(text: string): Result<ConsulSelf, string> {
     lan: readStats(asRecord(field(stats, "serf_lan"))),
     wan: readStats(asRecord(field(stats, "serf_wan"))),
     printedPeers: asText(field(asRecord(field(stats, "raft")), "latest_configuration")) ?? "",
+    hasMeshGateways: field(settings, "ConnectMeshGatewayWANFederationEnabled") === true,
     disabled: {
       coordinates: field(settings, "DisableCoordinates") === true,
       connect: isServer && field(settings, "ConnectEnabled") === false,

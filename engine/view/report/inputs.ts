@@ -1,6 +1,7 @@
 /** What a source hands to `makeReport`. None of it is ranked yet. */
 import type { Message } from "../../base/message.ts";
 import type { Background } from "../background.ts";
+import type { SavedBlock } from "../closedPath.ts";
 import type { ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";
@@ -95,8 +96,10 @@ export interface Hints {
   readonly onePool?: string;
   /** The command that removes all failed members. */
   readonly leaveAll?: string | undefined;
-  /** The command that writes the rules that open the cluster's ports. Without it, none are offered. */
+  /** The command that writes the rules that open ports; "" on a page, which has a button. Without it, none are offered. */
   readonly openPorts?: string | undefined;
+  /** None are offered across these. */
+  readonly blocks?: readonly SavedBlock[] | undefined;
   /** It is a single check, which can't tell when a member failed. */
   readonly isOneLook?: boolean;
   /** What to do if something couldn't be read. */

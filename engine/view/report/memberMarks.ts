@@ -8,11 +8,20 @@ import { isDown, STATE_NAMES } from "../memberStates.ts";
 import { hasCrashed, opposingReporters } from "../poolFacts.ts";
 import { isKind } from "../problemKinds.ts";
 import { hostOf } from "../ring.ts";
+import { isForeign } from "../role.ts";
 import { whereIs } from "../subject.ts";
 import { shownName, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view.ts";
 import { stateAt, type Place, type WholeCluster } from "../wholeCluster.ts";
 import { rowsNamedBy } from "./places.ts";
-import { suspectedSplit, toneOf, type Problem, type Report, type Tone } from "./report.ts";
+import {
+  forbidsOpening,
+  suspectedMerge,
+  suspectedSplit,
+  toneOf,
+  type Problem,
+  type Report,
+  type Tone,
+} from "./report.ts";
 
 /**
  * Each look has a shape and a colour. `warned`: the member runs, but a problem names it.
@@ -49,6 +58,22 @@ const cached = memoize((whole: WholeCluster) =>
 
 export function memberMarks(whole: WholeCluster, report: Report): MemberMarks {
   return cached(whole)(report);
+}
+
+/** Which firewall rules a member's menu offers. A healthy member's has none. */
+export function rulesOffered(
+  row: MemberId,
+  whole: WholeCluster,
+  report: Report,
+): "open" | "block" | undefined {
+  const { view, id } = whole.placeOf(row);
+  const { members, wan } = memberMarks(whole, report);
+  const isInTrouble = TROUBLED.includes(members.get(row)?.look ?? "alive") || isOffWan(wan.get(row));
+
+  if (suspectedMerge(report) !== undefined) return isInTrouble || isForeign(view, id) ? "block" : undefined;
+  return isInTrouble && forbidsOpening(report) === undefined && view.info.testCluster === undefined
+    ? "open"
+    : undefined;
 }
 
 function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMark> {

@@ -1,6 +1,7 @@
 /** What findings and gaps bring along for the report: their row and their step. */
 import type { Mark } from "../../base/document.ts";
 import type { Message } from "../../base/message.ts";
+import type { ClosedPath } from "../closedPath.ts";
 
 /** In the order of the rows. JSON and metrics have these names. */
 export const CHECKS = ["members", "servers", "leader", "wan", "rings", "merges", "network"] as const;
@@ -55,8 +56,8 @@ export interface StepPart {
   readonly offersForceLeave?: boolean;
   /** It ends a test cluster's fault, which may have stopped these agents. A page that steers the cluster has a button instead. */
   readonly revives?: readonly string[];
-  /** Its command writes the rules that open ports, also to these failed members. A page has a button instead. */
-  readonly opensPortsFor?: readonly string[];
+  /** Its command writes the rules that open this path. A page has a button instead. */
+  readonly opens?: ClosedPath;
 }
 
 /** Cautions stay on every page. */
@@ -75,6 +76,6 @@ export interface Brief {
   readonly failed?: readonly string[];
   readonly hasServers?: boolean;
   readonly step: Step;
-  /** Its step asks for a port to be opened. */
-  readonly mayBeBlocked?: boolean;
+  /** Where its step says to open ports. */
+  readonly closed?: ClosedPath | undefined;
 }

@@ -19,6 +19,7 @@ import {
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Condition } from "../background.ts";
+import type { ClosedPath } from "../closedPath.ts";
 import { isMerge } from "../findingKinds.ts";
 import { hasNature, isKind, type ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
@@ -27,6 +28,9 @@ import type { PoolProblem, PoolView } from "../view.ts";
 import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "./parts.ts";
+
+/** The lines below the rows, in their order. */
+const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
 
 export interface Report {
   /** It can be `ok` while the WAN or the network weren't checked. */
@@ -43,8 +47,8 @@ export interface Report {
   readonly accepted: readonly Accepted[];
   /** What the old name of a rebuilt server causes. It marks no row. */
   readonly retired: readonly Problem[];
-  /** One line each for retired servers, other datacenters, the leftovers, and what is accepted. It is "" if there is nothing to say. */
-  readonly backgroundLines: Readonly<Record<"retired" | "federated" | "leftovers" | "accepted", Message>>;
+  /** A line is "" if there is nothing to say. */
+  readonly backgroundLines: Readonly<Record<(typeof BACKGROUND_LINES)[number], Message>>;
   readonly step: Step;
   /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
   readonly steps: ReadonlyMap<Problem, Step>;
@@ -93,6 +97,8 @@ export interface Problem extends Effect {
   readonly live?: PoolFinding;
   /** The problem that causes this one, by the table in `judge/explanations.ts`. */
   readonly explainedBy?: Problem;
+  /** Where a firewall may cause it. */
+  readonly closed?: ClosedPath;
   /** What the user would have to accept to set this problem aside. Absent if it can't be accepted. */
   readonly toAccept?: readonly Condition[];
 }
@@ -181,6 +187,15 @@ export function suspectedMerge({
   );
 }
 
+/** Why no port may be opened: a merge, what it has left behind, or a split, which may be a separation. */
+export function forbidsOpening({
+  problems,
+  notes,
+  explained,
+}: Pick<Report, "problems" | "notes" | "explained">): Problem | undefined {
+  return suspectedMerge({ problems, notes: [...notes, ...explained] }) ?? suspectedSplit({ problems });
+}
+
 export function suspectedSplit({ problems }: Pick<Report, "problems">): Problem | undefined {
   return problems.find((problem) => hasNature(problem, "split"));
 }
@@ -215,7 +230,7 @@ export function reportDocument({ status, headline, rows, backgroundLines, step, 
     rows.flatMap(({ check, status, facts, moreErrors }) =>
       [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, seen))),
     ),
-    [backgroundLines.retired, backgroundLines.federated, backgroundLines.leftovers, backgroundLines.accepted]
+    BACKGROUND_LINES.map((name) => backgroundLines[name])
       .filter((line) => line !== "")
       .map((line) => paragraph(line)),
     step.flatMap(({ text, commands = [] }) => [

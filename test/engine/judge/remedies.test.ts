@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
-import type { Hints } from "../../../engine/view/report/inputs.ts";
 import { poolOf, withFinding, withMerge, withSplit } from "../../webview/overview/scenes.ts";
 import { wholeOf } from "../view/judged.ts";
 
@@ -16,31 +15,30 @@ function wanWith(states: readonly string[]) {
   });
   return withFinding(pool, "wanUnreachable", /^old/, {
     subject: { kind: "datacenter", name: "old" },
-    brief: { names, failed, step: [], mayBeBlocked: true },
+    brief: { names, failed, step: [] },
   });
 }
 
-function commandsOf(pools: Parameters<typeof wholeOf>, hints: Hints = { openPorts: "open" }): string[] {
-  const { steps } = makeReport({ cluster: wholeOf(...pools) }, hints);
+function commandsOf(pools: Parameters<typeof wholeOf>): string[] {
+  const { steps } = makeReport({ cluster: wholeOf(...pools) });
   return [...steps.values()].flat().flatMap(({ commands = [] }) => commands.map((line) => textOf(line)));
 }
 
-it("offers to open the ports to a lost datacenter, or to retire it", () => {
+it("offers to retire a lost datacenter", () => {
   expect(commandsOf([EAST, wanWith(["failed", "failed"])])).toEqual([
-    "open --allow-from old-s0.old,old-s1.old",
     "consul force-leave -wan old-s0.old",
     "consul force-leave -wan old-s1.old",
   ]);
 });
 
 it("retires no datacenter in which a server may run", () => {
-  expect(commandsOf([EAST, wanWith(["failed", "suspect"])], {})).toEqual([]);
-  expect(commandsOf([EAST, wanWith(["failed"]), poolOf("lan", { old: "old-s0" })], {})).toEqual([]);
+  expect(commandsOf([EAST, wanWith(["failed", "suspect"])])).toEqual([]);
+  expect(commandsOf([EAST, wanWith(["failed"]), poolOf("lan", { old: "old-s0" })])).toEqual([]);
 });
 
 it.each([
   ["split", withSplit(poolOf("lan", { east: "east-s1 east-c1:failed" }))],
   ["merge", withMerge(poolOf("lan", { east: "east-s1", west: "west-c1" }), "east", "west", /^west/)],
-])("offers neither beside a %s", (_, lan) => {
+])("offers nothing beside a %s", (_, lan) => {
   expect(commandsOf([lan, wanWith(["failed"])])).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { CAREFUL } from "../../../remediate/firewall/buildPolicy.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../../remediate/firewall/formats/index.ts";
 import { previewRules, requestedSides } from "../../../remediate/firewall/rulesView.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
-import { liveAllowSheet } from "../../../remediate/firewall/allow/allowSheet.ts";
+import { portsSheet } from "../../../remediate/firewall/allow/liveSheet.ts";
 import { cleanUpSheet } from "../../../remediate/runbook/cleanUp.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
@@ -19,6 +19,8 @@ import { likelySideArguments, type PoolWords } from "../../input/accessArguments
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, Params, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
 import { entryAgent } from "../../../view/testClusterInfo.ts";
+import { addressTowards } from "../../../io/network/addresses.ts";
+import { ALLOW_FORMATS, type AllowFormat } from "../../../view/commandSheet.ts";
 
 export interface ShownPool {
   readonly view: PoolView;
@@ -110,6 +112,7 @@ function referToRecovery({ view, words }: ShownPool, datacenter: string): Promis
 }
 
 function commandHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => ReadCluster) {
+  let allowFormat: AllowFormat = ALLOW_FORMATS[0];
   return {
     forceLeaveCommands: ({ pool, members }) => {
       const filter = namesFilter(poolOf(pool).view, members);
@@ -126,8 +129,9 @@ function commandHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => Read
     allowRules: async (asked) => {
       if (await hasOpenRunbook())
         return refuse("./unmix has an open runbook. Finish it before you open ports.");
-      const { whole, report } = read();
-      return liveAllowSheet(whole, report, asked);
+
+      allowFormat = asked.format ?? allowFormat;
+      return portsSheet({ ...read(), addressTowards }, { ...asked, format: allowFormat });
     },
   } satisfies Partial<Handlers>;
 }
@@ -146,10 +150,13 @@ function rulesHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => ReadCl
       const choices = { scope: "gossip" as const, ...asked, format };
       return Promise.resolve(previewRules(view, requestedSides(view, asked), choices, CAREFUL).preview);
     },
+    // A terminal keeps no list of rule sets.
     writeRules: (asked) =>
-      referToTerminal(
-        `firewall ${sideOptions(poolOf().view, asked)} ${from(poolOf())} --format ${format.id}${asked.to === "workspace" ? " -o rules" : ""}`,
-      ),
+      asked.to === "list"
+        ? Promise.resolve()
+        : referToTerminal(
+            `firewall ${sideOptions(poolOf().view, asked)} ${from(poolOf())} --format ${format.id}${asked.to === "workspace" ? " -o rules" : ""}`,
+          ),
   } satisfies Partial<Handlers>;
 }
 

@@ -20,6 +20,13 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
     case "pong":
       observer.handleProbe(nowMs, event.name, { over: "udp", outcome: "answered", rttMs: event.rttMs });
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
+    case "relayed":
+      return observer.findings.signals.recordComplaint(nowMs, {
+        kind: "relayed",
+        from: event.helper,
+        to: event.name,
+        isReached: event.isReached,
+      });
     case "linksTried":
       return observer.findings.handleLinks(nowMs, event.trials);
     case "keyAdded":

@@ -16,6 +16,7 @@ import type { GuestContext, Missed } from "./guestContext.ts";
 import type { Endpoint } from "./guestTransport.ts";
 import type { LinkPing } from "./linkPlan.ts";
 import type { LinksTried } from "./linkRounds.ts";
+import { Relays } from "./relays.ts";
 import type { PoolProblemsChanged } from "../connection/problems.ts";
 
 export type PingEvent =
@@ -27,6 +28,7 @@ export type PingEvent =
       readonly rttMs: number;
       readonly coordinate: VivaldiCoordinate | undefined;
     }
+  | { readonly kind: "relayed"; readonly helper: string; readonly name: string; readonly isReached: boolean }
   | Missed
   | LinksTried
   | PoolProblemsChanged;
@@ -50,6 +52,8 @@ const ASKED_LATELY_MAX = 256;
 export class GuestPings {
   private readonly open = new Map<number, OpenPing>();
   private readonly openOnLinks = new Map<number, { readonly ping: LinkPing; readonly sentAt: Instant }>();
+  private readonly openRelayed = new Map<number, OpenPing & { readonly helper: Target }>();
+  private readonly relays = new Relays();
   /** The sequence numbers of the latest requests; for a ping that was missed, with the name of its member. */
   private readonly askedLately = new Map<number, string | undefined>();
   private nextAt: Instant = 0;
@@ -82,13 +86,23 @@ export class GuestPings {
     const linkPing = this.context.links?.next(now, out);
     if (linkPing !== undefined) return this.sendOnLink(now, linkPing, out);
 
-    // A probe of the user may just have gone to this member, and counts against the same limit.
     const target = rounds.nextToPing();
-    if (target === undefined || !this.paces.take(target.endpoint.text, now)) return;
+    if (target === undefined) return;
 
-    const seqNo = this.nextSeqNo();
-    this.open.set(seqNo, { target, sentAt: now });
-    transport.send({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
+    // No member is asked to ping an address that has dropped out of the list.
+    const helper = rounds.targetAt(target.endpoint) && this.relays.helperFor(target);
+    const { endpoint } = helper ?? target;
+    // A probe of the user may just have gone to this member, and counts against the same limit.
+    if (!this.paces.take(endpoint.text, now)) return;
+
+    const request = { seqNo: this.nextSeqNo(), node: target.name };
+    if (helper === undefined) {
+      this.open.set(request.seqNo, { target, sentAt: now });
+      transport.send({ kind: "ping", ...request }, endpoint, out);
+    } else {
+      this.openRelayed.set(request.seqNo, { target, helper, sentAt: now });
+      transport.send({ kind: "indirectPing", ...request, target: target.endpoint }, endpoint, out);
+    }
   }
 
   private pauseMs(): number {
@@ -137,11 +151,16 @@ export class GuestPings {
       links?.ended(now, ping, "silent", out);
     }
 
+    // A helper that doesn't reply says nothing about the member.
+    for (const [seqNo, { sentAt }] of this.openRelayed)
+      if (now >= sentAt + options.pingTimeoutMs) this.openRelayed.delete(seqNo);
+
     for (const [seqNo, { target, sentAt }] of this.open) {
       if (now < sentAt + options.pingTimeoutMs) continue;
       this.open.delete(seqNo);
       this.askedLately.set(seqNo, target.name);
       links?.servers.pinged(target.name, false);
+      this.relays.missed(target);
 
       // Behind a tunnel, this machine may have no route to a healthy member.
       if (!reach.mayBlameMembers) continue;
@@ -180,7 +199,11 @@ export class GuestPings {
     );
     const ping = ack && this.open.get(ack.seqNo);
     if (ack === undefined || ping === undefined)
-      return this.handleOnLink(now, messages, out) || this.handleLate(messages, out);
+      return (
+        this.handleOnLink(now, messages, out) ||
+        this.handleRelayed(now, messages, out) ||
+        this.handleLate(messages, out)
+      );
 
     this.handleAck(now, ping, ack, out);
     for (const message of messages) this.handleGossip(now, ping.target.endpoint.text, message, out);
@@ -188,9 +211,7 @@ export class GuestPings {
   }
 
   private handleOnLink(now: Instant, messages: readonly PacketMessage[], out: Outbox<PingEvent>): boolean {
-    const answer = messages
-      .filter((message) => message.kind === "ackResp" || message.kind === "nackResp")
-      .find(({ seqNo }) => this.openOnLinks.has(seqNo));
+    const answer = answerTo(this.openOnLinks, messages);
     const ping = answer && this.openOnLinks.get(answer.seqNo)?.ping;
     if (answer === undefined || ping === undefined) return false;
 
@@ -201,10 +222,25 @@ export class GuestPings {
     return true;
   }
 
+  private handleRelayed(now: Instant, messages: readonly PacketMessage[], out: Outbox<PingEvent>): boolean {
+    const answer = answerTo(this.openRelayed, messages);
+    const ping = answer && this.openRelayed.get(answer.seqNo);
+    if (answer === undefined || ping === undefined) return false;
+
+    this.openRelayed.delete(answer.seqNo);
+    const { helper, target } = ping;
+    out.event({
+      kind: "relayed",
+      helper: helper.name,
+      name: target.name,
+      isReached: answer.kind === "ackResp",
+    });
+    for (const message of messages) this.handleGossip(now, helper.endpoint.text, message, out);
+    return true;
+  }
+
   private handleLate(messages: readonly PacketMessage[], out: Outbox<PingEvent>): boolean {
-    const late = messages
-      .filter((message) => message.kind === "ackResp" || message.kind === "nackResp")
-      .find(({ seqNo }) => this.askedLately.has(seqNo));
+    const late = answerTo(this.askedLately, messages);
     if (late === undefined) return false;
 
     // UDP may deliver a packet twice, but a ping is late only once.
@@ -229,6 +265,7 @@ export class GuestPings {
 
     reads.pinged(now, target.endpoint, true);
     this.context.links?.servers.pinged(target.name, true);
+    this.relays.answered(target);
     const coordinate = decodeCoordinate(ack.payload);
     out.event({
       kind: "pong",
@@ -265,4 +302,11 @@ export class GuestPings {
         return;
     }
   }
+}
+
+/** The ack or nack to one of these requests. */
+function answerTo(requests: ReadonlyMap<number, unknown>, messages: readonly PacketMessage[]) {
+  return messages
+    .filter((message) => message.kind === "ackResp" || message.kind === "nackResp")
+    .find(({ seqNo }) => requests.has(seqNo));
 }

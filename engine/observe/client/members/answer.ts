@@ -142,6 +142,7 @@ export interface AgentReading extends RaftReport {
   readonly clock?: number | undefined;
   /** Undefined if the agent does not say. */
   readonly isEncrypted: boolean | undefined;
+  readonly hasMeshGateways?: boolean;
   /** Problems with the other requests of the round. */
   readonly problems: readonly PoolProblem[];
   readonly coordinates: readonly (readonly [name: string, coordinate: VivaldiCoordinate])[];

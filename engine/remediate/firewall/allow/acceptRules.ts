@@ -5,6 +5,7 @@
  * Invariant: they only add accepts. They never flush, reload or enable a firewall.
  * Invariant: they come before the host's own drops, but after Lanekeeper's blocks, which drop a packet earlier.
  * Invariant: a second run changes nothing.
+ * Invariant: they fail if the host has another firewall that drops by default, and lacks them. A packet must pass all.
  */
 import { formatCidr } from "../../../base/address.ts";
 import { msg, term, type Message } from "../../../base/message.ts";
@@ -42,17 +43,65 @@ export const HOW_LONG_RULES_LAST: Readonly<Record<AllowFormat, Message>> = {
   firewalld: msg`The rules last until a reload or reboot. To keep them, run them again with ${term("`--permanent`")}.`,
 };
 
+/** For a host that doesn't use this format's firewall. A later line may find the one that it uses. */
+const NOT_IN_USE = "other='its own firewall'";
+
 export function acceptRules(
   format: AllowFormat,
   openings: readonly Opening[],
   calledPorts: readonly number[],
 ): AcceptRules {
-  const written = ([4, 6] as const).flatMap((family) => {
+  const sets = ([4, 6] as const).flatMap((family) => {
     const rules = openings.flatMap((opening) => rulesOf(opening, family));
     const tag = `lanekeeper-allow-${fingerprint(JSON.stringify([rules, calledPorts]))}`;
-    return rules.length === 0 ? [] : FORMATS[format]({ family, tag, rules, calledPorts });
+    return rules.length === 0 ? [] : { family, tag, rules, calledPorts };
   });
-  return { lines: written.flatMap(({ lines }) => lines), undo: written.flatMap(({ undo }) => undo) };
+  const written = sets.map(FORMATS[format]);
+
+  return {
+    lines: [
+      "other=",
+      ...written.flatMap(({ lines }) => lines),
+      "# Another firewall may drop these packets too.",
+      ...sets.flatMap((set) => findOthers(format, set)),
+      `[ -z "$other" ] || { echo "Not open yet: this host needs these rules for $other." >&2; false; }`,
+    ],
+    undo: written.flatMap(({ undo }) => undo),
+  };
+}
+
+/** Each line sets `other` to a firewall that drops by default, and lacks the rules. ufw works through iptables. */
+function findOthers(format: AllowFormat, set: RuleSet): string[] {
+  const { family, tag } = set;
+  const program = iptablesFor(family);
+  const nft = [
+    `nft -s list ruleset 2>/dev/null | awk -v RS='\\n}' '/table (inet|${ipFor(family)}) / && /hook input/ && !/inet firewalld|ip6? filter.*INPUT/ &&`,
+    `  /hook input[^\\n]*drop|\\t(counter )?(log.* )?(drop|reject)/ && !/${tag}/' | grep -q . && other=nftables`,
+  ];
+  const unlessUfwIsOn = format === "ufw" ? '[ "$other" ] && ' : "";
+  const netfilter = [
+    `${unlessUfwIsOn}${program} -S INPUT 2>/dev/null | grep -Eq '^-P INPUT DROP|^-A INPUT (-m comment .*)?-j (DROP|REJECT)' &&`,
+    `  ! { ${program} -S INPUT; ufw status; } 2>&1 | grep -q ${tag} && other=$(${usesUfw(family)} && echo ufw || echo iptables)`,
+  ];
+  const daemon = `firewall-cmd -q --state 2>/dev/null && ! firewall-cmd -q --query-rich-rule='${richRules(set).at(-1)}' && other=firewalld`;
+
+  return [
+    ...(format === "nftables" ? [] : nft),
+    ...(format === "iptables" ? [] : netfilter),
+    ...(format === "firewalld" ? [] : [daemon]),
+  ];
+}
+
+function ipFor(family: RuleSet["family"]): string {
+  return family === 4 ? "ip" : "ip6";
+}
+
+function iptablesFor(family: RuleSet["family"]): string {
+  return family === 4 ? "iptables" : "ip6tables";
+}
+
+function usesUfw(family: RuleSet["family"]): string {
+  return `${iptablesFor(family)} -w -S | grep -q '^-A ufw.*-before-input'`;
 }
 
 function rulesOf({ from: ranges, ports, protocols }: Opening, family: 4 | 6): RuleSet["rules"] {
@@ -67,28 +116,28 @@ function rulesOf({ from: ranges, ports, protocols }: Opening, family: 4 | 6): Ru
  * firewalld and iptables are left alone: iptables can't read its table any more once it has such a rule.
  */
 function nftables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
-  const ip = family === 4 ? "ip" : "ip6";
+  const ip = ipFor(family);
   const matches = [
     ...rules.map(
       ({ protocol, port, from }) => `${ip} saddr { ${from.join(", ")} } ${protocol} dport ${port}`,
     ),
-    `tcp sport { ${calledPorts.join(", ")} } ct state established`,
+    ...(calledPorts.length === 0 ? [] : [`tcp sport { ${calledPorts.join(", ")} } ct state established`]),
   ];
   const inEachChain = (lines: readonly string[]): string[] => [
-    `chains=$(nft list chains | awk '$1 == "table" { t = $2 " " $3 } $1 == "chain" { c = $2 } /filter hook input/ { print t, c }' |`,
-    `  grep -Ev '^inet firewalld |^${ip} (filter|mangle|security) INPUT$' |`,
-    `  grep -E '^(inet|${ip}) ') || { echo 'This host has no input chain of its own. Use another format.' >&2; false; }`,
-    'echo "$chains" | grep . |',
-    "  while read -r chain; do",
+    `nft list chains | awk '$1 == "table" { t = $2 " " $3 } $1 == "chain" { c = $2 } /filter hook input/ { print t, c }' |`,
+    `  grep -E '^(inet|${ip}) ' | grep -Ev '^inet firewalld |^${ip} (filter|mangle|security) INPUT$' | while read -r chain; do`,
     ...lines.map((line) => `    ${line}`),
     "  done",
   ];
 
   return {
-    lines: inEachChain([
-      `nft list chain "$chain" | grep -q ${tag} && continue`,
-      ...matches.map((match) => `nft insert rule "$chain" '${match} accept comment "${tag}"'`),
-    ]),
+    lines: [
+      ...inEachChain([
+        `nft list chain "$chain" | grep -q ${tag} && continue`,
+        ...matches.map((match) => `nft insert rule "$chain" '${match} accept comment "${tag}"'`),
+      ]),
+      `nft list ruleset 2>&1 | grep -q ${tag} || ${NOT_IN_USE}`,
+    ],
     undo: inEachChain([
       `nft -a list chain "$chain" | awk '/${tag}/ { print $NF }' | xargs -r -n 1 nft delete rule "$chain" handle`,
     ]),
@@ -97,7 +146,7 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
 
 /** Under ufw, Lanekeeper's blocks are reached from INPUT, so an accept at its top would overrule them. */
 function iptables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
-  const program = family === 4 ? "iptables" : "ip6tables";
+  const program = iptablesFor(family);
   const matches = [
     ...rules.map(({ protocol, port, from }) => `-s ${from.join(",")} -p ${protocol} --dport ${port}`),
     ...calledPorts.map((port) => `-p tcp --sport ${port} -m conntrack --ctstate ESTABLISHED`),
@@ -105,8 +154,8 @@ function iptables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
 
   return {
     lines: [
-      `if ${program} -w -S | grep -q '^-A ufw.*-before-input'; then`,
-      "  echo 'This host uses ufw. Use that format.' >&2; false",
+      `if ${usesUfw(family)}; then`,
+      `  ufw status | grep -q ${tag} || other=ufw`,
       `elif ! ${program} -w -S INPUT | grep -q ${tag}; then`,
       ...matches.map((match) => `  ${program} -w -I INPUT ${match} -m comment --comment ${tag} -j ACCEPT`),
       "fi",
@@ -115,29 +164,38 @@ function iptables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
   };
 }
 
-/** ufw accepts replies by itself, and skips a rule that it has. */
-function ufw({ rules }: RuleSet): AcceptRules {
+/** ufw accepts replies by itself, and skips a rule that it has. While it is off, its rules do nothing. */
+function ufw({ family, tag, rules }: RuleSet): AcceptRules {
   const allows = rules.flatMap(({ protocol, port, from }) =>
     from.map((range) => `allow from ${range} to any port ${port} proto ${protocol}`),
   );
   return {
-    lines: allows.map((allow) => `ufw prepend ${allow} comment lanekeeper`),
+    lines: [
+      ...allows.map((allow) => `ufw prepend ${allow} comment ${tag}`),
+      `${usesUfw(family)} || ${NOT_IN_USE}`,
+    ],
     undo: allows.map((allow) => `ufw delete ${allow}`),
   };
 }
 
 /** So does firewalld. Members may arrive in any zone that is in use. */
-function firewalld({ family, rules }: RuleSet): AcceptRules {
-  const richRules = rules.flatMap(({ protocol, port, from }) =>
+function firewalld(set: RuleSet): AcceptRules {
+  const inEachZone = (task: "add" | "remove"): string[] => [
+    "for zone in $({ firewall-cmd --get-default-zone; firewall-cmd --get-active-zones; } | cut -d ' ' -f 1 | sort -u); do",
+    ...richRules(set).map((rule) => `  firewall-cmd --zone="$zone" --${task}-rich-rule='${rule}'`),
+    "done",
+  ];
+  return {
+    lines: [...inEachZone("add"), `firewall-cmd -q --state || ${NOT_IN_USE}`],
+    undo: inEachZone("remove"),
+  };
+}
+
+function richRules({ family, rules }: RuleSet): string[] {
+  return rules.flatMap(({ protocol, port, from }) =>
     from.map(
       (range) =>
         `rule priority=-1 family=ipv${family} source address=${range} port port=${port} protocol=${protocol} accept`,
     ),
   );
-  const inEachZone = (task: "add" | "remove"): string[] => [
-    "for zone in $({ firewall-cmd --get-default-zone; firewall-cmd --get-active-zones; } | cut -d ' ' -f 1 | sort -u); do",
-    ...richRules.map((rule) => `  firewall-cmd --zone="$zone" --${task}-rich-rule='${rule}'`),
-    "done",
-  ];
-  return { lines: inEachZone("add"), undo: inEachZone("remove") };
 }

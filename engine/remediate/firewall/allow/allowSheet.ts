@@ -1,29 +1,24 @@
-/** The answer to "which ports does this cluster need?": a table, and the rules for each kind of host. */
+/** The answer to "which ports must be open?", for a whole cluster or for one path: the rules for each kind of host. */
 import { formatCidr } from "../../../base/address.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { series, t, textOf } from "../../../base/message.ts";
 import { familyOf, PRODUCTS, type ProductId } from "../../../base/products.ts";
-import { ok, type Result } from "../../../base/result.ts";
-import {
-  refusedSheet,
-  type AllowFormat,
-  type CommandGroup,
-  type CommandSheet,
-} from "../../../view/commandSheet.ts";
-import type { Report } from "../../../view/report/report.ts";
-import type { WholeCluster } from "../../../view/wholeCluster.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { isOneWay, type ClosedPath } from "../../../view/closedPath.ts";
+import type { AllowFormat, CommandGroup, CommandSheet } from "../../../view/commandSheet.ts";
 import { lineText } from "../plainText.ts";
 import { acceptRules, HOW_LONG_RULES_LAST, type AcceptRules } from "./acceptRules.ts";
 import type { AllowedSources, Layout } from "./layout.ts";
-import { liveLayout } from "./liveLayout.ts";
 import { openingsOf, type Opening } from "./openings.ts";
+import { groupsOnPath, hostsOf, pathTitle, type EndGroup } from "./pathRules.ts";
 import { callersOf, sourceWarnings } from "./sources.ts";
 
-export interface AllowSheet extends Required<CommandSheet> {
+export interface AllowSheet extends CommandSheet {
   readonly groups: readonly HostRules[];
 }
 
-export type HostRules = CommandGroup & AcceptRules & { readonly datacenter: string; readonly role: Role };
+/** `name` stands for the hosts in the name of a file. */
+export type HostRules = CommandGroup & AcceptRules & { readonly name: string };
 type Role = "members" | "servers" | "clients";
 
 /** Without a format, the sheet has only the table. Fails if the sources don't fit the cluster. */
@@ -35,7 +30,11 @@ export function allowSheet(
   const callers = callersOf(layout, sources);
   if (!callers.ok) return callers;
 
-  const openings = openingsOf(layout, callers.value);
+  const openings = openingsOf(layout, callers.value, sources.watchers);
+  const others =
+    sources.watchers.length > 0
+      ? t`Nor are SSH, loopback, outgoing traffic, and ports that containers publish.`
+      : t`Nor are SSH, loopback, outgoing traffic, ports that containers publish, and checks from a machine that isn't a member.`;
   return ok({
     summary: t`${PRODUCTS[layout.product].name} needs these ports open:`,
     table: { head: [t`To`, t`Port`, t`From`, t`Why`], rows: openings.map(tableRow) },
@@ -43,22 +42,62 @@ export function allowSheet(
     groups: format === undefined ? [] : rulesByHosts(openings, format),
     notes: [
       ...(format === undefined ? [] : [textOf(HOW_LONG_RULES_LAST[format])]),
-      t`Not covered: ${otherPorts(layout)}. Nor are SSH, loopback, outgoing traffic, ports that containers publish, and checks from a machine that isn't a member.`,
+      t`Not covered: ${otherPorts(layout)}. ${others}`,
       t`Opening only these ports doesn't prevent a merge: a member can still join another cluster that admits it.`,
     ],
   });
 }
 
-/** For a dashboard, which shows a refusal in the same place. `members` count even if they have failed. */
-export function liveAllowSheet(
-  whole: WholeCluster,
-  report: Report,
-  { members, format }: { readonly members: readonly string[]; readonly format: AllowFormat },
-): CommandSheet {
-  const sources = { ranges: new Map(), members };
-  const layout = liveLayout(whole, report, sources);
-  const sheet = layout.ok ? allowSheet(layout.value, sources, format) : layout;
-  return sheet.ok ? sheet.value : refusedSheet(sheet.error);
+/** The same for one path, whose ends `layout` has marked. */
+export function pathSheet(
+  path: ClosedPath,
+  layout: Layout,
+  sources: AllowedSources,
+  format?: AllowFormat,
+): Result<AllowSheet, string> {
+  const callers = callersOf(layout, sources);
+  if (!callers.ok) return callers;
+
+  const all = openingsOf(layout, callers.value, sources.watchers);
+  const groups = groupsOnPath(path, layout, all, sources.watchers);
+  if (!groups.some(({ end }) => end === "near"))
+    return fail(t`These members need no such port between them.`);
+
+  return ok({
+    summary: pathTitle(path, groups),
+    warnings: layout.warnings,
+    groups: format === undefined ? [] : groups.map((group) => rulesAtEnd(path, group, groups, format)),
+    notes: [
+      ...(format === undefined ? [] : [textOf(HOW_LONG_RULES_LAST[format])]),
+      t`They don't cover outgoing traffic, routers, or a cloud's security groups.`,
+    ],
+  });
+}
+
+function rulesAtEnd(
+  path: ClosedPath,
+  group: EndGroup,
+  all: readonly EndGroup[],
+  format: AllowFormat,
+): HostRules {
+  const { end, hosts, openings } = group;
+  const calledPorts = isOneWay(path) ? [] : tcpPortsOf(all.flatMap((each) => each.openings));
+
+  // Where the problem names one end, that one is more likely at fault.
+  const isFallback = end === "far" && path.to.length === 0;
+  return {
+    name: `${encodeURIComponent(hosts[0]?.name ?? "")}${hosts.length > 1 ? "-and-others" : ""}`,
+    where: isFallback
+      ? t`If that doesn't help, on ${hostsOf(group)}, as root`
+      : t`On ${hostsOf(group)}, as root`,
+    ...(isFallback && { isFallback }),
+    ...acceptRules(format, openings, calledPorts),
+  };
+}
+
+function tcpPortsOf(openings: readonly Opening[]): number[] {
+  const ports = openings.flatMap((each) => (each.protocols.includes("tcp") ? each.ports : []));
+  return [...new Set(ports)].sort((a, b) => a - b);
 }
 
 function tableRow({ to, datacenter, ports, protocols, from, fromWhom, why }: Opening): string[] {
@@ -82,12 +121,11 @@ function hostsText(role: Role, datacenter: string): string {
 
 /** Each host is in exactly one group, so a server's group repeats what all members need. */
 function rulesByHosts(all: readonly Opening[], format: AllowFormat): HostRules[] {
-  const calledPorts = [...new Set(all.flatMap(({ ports }) => ports))].sort((a, b) => a - b);
+  const calledPorts = tcpPortsOf(all);
 
   return [...groupBy(all, ({ datacenter }) => datacenter)].flatMap(([datacenter, openings]) => {
     const group = (role: Role, own: readonly Opening[]): HostRules => ({
-      datacenter,
-      role,
+      name: datacenter === "" ? role : `${encodeURIComponent(datacenter)}-${role}`,
       where: t`On ${hostsText(role, datacenter)}, as root`,
       ...acceptRules(format, own, calledPorts),
     });

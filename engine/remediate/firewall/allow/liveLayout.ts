@@ -4,22 +4,32 @@ import { listed, t } from "../../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool, productNamed, type ProductId } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { clusterName, isServer, type RosterMember } from "../../../diagnose/evidence/member.ts";
+import { endName, type Ends } from "../../../view/closedPath.ts";
 import { CLI } from "../../../view/commandWords.ts";
 import { shownDatacenter } from "../../../view/datacenters.ts";
+import { hasMeshGateways } from "../../../view/federation.ts";
 import { isActive } from "../../../view/memberStates.ts";
 import { mayLackMembers } from "../../../view/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../../view/report/report.ts";
-import { memberName, stateOf } from "../../../view/view.ts";
+import { memberName, stateOf, type MemberId } from "../../../view/view.ts";
 import type { WholeCluster } from "../../../view/wholeCluster.ts";
 import { rosterOfView } from "../roster.ts";
-import type { AllowedSources, Datacenter, Layout, Listener } from "./layout.ts";
+import {
+  throughGateways,
+  type AllowedSources,
+  type Datacenter,
+  type Host,
+  type Layout,
+  type Listener,
+} from "./layout.ts";
 
 /** A member as one pool lists it, with the name and the state that it has in the whole cluster. */
 interface Entry extends RosterMember {
   readonly datacenter: string;
   readonly isInWan: boolean;
-  /** Its names in all pools, such as `srv-1` and `srv-1.fra`. */
+  /** What the user may call it, such as `srv-1` and `srv-1.fra`. A datacenter's name stands for its servers. */
   readonly names: readonly string[];
+  readonly end: Host["end"];
 }
 
 /** Fails while a merge is suspected, because the rules would then admit the other cluster for good. */
@@ -27,6 +37,7 @@ export function liveLayout(
   whole: WholeCluster,
   report: Report,
   sources: AllowedSources,
+  ends?: Ends,
 ): Result<Layout, string> {
   const merge = suspectedMerge(report);
   if (merge !== undefined)
@@ -34,12 +45,12 @@ export function liveLayout(
       t`No ports are opened while a merge is suspected, because the rules would admit both sides. ${merge.sentence} ${CLI.checkPool} shows what to do.`,
     );
 
-  const entries = entriesOf(whole);
+  const entries = entriesOf(whole, ends);
   const unknown = sources.members.filter((name) => !entries.some(({ names }) => names.includes(name)));
   if (unknown.length > 0) return fail(t`No member is named ${listed(unknown)}.`);
 
-  const counts = ({ state, names }: Entry): boolean =>
-    isActive(state) || names.some((name) => sources.members.includes(name));
+  const counts = ({ state, names, end }: Entry): boolean =>
+    isActive(state) || end !== undefined || names.some((name) => sources.members.includes(name));
   const counted = entries.filter((entry) => counts(entry) && entry.ip !== "");
   if (counted.length === 0) return fail(t`No member is listed as alive, so the cluster's ports are unknown.`);
 
@@ -55,18 +66,39 @@ export function liveLayout(
   const withoutRanges = [...byDatacenter].filter(
     ([name]) => !sources.ranges.has(name) && !sources.ranges.has(""),
   );
-  const warnings = [
-    ...aboutUnread(whole, datacenters),
-    ...aboutFailed(
-      withoutRanges.flatMap(([, members]) => members),
-      counted,
-      report.problems.flatMap(({ names }) => names),
-    ),
-  ];
-  return ok({ product, datacenters, areFederated: () => true, warnings });
+  const missed = report.problems.flatMap(({ names }) => names);
+  const isDirect = !hasMeshGateways(whole);
+
+  // The rules for a path know its ends, so what is unread elsewhere doesn't concern them.
+  const atEnds = entries.filter(({ end }) => end !== undefined);
+  const warnings =
+    ends === undefined
+      ? [
+          ...(isDirect ? [] : [throughGateways([])]),
+          ...aboutUnread(whole, datacenters),
+          ...aboutFailed(
+            withoutRanges.flatMap(([, members]) => members),
+            counted,
+            missed,
+          ),
+        ]
+      : [
+          ...aboutHidden(whole),
+          ...aboutFailed(
+            atEnds.filter(({ ip }) => ip !== ""),
+            counted,
+            missed,
+          ),
+        ];
+  return ok({ product, datacenters, areFederated: () => isDirect, warnings });
 }
 
-function entriesOf(whole: WholeCluster): Entry[] {
+function entriesOf(whole: WholeCluster, { near, far }: Ends = { near: [], far: [] }): Entry[] {
+  const endOf = new Map<MemberId, Host["end"]>([
+    ...far.map((row) => [row, "far"] as const),
+    ...near.map((row) => [row, "near"] as const),
+  ]);
+
   return whole.pools.flatMap(({ view }) => {
     const { kind, poolType, members } = rosterOfView(view);
     return members.flatMap((member) => {
@@ -77,10 +109,16 @@ function entriesOf(whole: WholeCluster): Entry[] {
       return {
         ...member,
         name,
-        names: [name, ...whole.placesOf(row).map((place) => memberName(place.view, place.id))],
+        names: [
+          name,
+          endName(whole, row),
+          ...(isServer(member) || isWanPool(kind, poolType) ? [shownDatacenter(whole.view, row)] : []),
+          ...whole.placesOf(row).map((place) => memberName(place.view, place.id)),
+        ],
         state: stateOf(whole.view.columns.state[row]),
         datacenter: clusterName(member) || shownDatacenter(view, member.id),
         isInWan: isWanPool(kind, poolType),
+        end: endOf.get(row),
       };
     });
   });
@@ -99,7 +137,8 @@ function toDatacenter(name: string, members: readonly Entry[]): Datacenter {
       [member.ip, member.agent.rpcIp ?? member.ip].map((ip) => ({
         name: member.name,
         ip,
-        isServer: isServer(member),
+        isServer: isServer(member) || member.isInWan,
+        end: member.end,
       })),
     ),
   };
@@ -112,13 +151,18 @@ function listenersOf(member: Entry): Listener[] {
   return [gossip, { purpose: "wanGossip", port: agent.wanJoinPort }, { purpose: "rpc", port: agent.rpcPort }];
 }
 
-function aboutUnread({ pools, own }: WholeCluster, datacenters: readonly Datacenter[]): string[] {
-  const warnings: string[] = [];
+function aboutHidden({ pools, own }: WholeCluster): string[] {
+  return pools.every(({ view }) => view.info.poolType !== own.info.poolType || mayLackMembers(view))
+    ? [t`Some members may be hidden, as by ACLs. Their addresses and ports are missing here.`]
+    : [];
+}
+
+function aboutUnread(whole: WholeCluster, datacenters: readonly Datacenter[]): string[] {
+  const { pools, own } = whole;
+  const warnings = aboutHidden(whole);
   const has = ({ listeners }: Datacenter, purpose: Listener["purpose"]): boolean =>
     listeners.some((listener) => listener.purpose === purpose);
 
-  if (pools.every(({ view }) => view.info.poolType !== own.info.poolType || mayLackMembers(view)))
-    warnings.push(t`Some members may be hidden, as by ACLs. Their addresses and ports are missing here.`);
   const silent = pools.filter(({ isStale }) => isStale).map(({ view }) => view.info.name);
   if (silent.length > 0)
     warnings.push(t`There is no current list from ${listed(silent)}, so members may be missing here.`);

@@ -13,6 +13,7 @@ import type { Layout, Listener } from "./layout.ts";
 import type { Caller } from "./sources.ts";
 
 export interface Opening extends PortTraffic {
+  readonly purpose: Listener["purpose"];
   readonly datacenter: string;
   readonly to: "members" | "servers";
   readonly from: readonly Cidr[];
@@ -49,7 +50,12 @@ function needsOf(product: ProductId): readonly (readonly [Listener["purpose"], N
   ];
 }
 
-export function openingsOf({ product, areFederated }: Layout, callers: readonly Caller[]): Opening[] {
+/** `watchers` may gossip with all members, and ask the servers who leads. */
+export function openingsOf(
+  { product, areFederated }: Layout,
+  callers: readonly Caller[],
+  watchers: readonly Cidr[],
+): Opening[] {
   return callers.flatMap((own) => {
     const peers = callers.filter(
       (other) => other !== own && other.servers.length > 0 && areFederated(own.name, other.name),
@@ -60,12 +66,14 @@ export function openingsOf({ product, areFederated }: Layout, callers: readonly 
       if (ports.size === 0) return [];
 
       const { from, fromWhom } = sourcesOf(need, own, peers);
+      const isWatched = watchers.length > 0 && purpose !== "grpc";
       return {
         ...need,
+        purpose,
         datacenter: own.name,
         ports: [...ports].sort((a, b) => a - b),
-        from: widest(from),
-        fromWhom,
+        from: widest(isWatched ? [...from, ...watchers] : from),
+        fromWhom: isWatched ? t`${fromWhom}, and the watcher` : fromWhom,
       };
     });
   });
@@ -84,7 +92,7 @@ function sourcesOf(need: Need, own: Caller, peers: readonly Caller[]): Pick<Open
 }
 
 /** Leaves out the ranges that others cover, because older versions of nftables refuse a set with overlaps. */
-function widest(ranges: readonly Cidr[]): Cidr[] {
+export function widest(ranges: readonly Cidr[]): Cidr[] {
   const distinct = [...new Map(ranges.map((range) => [formatCidr(range), range])).values()];
   return distinct.filter(
     ({ base, prefixBits }) =>

@@ -19,7 +19,10 @@ export interface Caller extends Datacenter {
 /** Anything else is a member's name. A mistyped range must not pass for one. */
 const LIKE_A_RANGE = /^[\d.]*$|[/:]/;
 
-/** Reads values such as `fra=10.1.0.0/16,10.9.0.0/24`, `10.1.0.0/16` and `web-3,web-4`. */
+/** Stands in the place of a datacenter's name. */
+const WATCHER = "watcher";
+
+/** Reads values such as `fra=10.1.0.0/16,10.9.0.0/24`, `10.1.0.0/16`, `web-3,web-4` and `watcher=10.9.0.5`. */
 export function parseSources(values: readonly string[]): Result<AllowedSources, string> {
   const ranges = new Map<string, Cidr[]>();
   const members: string[] = [];
@@ -37,7 +40,10 @@ export function parseSources(values: readonly string[]): Result<AllowedSources, 
       else members.push(text);
     }
   }
-  return ok({ ranges, members });
+
+  const watchers = ranges.get(WATCHER) ?? [];
+  ranges.delete(WATCHER);
+  return ok({ ranges, members, watchers });
 }
 
 export function callersOf(

@@ -39,6 +39,25 @@ it("opens nothing between datacenters that aren't federated", async () => {
   expect(said).toContain("The files don't federate ams and fra");
 });
 
+it("opens nothing between the servers of datacenters that have mesh gateways, and names their port", async () => {
+  const gateways = 'primary_datacenter = "fra"\nconnect { enable_mesh_gateway_wan_federation = true }\n';
+  const files = {
+    "fra.hcl": server("fra", gateways),
+    "ams.hcl": server("ams", `${gateways}primary_gateways = ["192.0.2.10:8443"]`),
+  };
+  const said = await allow(files, FRA, AMS);
+  expect(said).toContain("the servers of fra 8300 TCP fra (10.1.0.0/16)");
+  expect(said).toContain("the servers of ams 8302 TCP+UDP servers of ams (10.2.0.0/16)");
+  expect(said).toMatch(/through mesh gateways[^]*TCP\sport\s8443/);
+});
+
+it("admits a watcher everywhere, and opens no LAN gossip between the datacenters for that", async () => {
+  const said = await allow(FEDERATION, FRA, AMS, "--allow-from=watcher=10.9.0.5");
+  expect(said).toContain("all members of ams 9301 TCP+UDP ams, and the watcher (10.2.0.0/16, 10.9.0.5)");
+  expect(said).toContain("all members of fra 8301 TCP+UDP fra, and the watcher (10.1.0.0/16, 10.9.0.5)");
+  expect(said).not.toContain("overlap");
+});
+
 it("opens only TCP for a ring, with its gRPC port", async () => {
   const loki =
     "auth_enabled: false\nserver:\n  grpc_listen_port: 9096\nmemberlist:\n  bind_port: 7947\n  join_members: [loki]\n";
@@ -53,6 +72,8 @@ it.each([
   [["--allow-from=10.0.0.0/8"], /^exit 2.*Say whose range it is/],
   [[FRA, "--allow-from=ams=RANGE"], /^exit 2.*RANGE isn't an IP range/],
   [[FRA, "--allow-from=ams=10.2.0.4/16"], /^exit 2.*did you mean 10\.2\.0\.0\/16/],
+  [[FRA, AMS, "--only=udp:web-2"], /^exit 2.*needs a live cluster/],
+  [[FRA, AMS, "--only=web-2"], /^exit 2.*as in udp:web-2/],
   [[FRA, AMS, "--format=cilium"], /^exit 2.*nftables/],
   [[FRA, "--allow-from=ams=10.0.0.0/8"], /overlap, so these rules open LAN gossip/],
   [["--allow-from=fra=10.2.0.0/16,ams=10.1.0.0/16"], /\(10\.1\.0\.1\) is outside the ranges/],

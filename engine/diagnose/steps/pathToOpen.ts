@@ -1,0 +1,52 @@
+/** Which traffic a step asks to let through, and between whom. */
+import { hasRaft, hasWanPool, poolKindOf } from "../../base/products.ts";
+import { HERE, type ClosedPath, type Traffic } from "../../view/closedPath.ts";
+import type { FirstStep } from "../../view/findingKinds.ts";
+import { fullName } from "../../view/subject.ts";
+import { clusterName } from "../evidence/member.ts";
+import type { Candidate } from "../model/finding.ts";
+
+/** The steps for a split have no entry, because it may be intended. */
+const TRAFFIC_OF: Partial<Record<FirstStep, Traffic>> = {
+  openUdp: "udp",
+  checkUdpAtBothEnds: "udp",
+  openTcp: "tcp",
+  reconnectMember: "gossip",
+  correctAddress: "gossip",
+  readUptime: "gossip",
+  checkLink: "gossip",
+  checkThisMachine: "gossip",
+  reachFollower: "rpc",
+  openRpc: "rpc",
+  checkRpcPath: "rpc",
+  openWanPort: "wan",
+  checkWanLink: "wan",
+  checkRoute: "wan",
+};
+
+/** More would make a command unreadable, so the rules are then for all members. */
+const NAMES_MAX = 10;
+
+export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | undefined {
+  const { kind, subject, members, affected = [], program } = candidate;
+  const concerned = members.length > 0 ? members : affected;
+  const traffic = trafficOf(candidate, step);
+  if (traffic === undefined) return undefined;
+
+  if (subject.kind === "link") return { traffic, at: [subject.between[1]], to: [subject.between[0]] };
+  if (subject.kind === "datacenter") return { traffic, at: [subject.name], to: [] };
+
+  const names = concerned.map((member) => fullName(member.name, hasRaft(program) ? clusterName(member) : ""));
+  if (kind === "linkCut" && members.length === 2)
+    return { traffic, at: names.slice(0, 1), to: names.slice(1) };
+  return { traffic, at: names.length > NAMES_MAX ? [] : names, to: kind === "thisMachine" ? [HERE] : [] };
+}
+
+function trafficOf({ kind, program, scope, poolType }: Candidate, step: FirstStep): Traffic | undefined {
+  const usual = TRAFFIC_OF[step];
+  if (usual === "rpc") return kind === "forwardingFails" ? "wan" : usual;
+  if (usual !== undefined && hasWanPool(poolKindOf(program)) && poolType === "wan") return "wan";
+
+  // On a path, either end may drop the packets.
+  return usual === "udp" && scope === "paths" ? "gossip" : usual;
+}

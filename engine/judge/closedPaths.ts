@@ -1,0 +1,96 @@
+/** Where a firewall may cause a problem, and the part of its step that offers the rules for that. */
+import { msg, series, type Message } from "../base/message.ts";
+import { quoteIfNeeded } from "../base/shell.ts";
+import {
+  BLOCKED_ON_PURPOSE,
+  crossesBlock,
+  endName,
+  endsOf,
+  HERE,
+  LACKS_AN_END,
+  pathText,
+  type ClosedPath,
+  type SavedBlock,
+} from "../view/closedPath.ts";
+import { ALLOW_FORMATS } from "../view/commandSheet.ts";
+import { hasMeshGateways } from "../view/federation.ts";
+import { isKind } from "../view/problemKinds.ts";
+import type { Hints } from "../view/report/inputs.ts";
+import { asAlternative, type Step } from "../view/report/parts.ts";
+import { rowsNamedBy } from "../view/report/places.ts";
+import { forbidsOpening, type Problem, type Report } from "../view/report/report.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
+
+type Rated = Pick<Report, "problems" | "notes" | "explained">;
+
+/** More members than these rarely fail for their own firewalls. */
+const FAILED_MAX = 3;
+
+export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined): Rated {
+  if (forbidsOpening(rated) !== undefined) return rated;
+
+  const withPath = (problem: Problem): Problem => {
+    const closed = pathOf(problem, cluster);
+    return closed === undefined ? problem : { ...problem, closed };
+  };
+  return {
+    ...rated,
+    problems: rated.problems.map(withPath),
+    notes: rated.notes.map((note) => (note.kind === "thisMachine" ? withPath(note) : note)),
+  };
+}
+
+function pathOf(problem: Problem, cluster: WholeCluster | undefined): ClosedPath | undefined {
+  const { kind, finding, step, names, failedForMs } = problem;
+  if (finding?.brief?.closed !== undefined || cluster === undefined) return finding?.brief?.closed;
+
+  // A member behind a closed port looks like one that has died. A leftover is no news.
+  const hasJustFailed = kind === "failed" && failedForMs !== undefined && names.length <= FAILED_MAX;
+  if (!hasJustFailed && !(kind === "offWan" && step !== undefined)) return undefined;
+
+  const at = rowsNamedBy(problem, cluster).map((row) => endName(cluster, row));
+  return at.length === 0 ? undefined : { traffic: hasJustFailed ? "gossip" : "wan", at, to: [] };
+}
+
+/** Offers rules only if they would cover both ends, and undo no block. */
+export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined, hints: Hints): Step {
+  const { closed } = problem;
+  const { openPorts, blocks = [] } = hints;
+  if (closed === undefined || openPorts === undefined) return [];
+
+  const isGuess = isKind(problem, "failed", "flapping");
+  const obstacle = cluster && whyNoRules(closed, cluster, blocks);
+  if (obstacle !== undefined) return isGuess ? [] : asAlternative([{ text: obstacle }]);
+
+  const question = isGuess ? msg`If a firewall is in the way` : msg`For the hosts' own firewalls`;
+  if (openPorts === "") return asAlternative([{ text: msg`${question}:`, opens: closed }]);
+
+  const [, ...others] = ALLOW_FORMATS;
+  const text = msg`${question} (other formats: ${series(others, others.length)}):`;
+  return asAlternative([{ text, commands: [openCommand(openPorts, closed)], opens: closed }]);
+}
+
+function whyNoRules(
+  path: ClosedPath,
+  cluster: WholeCluster,
+  blocks: readonly SavedBlock[],
+): Message | undefined {
+  if (path.traffic === "wan" && !path.to.includes(HERE) && hasMeshGateways(cluster))
+    return msg`These datacenters talk through mesh gateways. Check those, and don't open the servers' ports between them.`;
+
+  const ends = endsOf(path, cluster);
+  if (!ends.ok) return LACKS_AN_END;
+  return crossesBlock(ends.value, blocks, cluster) ? BLOCKED_ON_PURPOSE : undefined;
+}
+
+/** The members reach one that this machine doesn't. */
+export function thisMachineLine(notes: readonly Problem[], { openPorts }: Hints): Message {
+  const note = notes.find(({ kind }) => kind === "thisMachine");
+  if (note === undefined) return "";
+  if (note.closed === undefined || !openPorts) return note.sentence;
+  return msg`${note.sentence} To admit this machine, run \`${openCommand(openPorts, note.closed)}\`.`;
+}
+
+function openCommand(openPorts: string, path: ClosedPath): string {
+  return `${openPorts} --only ${quoteIfNeeded(pathText(path))} --format ${ALLOW_FORMATS[0]}`;
+}
