@@ -15,6 +15,8 @@ export interface CommandGroup {
   /** Such as `In fra, on fra-1 (10.1.0.4)`. */
   readonly where: string;
   readonly lines: readonly string[];
+  /** So many of the last lines only check the result. */
+  readonly checkLength?: number;
   readonly undo?: readonly string[];
   /** What the lines do in a test cluster, so that a page that steers it can do that instead. */
   readonly forceLeave?: { readonly agent: string; readonly members: readonly string[] };

@@ -56,9 +56,10 @@ function note(text: string): void {
   if (file !== undefined) appendFileSync(file, `${new Date().toISOString()} ${text}\n`);
 }
 
-/** Waits for this headline, and clicks the button below it. */
-async function openRules(name: string, wanted: RegExp): Promise<void> {
+/** Waits for this headline, and clicks the button below it. A person comes only after a while, when lists have changed. */
+async function openRules(name: string, wanted: RegExp, afterMs = 0): Promise<void> {
   note(`== ${name}`);
+  await workbench.page.waitForTimeout(afterMs);
   await headline().filter({ hasText: wanted }).waitFor(PATIENCE);
   await workbench.screenshot(`ports-${name}-1-headline`);
   await page.locator(".next-step").getByRole("button", { name: "Open Ports…" }).click();
@@ -182,7 +183,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
 
   it("one WAN link", async () => {
     await shell(lab, "b1", "nft insert rule inet host incoming ip saddr 10.77.1.8/29 drop");
-    await openRules("wan", /ams/);
+    await openRules("wan", /ams/, 120_000);
     expect(await sheet().locator("h2").innerText()).toMatch(/^Open ports 8300 and 8302 .*servers of ams/);
     expect(await apply("b1")).toMatchObject({ code: 0 });
     await untilGreen("wan");
@@ -194,7 +195,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
       "a4",
       "nft insert rule inet host incoming th dport 8301 drop; nft insert rule inet host incoming tcp sport 8301 drop",
     );
-    await openRules("gossip", /a4/);
+    await openRules("gossip", /a4/, 90_000);
     expect(await sheet().locator("h2").innerText()).toBe("Open port 8301 on a4");
     expect(await apply("a4")).toMatchObject({ code: 0 });
     await untilGreen("gossip");
@@ -202,7 +203,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
 
   it("a client that the members are shut out of, with iptables after a try with nftables", async () => {
     await shell(lab, "a5", "iptables -I INPUT -s 10.77.1.8/29 -j DROP");
-    await openRules("iptables", /a5/);
+    await openRules("iptables", /a5/, 60_000);
     const slip = await apply("a5", "nftables");
     expect([slip.code, slip.stderr]).toEqual([1, expect.stringContaining("these rules for iptables")]);
     expect(await apply("a5")).toMatchObject({ code: 0 });

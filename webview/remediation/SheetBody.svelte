@@ -29,8 +29,9 @@
   />
 {/snippet}
 
-{#snippet commands({ where, lines, undo }: CommandGroup)}
-  <pre>{lines.join("\n")}</pre>
+{#snippet commands({ where, lines, undo, checkLength = 0 }: CommandGroup)}
+  {@const at = lines.length - checkLength}
+  <pre>{lines.slice(0, at).join("\n")}<span class="quiet">{["", ...lines.slice(at)].join("\n")}</span></pre>
   {#if undo !== undefined}
     <details>
       <summary>{t`Undo`}</summary>

@@ -1,7 +1,7 @@
 /** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a current list. */
 import { listed, t } from "../../base/message.ts";
 import { endsOf, HERE, type ClosedPath } from "../closedPath.ts";
-import { isKind, isLeftovers } from "../problemKinds.ts";
+import { isLeftovers } from "../problemKinds.ts";
 import { shownDatacenter } from "../datacenters.ts";
 import { shownName, stateOf, type MemberId } from "../view.ts";
 import type { WholeCluster } from "../wholeCluster.ts";
@@ -63,7 +63,7 @@ function concerns(
 }
 
 function isPassing(problem: Problem): boolean {
-  return problem.tone === "recovering" || isKind(problem, "returned", "serverUnready");
+  return problem.tone === "recovering" || problem.kind === "returned";
 }
 
 function areLinksGood(

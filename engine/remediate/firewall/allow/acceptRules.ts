@@ -16,8 +16,12 @@ import type { Opening } from "./openings.ts";
 
 export interface AcceptRules {
   readonly lines: readonly string[];
+  readonly checkLength: number;
   readonly undo: readonly string[];
 }
+
+/** One format's lines for a `RuleSet`. `isApplied` is a command that fails if the host doesn't use that firewall. */
+type Written = Pick<AcceptRules, "lines" | "undo"> & { readonly isApplied: string };
 
 /** The rules of one address family. */
 interface RuleSet {
@@ -29,7 +33,7 @@ interface RuleSet {
   readonly calledPorts: readonly number[];
 }
 
-const FORMATS: Readonly<Record<AllowFormat, (set: RuleSet) => AcceptRules>> = {
+const FORMATS: Readonly<Record<AllowFormat, (set: RuleSet) => Written>> = {
   nftables,
   iptables,
   ufw,
@@ -43,9 +47,6 @@ export const HOW_LONG_RULES_LAST: Readonly<Record<AllowFormat, Message>> = {
   firewalld: msg`The rules last until a reload or reboot. To keep them, run them again with ${term("`--permanent`")}.`,
 };
 
-/** For a host that doesn't use this format's firewall. A later line may find the one that it uses. */
-const NOT_IN_USE = "other='its own firewall'";
-
 export function acceptRules(
   format: AllowFormat,
   openings: readonly Opening[],
@@ -58,14 +59,16 @@ export function acceptRules(
   });
   const written = sets.map(FORMATS[format]);
 
+  const check = [
+    "# Another firewall may drop these packets too.",
+    "other=",
+    ...written.map(({ isApplied }) => `${isApplied} || other='its own firewall'`),
+    ...sets.flatMap((set) => findOthers(format, set)),
+    `[ -z "$other" ] || { echo "Not open yet: this host needs these rules for $other." >&2; false; }`,
+  ];
   return {
-    lines: [
-      "other=",
-      ...written.flatMap(({ lines }) => lines),
-      "# Another firewall may drop these packets too.",
-      ...sets.flatMap((set) => findOthers(format, set)),
-      `[ -z "$other" ] || { echo "Not open yet: this host needs these rules for $other." >&2; false; }`,
-    ],
+    lines: [...written.flatMap(({ lines }) => lines), ...check],
+    checkLength: check.length,
     undo: written.flatMap(({ undo }) => undo),
   };
 }
@@ -78,18 +81,14 @@ function findOthers(format: AllowFormat, set: RuleSet): string[] {
     `nft -s list ruleset 2>/dev/null | awk -v RS='\\n}' '/table (inet|${ipFor(family)}) / && /hook input/ && !/inet firewalld|ip6? filter.*INPUT/ &&`,
     `  /hook input[^\\n]*drop|\\t(counter )?(log.* )?(drop|reject)/ && !/${tag}/' | grep -q . && other=nftables`,
   ];
-  const unlessUfwIsOn = format === "ufw" ? '[ "$other" ] && ' : "";
+  const unlessApplied = format === "ufw" || format === "iptables" ? '[ "$other" ] && ' : "";
   const netfilter = [
-    `${unlessUfwIsOn}${program} -S INPUT 2>/dev/null | grep -Eq '^-P INPUT DROP|^-A INPUT (-m comment .*)?-j (DROP|REJECT)' &&`,
+    `${unlessApplied}${program} -S INPUT 2>/dev/null | grep -Eq '^-P INPUT DROP|^-A INPUT (-m comment .*)?-j (DROP|REJECT)' &&`,
     `  ! { ${program} -S INPUT; ufw status; } 2>&1 | grep -q ${tag} && other=$(${usesUfw(family)} && echo ufw || echo iptables)`,
   ];
   const daemon = `firewall-cmd -q --state 2>/dev/null && ! firewall-cmd -q --query-rich-rule='${richRules(set).at(-1)}' && other=firewalld`;
 
-  return [
-    ...(format === "nftables" ? [] : nft),
-    ...(format === "iptables" ? [] : netfilter),
-    ...(format === "firewalld" ? [] : [daemon]),
-  ];
+  return [...(format === "nftables" ? [] : nft), ...netfilter, ...(format === "firewalld" ? [] : [daemon])];
 }
 
 function ipFor(family: RuleSet["family"]): string {
@@ -115,7 +114,7 @@ function rulesOf({ from: ranges, ports, protocols }: Opening, family: 4 | 6): Ru
  * An accept doesn't overrule another chain's drop, so the rules go into each of the host's input chains. Those of
  * firewalld and iptables are left alone: iptables can't read its table any more once it has such a rule.
  */
-function nftables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
+function nftables({ family, tag, rules, calledPorts }: RuleSet): Written {
   const ip = ipFor(family);
   const matches = [
     ...rules.map(
@@ -131,13 +130,11 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
   ];
 
   return {
-    lines: [
-      ...inEachChain([
-        `nft list chain "$chain" | grep -q ${tag} && continue`,
-        ...matches.map((match) => `nft insert rule "$chain" '${match} accept comment "${tag}"'`),
-      ]),
-      `nft list ruleset 2>&1 | grep -q ${tag} || ${NOT_IN_USE}`,
-    ],
+    lines: inEachChain([
+      `nft list chain "$chain" | grep -q ${tag} && continue`,
+      ...matches.map((match) => `nft insert rule "$chain" '${match} accept comment "${tag}"'`),
+    ]),
+    isApplied: `nft list ruleset 2>&1 | grep -q ${tag}`,
     undo: inEachChain([
       `nft -a list chain "$chain" | awk '/${tag}/ { print $NF }' | xargs -r -n 1 nft delete rule "$chain" handle`,
     ]),
@@ -145,7 +142,7 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
 }
 
 /** Under ufw, Lanekeeper's blocks are reached from INPUT, so an accept at its top would overrule them. */
-function iptables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
+function iptables({ family, tag, rules, calledPorts }: RuleSet): Written {
   const program = iptablesFor(family);
   const matches = [
     ...rules.map(({ protocol, port, from }) => `-s ${from.join(",")} -p ${protocol} --dport ${port}`),
@@ -154,39 +151,37 @@ function iptables({ family, tag, rules, calledPorts }: RuleSet): AcceptRules {
 
   return {
     lines: [
-      `if ${usesUfw(family)}; then`,
-      `  ufw status | grep -q ${tag} || other=ufw`,
-      `elif ! ${program} -w -S INPUT | grep -q ${tag}; then`,
+      `if ! ${usesUfw(family)} && ! ${program} -w -S INPUT | grep -q ${tag}; then`,
       ...matches.map((match) => `  ${program} -w -I INPUT ${match} -m comment --comment ${tag} -j ACCEPT`),
       "fi",
     ],
+    isApplied: `${program} -w -S INPUT | grep -q ${tag}`,
     undo: [`${program} -w -S INPUT | sed -n '/${tag}/s/^-A/-D/p' | xargs -r -L 1 ${program} -w`],
   };
 }
 
 /** ufw accepts replies by itself, and skips a rule that it has. While it is off, its rules do nothing. */
-function ufw({ family, tag, rules }: RuleSet): AcceptRules {
+function ufw({ family, tag, rules }: RuleSet): Written {
   const allows = rules.flatMap(({ protocol, port, from }) =>
     from.map((range) => `allow from ${range} to any port ${port} proto ${protocol}`),
   );
   return {
-    lines: [
-      ...allows.map((allow) => `ufw prepend ${allow} comment ${tag}`),
-      `${usesUfw(family)} || ${NOT_IN_USE}`,
-    ],
+    lines: allows.map((allow) => `ufw prepend ${allow} comment ${tag}`),
+    isApplied: usesUfw(family),
     undo: allows.map((allow) => `ufw delete ${allow}`),
   };
 }
 
 /** So does firewalld. Members may arrive in any zone that is in use. */
-function firewalld(set: RuleSet): AcceptRules {
+function firewalld(set: RuleSet): Written {
   const inEachZone = (task: "add" | "remove"): string[] => [
     "for zone in $({ firewall-cmd --get-default-zone; firewall-cmd --get-active-zones; } | cut -d ' ' -f 1 | sort -u); do",
     ...richRules(set).map((rule) => `  firewall-cmd --zone="$zone" --${task}-rich-rule='${rule}'`),
     "done",
   ];
   return {
-    lines: [...inEachZone("add"), `firewall-cmd -q --state || ${NOT_IN_USE}`],
+    lines: inEachZone("add"),
+    isApplied: "firewall-cmd -q --state",
     undo: inEachZone("remove"),
   };
 }

@@ -66,7 +66,7 @@ export function pathSheet(
   return ok({
     summary: pathTitle(path, groups),
     warnings: layout.warnings,
-    groups: format === undefined ? [] : groups.map((group) => rulesAtEnd(path, group, groups, format)),
+    groups: format === undefined ? [] : groups.map((group) => rulesAtEnd(path, group, all, format)),
     notes: [
       ...(format === undefined ? [] : [textOf(HOW_LONG_RULES_LAST[format])]),
       t`They don't cover outgoing traffic, routers, or a cloud's security groups.`,
@@ -77,11 +77,12 @@ export function pathSheet(
 function rulesAtEnd(
   path: ClosedPath,
   group: EndGroup,
-  all: readonly EndGroup[],
+  all: readonly Opening[],
   format: AllowFormat,
 ): HostRules {
   const { end, hosts, openings } = group;
-  const calledPorts = isOneWay(path) ? [] : tcpPortsOf(all.flatMap((each) => each.openings));
+  // A host that drops all of the cluster's packets also drops the answers to its own requests.
+  const calledPorts = isOneWay(path) ? [] : tcpPortsOf(all);
 
   // Where the problem names one end, that one is more likely at fault.
   const isFallback = end === "far" && path.to.length === 0;

@@ -76,10 +76,14 @@ it("reads who the agent is and how many members it counts in each pool", () => {
       printedPeers: "",
       lan: { members: 12, isEncrypted: true },
       wan: undefined,
+      hasMeshGateways: false,
       disabled: { coordinates: false, connect: false, peering: false },
     },
   });
   expect(readSelf('{"member":{}}').ok).toBe(false);
+
+  const withGateways = { ...body, DebugConfig: { ConnectMeshGatewayWANFederationEnabled: true } };
+  expect(readSelf(JSON.stringify(withGateways))).toMatchObject({ value: { hasMeshGateways: true } });
 });
 
 it("reads Raft's peers, and refuses a configuration with a peer that has no id", () => {

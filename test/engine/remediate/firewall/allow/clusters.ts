@@ -16,7 +16,9 @@ export function federation(): [lan: PoolView, wan: PoolView] {
 
   const strings = [...wan.strings];
   const tagsOf = (datacenter: string): number[] =>
-    ["role", "consul", "dc", datacenter, "port", "8300"].map((text) => strings.push(text) - 1);
+    ["role", "consul", "dc", datacenter, "port", "8300", "vsn", "2", "build", "1.21.4"].map(
+      (text) => strings.push(text) - 1,
+    );
   const tagSets = ["east", "east", "ams", "nyc"].map(tagsOf);
   wan.columns.tags.set([0, 1, 2, 3]);
   return [lanOf("east-s1 east-s2"), { ...wan, strings, tagSets }];
