@@ -77,7 +77,9 @@ function ofProblem(
   unlisted: readonly Lead[],
   nowMs: number,
 ): Lead {
-  const repaired = unlisted.find((each) => isTrace(problem, each, nowMs));
+  const [repaired] = unlisted
+    .filter((each) => isTrace(problem, each, nowMs))
+    .sort((a, b) => (b.goodSinceMs ?? 0) - (a.goodSinceMs ?? 0));
   if (repaired !== undefined) return { ...repaired, problem };
 
   const symptom = symptomOf(problem);
@@ -170,7 +172,12 @@ function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, now
   const before = symptomOf(repaired);
   const isNear = arePlacedAlike(before, symptomOf(problem));
   const wasCut = hasNature(repaired, "cut");
-  if (isKind(problem, "returned", "unsteady", "serverUnready")) return isNear || wasCut;
+  if (isKind(problem, "returned", "unsteady")) return isNear || wasCut;
+  if (problem.kind === "serverUnready")
+    return (
+      wasCut ||
+      (isNear && (before.topic === "servers" || problem.names.some((name) => repaired.names.includes(name))))
+    );
 
   // The WAN pool is slow to take servers back, and after a cut, each side has accused the other.
   const isOfWan = isOfWanGossip(problem) && isKind(problem, "offWan", "cutOff", "flapping");

@@ -81,6 +81,16 @@ it("lists that are catching up are part of the recovery, unless they last", () =
   expect(page.see(lagging, 20)).toEqual([RECOVERING, ...plain(lagging)]);
 });
 
+it("a server that isn't ready is no trace of a client's repair", () => {
+  const page = after(reportOn(withFinding(FRA, "udpBlocked", /c1/), WAN));
+  page.see(WELL, 40);
+
+  const subject = { kind: "members", names: ["fra-s1"], datacenters: ["fra"] } as const;
+  const gaps = [{ kind: "serverUnready", sentence: "fra-s1 hasn't caught up.", subject } as const];
+  const unready = makeReport({ cluster: wholeOf(FRA, WAN), gaps });
+  expect(page.see(unready, 5)).toEqual(plain(unready));
+});
+
 it("a weaker sign of the trouble is no recovery", () => {
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
   const rest = reportOn(FRA, cutOff("nyc", { subject, certainty: "possible", sentence: "One link?" }));
