@@ -107,7 +107,7 @@ it.skipIf(isMissing("promtool"))(
   },
 );
 
-it.skipIf(isMissing("actionlint")).each(["ci.yml", "nightly.yml"])(
+it.skipIf(isMissing("actionlint")).each(["ci.yml", "nightly.yml", "release.yml"])(
   "actionlint finds nothing in our own %s",
   (file) => {
     expect(ask("actionlint", ["-"], readFileSync(`.github/workflows/${file}`, "utf8"))).toEqual({
