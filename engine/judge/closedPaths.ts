@@ -92,5 +92,6 @@ export function thisMachineLine(notes: readonly Problem[], { openPorts }: Hints)
 }
 
 function openCommand(openPorts: string, path: ClosedPath): string {
+  // A command stays English.
   return `${openPorts} --only ${quoteIfNeeded(pathText(path))} --format ${ALLOW_FORMATS[0]}`;
 }

@@ -314,12 +314,15 @@ export function unreachableFromHere(tally: Tally): Found[] {
   ];
 }
 
-/** A watch relays pings only to a member that has stopped answering, so its earlier answers don't count. */
+/** It has never answered, or has stopped to. Its misses go on between two relayed pings, which shows that our own network wasn't down. */
 function isSilentHere(tally: Tally, member: string): boolean {
   const probes = tally.ownProbes(member);
   const missed = probes.slice(probes.map(isUnanswered).lastIndexOf(false) + 1);
-  const hasFallenSilent = relayedTo(tally, member).length > 0 && missed.some(({ over }) => over === "tcp");
-  return missed.length >= 3 && (missed.length === probes.length || hasFallenSilent);
+  if (missed.length < 3 || missed.length === probes.length) return missed.length >= 3;
+
+  const sinceMs = missed[0]?.atMs ?? 0;
+  const relayed = relayedTo(tally, member).filter(({ atMs = 0 }) => atMs > sinceMs);
+  return relayed.length > 1 && missed.some(({ over }) => over === "tcp");
 }
 
 /** No member's ping is known, but the pool doesn't suspect it. */

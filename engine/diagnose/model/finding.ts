@@ -25,7 +25,7 @@ import type { PodList, RingPage } from "../evidence/pods.ts";
 import { aboutDatacenter, aboutNames } from "../evidence/subjects.ts";
 import { checksText, type Confirmation } from "./checks.ts";
 
-export interface Finding extends Pick<Facts, "isEffect"> {
+export interface Finding extends Pick<Situation, "isEffect" | "affected"> {
   /** The same finding always gets the same id, even from other evidence. */
   readonly id: string;
   readonly kind: FindingKind;

@@ -130,12 +130,18 @@ export function pingRun(
 
 /** The members whose missed pings no finding accounts for. One about the network as a whole accounts for all. */
 function withoutFinding(peers: readonly Peer[], findings: readonly Finding[]): Peer[] {
-  const isAboutAll = ({ kind, subject, members }: Finding): boolean =>
+  const isAboutAll = ({ kind, subject, members, certainty }: Finding): boolean =>
     !["servers", "leader"].includes(KINDS[kind].check) &&
+    // The report takes this for no trouble, so it must not hide any.
+    !(kind === "thisMachine" && certainty === "certain") &&
     (subject.kind !== "members" || members.length === 0);
   if (findings.some(isAboutAll)) return [];
 
-  const named = new Set(findings.flatMap(({ members }) => members.map(({ name }) => name)));
+  const named = new Set(
+    findings.flatMap(({ kind, members, affected = [] }) =>
+      (kind === "thisMachine" ? affected : members).map(({ name }) => name),
+    ),
+  );
   return peers.filter(({ name }) => !named.has(name));
 }
 

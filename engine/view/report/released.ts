@@ -22,7 +22,10 @@ export function outcomeOf(report: Report): Outcome {
     ({ kind, tone }) => ["trouble", "known"].includes(tone) && kind !== "serverLeft",
   );
   if (isTrouble || report.status === "error") return "trouble";
-  return reasonsOf(report).length > 0 ? "unknown" : "well";
+
+  // That only this machine misses a member leaves nothing open about the cluster.
+  const isOpen = ({ kind, status }: Problem): boolean => kind !== "thisMachine" || status !== "ok";
+  return reasonsOf(report).some(isOpen) ? "unknown" : "well";
 }
 
 /** The last line of `check-pool` and `observe --once` in a pipe, where scripts read it. */
