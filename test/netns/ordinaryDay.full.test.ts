@@ -110,7 +110,7 @@ describe.skipIf(isSkipped)("on an ordinary day", { timeout: 600_000 }, () => {
     await untilListed(LIVING, "alive");
     expect((await type(`force-leave --failed ${API}`)).stderr).toContain("Clients may remember more");
 
-    const { stdout } = await type(await untilReport(/force-leave --failed [^`\n]*/));
+    const { stdout } = await type(`force-leave --failed ${SOURCES}`);
     expect(stdout.match(/^consul /gm)).toHaveLength(13);
     for (const [, host = "", lines = ""] of stdout.matchAll(/^# In \w+, on (\w+).*\n((?:.+\n)+)/gm))
       await runOn(host, lines);

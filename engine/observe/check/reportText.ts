@@ -45,7 +45,7 @@ interface TextOptions {
 }
 
 export function pingHints({ sideNames, members }: CheckRun): Hints {
-  const network = members.length > 0 ? t`some pings were lost; check again after the step below` : undefined;
+  const network = members.length > 0 ? t`some pings were lost` : undefined;
   return { sides: sideNames, network };
 }
 

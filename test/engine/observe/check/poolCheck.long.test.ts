@@ -396,6 +396,16 @@ it("names both causes when no member answers over UDP", () => {
   expect(textOf(report.summary)).toMatch(/on all members, or between this machine and them/);
 });
 
+it("takes a member that only this machine misses for no trouble, and lets that hide no other", () => {
+  const scene = new Scene();
+  scene.runtime.network.partition([CHECKER], targets);
+  const report = scene.check();
+  expect([report.verdict, ...causes(report)], printedCheck(report)).toEqual(["healthy", "thisMachine"]);
+
+  scene.cluster.inject({ fault: { kind: "kill", targets: [n(5)] }, forMs: 4_000 });
+  expect(scene.check().verdict).not.toBe("healthy");
+});
+
 it("names a member that only its peers can't reach over UDP", () => {
   const scene = new Scene();
   const { network } = scene.runtime;
