@@ -14,23 +14,26 @@ import {
 } from "../view/closedPath.ts";
 import { ALLOW_FORMATS } from "../view/commandSheet.ts";
 import { hasMeshGateways } from "../view/federation.ts";
-import { isKind } from "../view/problemKinds.ts";
+import { isListedFailed } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { asAlternative, type Step } from "../view/report/parts.ts";
 import { rowsNamedBy } from "../view/report/places.ts";
 import { forbidsOpening, type Problem, type Report } from "../view/report/report.ts";
+import type { Seen } from "../view/seen.ts";
+import { fullName } from "../view/subject.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
+import { homeOf } from "./reason.ts";
 
 type Rated = Pick<Report, "problems" | "notes" | "explained">;
 
 /** More members than these rarely fail for their own firewalls. */
 const FAILED_MAX = 3;
 
-export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined): Rated {
+export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, seen: Seen): Rated {
   if (forbidsOpening(rated) !== undefined) return rated;
 
   const withPath = (problem: Problem): Problem => {
-    const closed = pathOf(problem, cluster);
+    const closed = pathOf(problem, cluster, seen);
     return closed === undefined ? problem : { ...problem, closed };
   };
   return {
@@ -40,13 +43,19 @@ export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined)
   };
 }
 
-function pathOf(problem: Problem, cluster: WholeCluster | undefined): ClosedPath | undefined {
+function pathOf(problem: Problem, cluster: WholeCluster | undefined, seen: Seen): ClosedPath | undefined {
   const { kind, finding, step, names, failedForMs } = problem;
-  if (finding?.brief?.closed !== undefined || cluster === undefined) return finding?.brief?.closed;
+  if (finding?.brief?.closed !== undefined) return finding.brief.closed;
 
-  // A member behind a closed port looks like one that has died. A leftover is no news.
-  const hasJustFailed = kind === "failed" && failedForMs !== undefined && names.length <= FAILED_MAX;
-  if (!hasJustFailed && !(kind === "offWan" && step !== undefined)) return undefined;
+  // A member behind a closed port looks like one that has died. A leftover is no news, unless its host has just been silent.
+  const areFewFailed = isListedFailed(problem) && names.length <= FAILED_MAX;
+  const silent = areFewFailed ? names.filter((name) => seen.silent?.includes(name)) : [];
+  if (silent.length > 0)
+    return { traffic: "gossip", at: silent.map((name) => fullName(name, homeOf(seen))), to: [] };
+
+  const hasJustFailed = areFewFailed && kind === "failed" && failedForMs !== undefined;
+  if (cluster === undefined || !(hasJustFailed || (kind === "offWan" && step !== undefined)))
+    return undefined;
 
   const at = rowsNamedBy(problem, cluster).map((row) => endName(cluster, row));
   return at.length === 0 ? undefined : { traffic: hasJustFailed ? "gossip" : "wan", at, to: [] };
@@ -58,8 +67,9 @@ export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined,
   const { openPorts, blocks = [] } = hints;
   if (closed === undefined || openPorts === undefined) return [];
 
-  const isGuess = isKind(problem, "failed", "flapping");
-  const obstacle = cluster && whyNoRules(closed, cluster, blocks);
+  const isGuess = isListedFailed(problem) || problem.kind === "flapping";
+  const ofPings = problem.finding?.brief?.lacksAddress === true ? LACKS_AN_END : undefined;
+  const obstacle = cluster === undefined ? ofPings : whyNoRules(closed, cluster, blocks);
   if (obstacle !== undefined) return isGuess ? [] : asAlternative([{ text: obstacle }]);
 
   const question = isGuess ? msg`If a firewall is in the way` : msg`For the hosts' own firewalls`;

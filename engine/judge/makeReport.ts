@@ -134,7 +134,7 @@ function compose(
   without: readonly Check[],
 ): Report {
   const seen = withoutAccepted(gathered.seen, aside, hints.isOneLook);
-  const { problems, notes, explained } = withClosedPaths(rate({ ...gathered, seen }), cluster);
+  const { problems, notes, explained } = withClosedPaths(rate({ ...gathered, seen }), cluster, seen);
   const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
     state,

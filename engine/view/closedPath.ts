@@ -45,7 +45,7 @@ interface Blocked {
   readonly ip: string;
 }
 
-export const LACKS_AN_END = msg`For firewall rules that cover both ends, add the URL of a server.`;
+export const LACKS_AN_END = msg`For firewall rules that cover both ends, add the URL of a server that lists both.`;
 export const BLOCKED_ON_PURPOSE = msg`You have saved rules that block this traffic. To let it pass again, run their undo, and remove them from the list.`;
 
 export function pathText({ traffic, at, to }: ClosedPath): string {
@@ -83,7 +83,10 @@ export function endsOf(path: ClosedPath, whole: WholeCluster): Result<Ends, stri
   const unknown = [...path.at, ...path.to].find(
     (name) => name !== HERE && rowsAt(name, rows, whole).length === 0,
   );
-  if (unknown !== undefined) return fail(t`No member or datacenter is named ${unknown}.`);
+  if (unknown !== undefined)
+    return fail(
+      t`No member or datacenter is named ${unknown}. ${path.traffic === "wan" ? LACKS_AN_END : ""}`.trimEnd(),
+    );
 
   const named = (names: readonly string[]): MemberId[] => names.flatMap((name) => rowsAt(name, rows, whole));
   const hasAddress = (row: MemberId): boolean => isAddressKnown(row, path.traffic, whole);

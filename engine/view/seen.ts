@@ -47,6 +47,8 @@ export interface Seen {
   readonly hasProbes: boolean;
   /** What a check has proved, if all its pings were answered. */
   readonly pinged?: Message | undefined;
+  /** The members of a LAN pool whose hosts have neither answered a check, nor refused it. */
+  readonly silent?: readonly string[] | undefined;
   readonly links?: LinkCount | undefined;
   /** Only in a watch whose WAN pool answers. */
   readonly wan?: CurrentWan | undefined;

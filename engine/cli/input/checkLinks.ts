@@ -48,6 +48,10 @@ function addressesOf({ cluster, wanAddresses }: LinkCheck): readonly Address[] {
   const wan = cluster?.pools.find(({ view }) => view.info.poolType === "wan")?.view;
   if (wan === undefined) return own;
 
+  // A server that has restarted has forgotten a lost datacenter, which the others' gossip still has.
+  if (wanAddresses !== undefined && new Set(serversOf(wan).map(({ datacenter }) => datacenter)).size < 2)
+    return own;
+
   const servers = serversOf(wan).filter(({ state }) => state === "alive");
   if (new Set(servers.map(({ datacenter }) => datacenter)).size < 2) return [];
   return [...own, ...servers];

@@ -78,8 +78,15 @@ export function udpBlocked(tally: Tally): Found[] {
   return [...found, ...udpBlockedInLogs(tally)];
 }
 
-/** It is no trouble of the pool, since other members' pings are answered. */
+/** It is no trouble of the pool if every other member that has pinged them got an answer. */
 function onlyFromHere(tally: Tally, members: readonly string[], evidence: Message): Found {
+  if (members.some((member) => isMissedByAnyPeer(tally, member)))
+    return thisMachine(
+      members,
+      msg`This machine's pings don't reach ${tally.described(members)}, but those of some members do.`,
+      evidence,
+    );
+
   const peers = [...new Set(members.flatMap((member) => reachedBy(tally, member)))].sort();
   const sentence = msg`The members' pings reach ${tally.described(members)}, but this machine's don't. That doesn't harm the cluster.`;
   return {
@@ -88,6 +95,11 @@ function onlyFromHere(tally: Tally, members: readonly string[], evidence: Messag
     evidence: [evidence, msg`Pings from ${tally.names(peers)} are answered.`],
     toBeCertain: "",
   };
+}
+
+function isMissedByAnyPeer(tally: Tally, member: string): boolean {
+  const asked = sendersOf([...tally.peerProbes(member, "udp"), ...relayedTo(tally, member)]);
+  return asked.length > reachedBy(tally, member).length;
 }
 
 /** Without UDP there are no indirect pings, so a block at the members looks the same as one at this machine. */

@@ -104,6 +104,7 @@ function briefOf(candidate: Candidate, step: FirstStep, parts: Parts): Brief {
     hasServers: members.some(isServer),
     step: inReport(parts),
     closed: pathToOpen(candidate, step),
+    lacksAddress: members.some(({ ip }) => ip === ""),
   };
 }
 

@@ -14,6 +14,7 @@ import {
   notInWan,
   onePartition,
   partitionMayBeFiltered,
+  primaryMissing,
   wholenessUnknown,
 } from "../../observe/client/connection/apiProblems.ts";
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
@@ -46,6 +47,8 @@ export class ConsulAgent implements ApiAgent {
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: readonly ListedMember[] | undefined;
+  /** The datacenters that its servers knew when they last said so. */
+  private datacenters: readonly string[] | undefined;
   private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
 
   /** A watch gives the servers that it may turn to as its `scope`. */
@@ -113,6 +116,7 @@ export class ConsulAgent implements ApiAgent {
       isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
       hasMeshGateways: self.ok && self.value.hasMeshGateways,
       ...raft,
+      problems: [...raft.problems, ...this.aboutPrimary(self)],
       coordinates,
     };
     this.lastList = members;
@@ -210,11 +214,19 @@ export class ConsulAgent implements ApiAgent {
   ): Promise<Result<string[], PoolProblem>> {
     const all = await this.failed.ask("datacenters", now, () => this.http.datacenters());
     if (!all.ok) return all;
+    this.datacenters = all.value;
     if (all.value.length < 2) return ok([]);
 
     const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
     const own = self.ok ? self.value.datacenter : ofLan;
     return ok(all.value.filter((name) => name !== own).sort());
+  }
+
+  /** A secondary that has never reached its primary, or has forgotten it, lists no other datacenter at all. */
+  private aboutPrimary(self: Result<ConsulSelf, PoolProblem>): PoolProblem[] {
+    const { datacenter = "", primaryDatacenter: primary = "" } = self.ok ? self.value : {};
+    const isMissing = !["", datacenter].includes(primary) && this.datacenters?.includes(primary) === false;
+    return isMissing ? [primaryMissing(datacenter, primary)] : [];
   }
 
   /**

@@ -15,7 +15,7 @@ import { leaderSentences } from "../../view/servers.ts";
 import { countStates, type MemberState } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import { evidenceOf } from "./evidence.ts";
-import { gap, notChecked, unexplained, UNPINGED, unprovedLinks } from "./gaps.ts";
+import { gap, isSilent, notChecked, unexplained, UNPINGED, unprovedLinks } from "./gaps.ts";
 import { countPeers } from "./namedSeeds.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
@@ -106,13 +106,22 @@ export function pingRun(
     ? pingedText(results, members)
     : undefined;
 
+  const silent =
+    results.poolType === "lan" ? peers.filter((peer) => isSilent(results, peer)).map(({ name }) => name) : [];
+
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
   const sides = sidesOf(results, found, examined);
   return {
     examined: {
       ...examined,
-      seen: { ...examined.seen, pinged, peers: countPeers(results), links: countLinks(results.trials) },
+      seen: {
+        ...examined.seen,
+        pinged,
+        silent,
+        peers: countPeers(results),
+        links: countLinks(results.trials),
+      },
     },
     wanAddresses: results.reachableMembers.flatMap(
       (each) => wanAddressOf(each, each.agent.wanJoinPort) ?? [],

@@ -114,6 +114,11 @@ function unusable(results: Results, peer: Peer): Message {
     : msg`${nameOf(peer)}: ${problem.message} ${problem.advice}`;
 }
 
+/** A host whose agent is stopped refuses connections. */
+export function isSilent(results: Results, peer: Peer): boolean {
+  return results.sentTo(peer).every(({ result }) => result !== "refused" && result !== "answered");
+}
+
 /** Symptoms for which the detectors have no finding. */
 export function unexplained(
   results: Results,
@@ -124,7 +129,7 @@ export function unexplained(
   const has = (peer: Peer, wanted: Exchange["result"]): boolean =>
     results.sentTo(peer).some(({ result }) => result === wanted);
   const refusing = usable.filter((peer) => has(peer, "refused"));
-  const silent = usable.filter((peer) => !has(peer, "refused") && !has(peer, "answered"));
+  const silent = usable.filter((peer) => isSilent(results, peer));
   const answering = usable.filter((peer) => !has(peer, "refused") && has(peer, "answered"));
 
   const isDoubted = ({ name }: Peer): boolean =>

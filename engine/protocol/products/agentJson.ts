@@ -25,6 +25,8 @@ export const LISTED_MEMBERS_MAX = 100_000;
 export interface ConsulSelf {
   readonly nodeName: string;
   readonly datacenter: string;
+  /** "" in an old release. */
+  readonly primaryDatacenter: string;
   /** The agent's admin partition in Consul Enterprise; "" if it names none. */
   readonly partition: string;
   readonly lan: SerfStats | undefined;
@@ -121,6 +123,7 @@ export function readSelf(text: string): Result<ConsulSelf, string> {
   return ok({
     nodeName,
     datacenter: asText(field(config, "Datacenter")) ?? "",
+    primaryDatacenter: asText(field(config, "PrimaryDatacenter")) ?? "",
     partition: asText(field(config, "Partition")) ?? "",
     lan: readStats(asRecord(field(stats, "serf_lan"))),
     wan: readStats(asRecord(field(stats, "serf_wan"))),

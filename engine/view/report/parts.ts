@@ -78,4 +78,6 @@ export interface Brief {
   readonly step: Step;
   /** Where its step says to open ports. */
   readonly closed?: ClosedPath | undefined;
+  /** Gossip has forgotten the address of one of its members. */
+  readonly lacksAddress?: boolean;
 }

@@ -4,6 +4,7 @@ import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { HERE, type ClosedPath } from "../../../engine/view/closedPath.ts";
 import type { Hints } from "../../../engine/view/report/inputs.ts";
 import { pathMark } from "../../../engine/view/report/pathMark.ts";
+import { NOTHING_SEEN } from "../../../engine/view/seen.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import { withFinding, withMerge, withSplit } from "../../webview/overview/scenes.ts";
@@ -34,6 +35,26 @@ it("offers the rules for the path, and names the other formats", () => {
 
 it("offers them for a member that has just failed, since a closed port looks the same", () => {
   expect(stepsOf([lanOf("east-s1 east-c1 east-c2 east-c3:failed")])).toContain("--only gossip:east-c3.east");
+});
+
+it("offers them after a single check only for a failed member whose host is silent, and has an address", () => {
+  const down = ["web-1", "web-2"].map(
+    (name) => ({ name, state: "failed", cluster: "", isServer: false }) as const,
+  );
+  const seen = { ...NOTHING_SEEN, kind: "serf", alive: 9, down, silent: ["web-2"] } as const;
+  const { step } = makeReport({ examined: { findings: [], gaps: [], seen } }, { openPorts: "open" });
+  expect(step.flatMap(({ opens }) => opens?.at ?? [])).toEqual(["web-2"]);
+
+  const brief = { names: [], step: [], closed: TO_NYC, lacksAddress: true };
+  const [finding] = withFinding(WAN, "wanUnreachable", /^nyc/, { brief }).findings;
+  const findings = finding === undefined ? [] : [{ ...finding, members: [] }];
+  const cut = makeReport(
+    { examined: { findings, gaps: [], seen: { ...seen, down: [] } } },
+    { openPorts: "open" },
+  );
+  expect(cut.step.map(({ text }) => textOf(text))).toEqual([
+    expect.stringContaining("add the URL of a server"),
+  ]);
 });
 
 it("asks for a server's URL where only a client is read", () => {

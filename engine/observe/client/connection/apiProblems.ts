@@ -340,6 +340,14 @@ export function datacentersUnknown({ message, advice }: PoolProblem): PoolProble
   return problem("partial", msg`The list of datacenters wasn't read: ${message}`, advice);
 }
 
+export function primaryMissing(datacenter: string, primary: string): PoolProblem {
+  return problem(
+    "partial",
+    msg`The primary datacenter of ${datacenter} is ${primary}, but its servers know no server there.`,
+    msg`Check that ${primary} runs, and then \`retry_join_wan\` or \`primary_gateways\`, and the ports between them.`,
+  );
+}
+
 export function peeringsUnknown({ message, advice }: PoolProblem): PoolProblem {
   return problem("partial", msg`The peerings weren't read: ${message}`, advice);
 }

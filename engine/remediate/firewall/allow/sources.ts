@@ -86,7 +86,7 @@ function toCaller(datacenter: Datacenter, given: readonly Cidr[]): Caller {
 }
 
 /** Where these sources admit too little or too much. */
-export function sourceWarnings({ product }: Layout, callers: readonly Caller[]): string[] {
+export function sourceWarnings({ product, areFederated }: Layout, callers: readonly Caller[]): string[] {
   const { onlyServersGossip } = PRODUCTS[product];
   const given = callers.filter(({ hasGivenRanges }) => hasGivenRanges);
   const warnings: string[] = [];
@@ -101,7 +101,9 @@ export function sourceWarnings({ product }: Layout, callers: readonly Caller[]):
       );
     if (listeners.length === 0)
       warnings.push(
-        t`No running agent of ${name} is known. Its servers are admitted, but its own hosts get no rules.`,
+        callers.some((other) => other.name !== name && areFederated(other.name, name))
+          ? t`No running agent of ${name} is known. Its servers are admitted, but its own hosts get no rules.`
+          : t`No running agent of ${name} is known, so its hosts get no rules.`,
       );
 
     const overlapping = given.slice(at + 1).filter((other) => overlap(all, other.all));

@@ -35,6 +35,7 @@ class StandIn {
   others: string[] = [];
   /** One of `others`. Its server has failed, and requests to it hang. */
   dead = "";
+  primary = "fra";
   settings = {};
   peerings: { Name: string; State: string; Remote?: object }[] = [];
   /** The status and text for requests that contain the key. */
@@ -79,7 +80,7 @@ class StandIn {
     const pages: Record<string, unknown> = {
       "/v1/agent/members": [...own, ...(isWan ? abroad : clients)],
       "/v1/agent/self": {
-        Config: { NodeName: "srv-1", Datacenter: "fra", Server: true },
+        Config: { NodeName: "srv-1", Datacenter: "fra", PrimaryDatacenter: this.primary, Server: true },
         DebugConfig: this.settings,
       },
       "/v1/peerings": this.peerings,
@@ -190,6 +191,16 @@ it("counts a follower's delay on its own clock, and anew after each good reading
   expect(await after(20, { Healthy: false })).toMatch(/^warning/);
   expect(await after(5, { Healthy: false })).toMatch(/^error: .*doesn't follow the leader.*$/);
   expect((await read()).isUndecided).toBe(false);
+});
+
+it("gives a secondary no all-clear while it knows no server of its primary", async () => {
+  const { api, after } = await watch({ primary: "ams" });
+  expect(await after(5)).toContain(
+    "The primary datacenter of fra is ams, but its servers know no server there.",
+  );
+
+  api.others = ["ams"];
+  expect(await after(5)).not.toContain("primary");
 });
 
 it("asks each of thirty datacenters", async () => {

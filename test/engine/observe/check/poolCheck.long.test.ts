@@ -406,6 +406,14 @@ it("takes a member that only this machine misses for no trouble, and lets that h
   expect(scene.check().verdict).not.toBe("healthy");
 });
 
+it("doesn't take a member that some peers miss too for one that the members reach", () => {
+  const scene = new Scene();
+  scene.runtime.network.partition([CHECKER, n(2)], targets);
+  const report = scene.check();
+  expect(report.verdict).not.toBe("healthy");
+  expect(printedCheck(report)).not.toContain("harm");
+});
+
 it("names a member that only its peers can't reach over UDP", () => {
   const scene = new Scene();
   const { network } = scene.runtime;

@@ -72,6 +72,7 @@ it("reads who the agent is and how many members it counts in each pool", () => {
     value: {
       nodeName: "n1",
       datacenter: "dc1",
+      primaryDatacenter: "",
       partition: "team1",
       printedPeers: "",
       lan: { members: 12, isEncrypted: true },
