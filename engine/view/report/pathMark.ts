@@ -32,11 +32,8 @@ export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report):
   const areAlive = near.every((row) => stateOf(whole.view.columns.state[row]) === "alive");
   const isCrossed = path.traffic !== "wan" || isToHere || areLinksGood(datacenters, far, whole, report);
 
-  const who = isToHere
-    ? t`this machine reaches`
-    : path.traffic === "wan"
-      ? t`the other servers reach`
-      : t`the members reach`;
+  const others = path.traffic === "wan" ? t`the other servers reach` : t`the members reach`;
+  const who = isToHere ? t`this machine reaches` : others;
   if (!areAlive || problems.some((problem) => !isPassing(problem)))
     return { state: "closed", text: t`Waiting until ${who} ${whom}` };
   if (problems.length > 0)
