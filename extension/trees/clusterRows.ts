@@ -64,7 +64,8 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
     expansion: "expanded",
     click: [CLUSTER_COMMANDS.dashboard, { cluster: name }],
     tooltip: [size, ...status.notes].join("\n"),
-    below: () => [...faults, ...withActions(observed?.below?.() ?? [], name, testMembersOf(status))],
+    // A fault comes last, or its row would push another member under the pointer that has just caused it.
+    below: () => [...withActions(observed?.below?.() ?? [], name, testMembersOf(status)), ...faults],
   };
 }
 

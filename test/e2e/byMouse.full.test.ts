@@ -65,7 +65,7 @@ async function look(name: string, shown: Locator): Promise<void> {
       await expect
         .poll(() => page.evaluate(() => innerWidth < 820), { timeout: PATIENCE_MS })
         .toBe(width === 820);
-      await shown.click({ trial: true });
+      await shown.hover();
       await workbench.screenshot(`mouse-${name}-${colorScheme}-${width}`);
     }
   }
@@ -127,6 +127,7 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await leaders.filter({ hasNotText: leader }).waitFor();
     await button(`Start ${leader}`).waitFor();
     await expect.poll(leaderOfDc1, { timeout: PATIENCE_MS }).toMatch(new RegExp(`^(?!${leader})dc1`));
+    expect(await workbench.notice("Your application").count()).toBe(0);
     await look("new-leader", button(`Start ${leader}`));
   });
 

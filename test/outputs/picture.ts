@@ -32,7 +32,7 @@ function countFailures({ dots, footer, boxes, datacenterRows }: Outputs): string
     ...(mark === "alive" ? [] : [word]),
   ]);
   const counted = (word: string): number =>
-    [...footer.matchAll(new RegExp(`(\\d+) ${word}s?(?=$|, \\d|\\)| [·(])`, "g"))].reduce(
+    [...footer.matchAll(new RegExp(`(\\d+) (?:has |have )?${word}s?(?=$|, \\d|\\)| [·(])`, "g"))].reduce(
       (sum, [, count]) => sum + Number(count),
       0,
     );

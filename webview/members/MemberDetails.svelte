@@ -134,7 +134,7 @@
           {by}: {state === "unknown" ? t`not listed` : STATE_WORDS[state]}
           <span class="quiet">
             {incarnation > 0
-              ? t`incarnation ${incarnation}, as of ${clockText(answeredAtMs)}`
+              ? t`(incarnation ${incarnation}, as of ${clockText(answeredAtMs)})`
               : t`as of ${clockText(answeredAtMs)}`}
           </span>
         </li>

@@ -179,8 +179,11 @@ function isOfGroup(problem: Problem): boolean {
 }
 
 function warningWord({ kind, finding, label }: Problem): string {
+  // The labels of these kinds are no words for a member, or repeat its name.
   if (kind === "unsteady") return t`unsteady`;
-  if (kind === "gap" || (finding !== undefined && countsServers(finding))) return t`not ready`;
+  if (kind === "oneApart") return t`apart`;
+  if (kind === "gap" || kind === "serverUnready" || (finding !== undefined && countsServers(finding)))
+    return t`not ready`;
   if (finding === undefined) return textOf(label);
 
   // "Cut off" goes on in a line, but "UDP blocked" keeps its capitals.

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import type { ClusterStatus } from "../../../engine/view/cluster.ts";
 import { clusterRow } from "../../../extension/trees/clusterRows.ts";
+import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { poolOf } from "../../webview/overview/scenes.ts";
 import { factsOf, rowFor } from "../samplePool.ts";
 
@@ -37,14 +38,14 @@ const STATUS: ClusterStatus = {
 
 const running = { name: "loopback", status: STATUS, failure: undefined, isRunning: true };
 
-it("has its faults with their time and its datacenters below it, and its notes in the tooltip", () => {
+it("has its datacenters and its faults with their time below it, and its notes in the tooltip", () => {
   const row = clusterRow(running, rowFor(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1:failed" })])));
   expect(row.description).toMatch(/^dc1-c1 failed · 1 alive.* · on loopback$/);
   expect(row.contextValue).toBe("cluster.running.sockets");
   expect(row.tooltip).toContain("a note");
   expect(row.below?.()).toMatchObject([
-    { label: "kill dc1-client-1", description: "for 30 s", cluster: "loopback", fault: 3 },
     { label: "dc1", poolId: "dc1 LAN" },
+    { label: "kill dc1-client-1", description: "for 30 s", cluster: "loopback", fault: 3 },
   ]);
 });
 
@@ -70,4 +71,19 @@ it("shows no members of a stopped cluster, starts it on a click, and says why on
   );
   expect(failed.description).toBe("test cluster · failed");
   expect(failed.tooltip).toContain("address in use");
+});
+
+it("offers Start for a member as soon as it is stopped, also below a folded row", () => {
+  const pool = poolOf("lan", { dc1: "dc1-s1 dc1-c1" });
+  const agents = STATUS.agents.map((agent) => ({
+    ...agent,
+    name: agent.role === "server" ? "dc1-s1" : "dc1-c1",
+  }));
+  const row = clusterRow({ ...running, status: { ...STATUS, agents } }, rowFor(factsOf([pool])));
+
+  const leaves = (each: TreeRow): readonly TreeRow[] => each.below?.().flatMap(leaves) ?? [each];
+  expect(leaves(row).slice(0, -1)).toMatchObject([
+    { cluster: "loopback", agent: "dc1-s1", contextValue: "member.alive.stop.pause" },
+    { cluster: "loopback", agent: "dc1-c1", contextValue: "member.alive.start" },
+  ]);
 });

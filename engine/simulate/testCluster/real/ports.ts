@@ -1,6 +1,6 @@
 /** Finds free ports for real agents. */
 import { randomInt } from "node:crypto";
-import { createSocket } from "node:dgram";
+import { createSocket, type Socket } from "node:dgram";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { occupy } from "../../../io/network/listen.ts";
@@ -18,17 +18,20 @@ export interface PortBlock {
   release(): void;
 }
 
-/** Holds the block's first port until `release`, so that no other test cluster takes the block. */
+/**
+ * Holds the block's first port until `release`, so that no other test cluster takes the block. It does so with UDP,
+ * because a remote VS Code would offer to open a TCP port in the browser.
+ */
 export async function claimPorts(agentCount: number): Promise<Result<PortBlock, string>> {
   // With a random start, a shell that still points at an earlier cluster seldom reaches this one.
   const offset = randomInt(BLOCKS.count);
 
   for (let tried = 0; tried < BLOCKS.count; tried += 1) {
     const base = BLOCKS.from + BLOCKS.size * ((offset + tried) % BLOCKS.count);
-    const claim = await occupy(SHARED_IP, base);
-    if (!claim.ok) continue;
+    const claim = await bindUdp(base);
+    if (claim === undefined) continue;
 
-    const release = (): void => void claim.value.close();
+    const release = (): void => void claim.close();
     const portsOf = (agentIndex: number) => portsFrom(base + 1 + agentIndex * PORTS_PER_AGENT);
     if (await areFree(base + 1, agentCount * PORTS_PER_AGENT)) return ok({ portsOf, release });
     release();
@@ -57,10 +60,16 @@ async function isFreeForTcp(port: number): Promise<boolean> {
   return server.ok;
 }
 
-function isFreeForUdp(port: number): Promise<boolean> {
-  const socket = createSocket("udp4");
+async function isFreeForUdp(port: number): Promise<boolean> {
+  const socket = await bindUdp(port);
+  return socket !== undefined && new Promise((resolve) => socket.close(() => resolve(true)));
+}
+
+/** Undefined if the port is taken. */
+function bindUdp(port: number): Promise<Socket | undefined> {
+  const socket = createSocket("udp4").unref();
   return new Promise((resolve) => {
-    socket.once("error", () => socket.close(() => resolve(false)));
-    socket.bind(port, SHARED_IP, () => socket.close(() => resolve(true)));
+    socket.once("error", () => socket.close(() => resolve(undefined)));
+    socket.bind(port, SHARED_IP, () => resolve(socket));
   });
 }

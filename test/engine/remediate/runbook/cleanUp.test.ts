@@ -119,3 +119,14 @@ it("says when to prune, and by API alone that clients may remember more", () => 
     /-prune.*Clients may remember more/,
   );
 });
+
+it("sends a test cluster's force-leaves to that cluster, and never to the shell's agent", () => {
+  const pool = { ...EAST, info: { ...EAST.info, testCluster: { name: "lab" } } };
+  expect(sheetOf([pool]).groups).toEqual([
+    {
+      where: "In east",
+      lines: ["lanekeeper cluster force-leave east-s1 east-c2 east-c3 --name lab"],
+      forceLeave: { agent: "east-s1", members: ["east-c2", "east-c3"] },
+    },
+  ]);
+});

@@ -179,3 +179,18 @@ it("notes on the timeline of every pool what was done", () => {
   const told = [...(cluster.pools.get("wan")?.takeEvents() ?? [])].filter(({ kind }) => kind === "fault");
   expect(worded(told.map(({ detail }) => detail))).toEqual(["dc1 is paused", "undone: dc1 is paused"]);
 });
+
+it("starts a stopped member anew, lets a paused one go on, and leaves a running one alone", () => {
+  const { cluster } = played();
+  const targets = ["dc1-client-1", "dc1-client-2", "dc2-client-1"];
+  const nodes = () => targets.map((name) => cluster.agent(name)?.nodes.get("lan"));
+  const before = nodes();
+  cluster.faults.inject({ fault: { kind: "pause", targets: ["dc1-client-1", "dc1-client-2"] } });
+  cluster.faults.inject({ fault: { kind: "kill", targets: ["dc1-client-1"] } });
+
+  cluster.faults.execute({ kind: "start", targets });
+
+  expect(targets.map((name) => cluster.agent(name)?.state)).toEqual(["running", "running", "running"]);
+  expect(nodes().map((node, at) => node === before[at])).toEqual([false, true, true]);
+  expect(cluster.faults.active).toEqual([]);
+});
