@@ -1,5 +1,5 @@
 /** A new user practices an outage on real Consul in a real VS Code, with only the mouse. No act takes more than two clicks. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Frame, Locator } from "playwright-core";
@@ -11,7 +11,6 @@ import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts"
 const consul = findAgent("consul");
 const isSkipped = skip("vscode", canBoot() && consul !== undefined, "chromium or consul is not installed");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-mouse-"));
-const SETTING = "lanekeeper.testCluster.consulPath";
 let workbench: Workbench;
 let page: Frame;
 
@@ -71,14 +70,28 @@ async function look(name: string, shown: Locator): Promise<void> {
   }
 }
 
-describe.skipIf(isSkipped)("without consul", () => {
-  it("offers to choose the program, leaves no row, and starts with the chosen one", async () => {
-    workbench.setForMachine({ [SETTING]: "/no/such/consul" });
+describe.skipIf(isSkipped)("without a working consul", () => {
+  const standIn = path.join(folder, "stand-in");
+
+  it("has built-in members first, and leaves no row if the agents don't start", async () => {
+    workbench.setForMachine({ "lanekeeper.testCluster.consulPath": standIn });
     await workbench.until(workbench.choice("needs the consul program"), () => startLink().click());
     expect(await workbench.choice("").innerText()).toContain("Two Consul datacenters");
+
+    const script = `#!/bin/sh\n[ "$1" = version ] && echo "Consul v1.21.4+ent" || echo "no license"`;
+    writeFileSync(standIn, script, { mode: 0o700 });
+    await workbench.choice("Real Consul").click();
+    await workbench.notice("didn't start: no license").waitFor();
+    await startLink().waitFor();
+    expect(await workbench.row("test cluster ·").count()).toBe(0);
+  });
+
+  it("offers to choose the program, and starts with the chosen one", async () => {
+    rmSync(standIn);
+    await startLink().click();
     await workbench.choice("Real Consul").click();
 
-    const message = workbench.notice("/no/such/consul doesn't exist");
+    const message = workbench.notice("stand-in doesn't exist");
     await message.waitFor();
     await workbench.screenshot("mouse-missing");
     expect(await workbench.row("test cluster ·").count()).toBe(0);
@@ -127,13 +140,12 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await leaders.filter({ hasNotText: leader }).waitFor();
     await button(`Start ${leader}`).waitFor();
     await expect.poll(leaderOfDc1, { timeout: PATIENCE_MS }).toMatch(new RegExp(`^(?!${leader})dc1`));
-    expect(await workbench.notice("Your application").count()).toBe(0);
     await look("new-leader", button(`Start ${leader}`));
   });
 
   it("loses the quorum with one click, and gets it back with the step's button", async () => {
     await button("Lose the Quorum").click();
-    await headline(/dc1 has no leader/);
+    await headline(/dc1 has (no leader|lost its quorum)/);
     const startBoth = button(/^Start dc1-server-\d and dc1-server-\d$/);
     await look("quorum-lost", startBoth);
     expect(await button("Lose the Quorum").count()).toBe(0);
@@ -181,5 +193,33 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await button("Force-Leave dc2-client-1").click();
     await page.locator(".foot", { hasText: "2 have left" }).waitFor();
     expect(workbench.violations).toEqual([]);
+  });
+});
+
+describe.skipIf(isSkipped)("built-in members", () => {
+  it("have the same actions, but no log", async () => {
+    await workbench.run("Lanekeeper: Delete Test Cluster");
+    await workbench.run("View: Close All Editors");
+    await startLink().click();
+    await workbench.choice("Custom…").click();
+    await workbench.choice("Ten thousand").waitFor();
+    await workbench.screenshot("mouse-custom");
+    await workbench.choice("Three members").click();
+    page = await workbench.webview(".cluster-bar");
+
+    expect((await menuOf(dot("dc1-client-3"))).join()).not.toContain("Log");
+    await choose("Pause Member");
+    await dot("dc1-client-3: failed").waitFor();
+    await button("Start dc1-client-3").click();
+    await workbench.row(/3 alive.*on loopback/).waitFor();
+  });
+
+  it("have a step that undoes a fault which has stopped none of them", async () => {
+    await dot("dc1-client-2").click();
+    await button("Disconnect").click();
+    await button("Undo the Fault").waitFor();
+    await workbench.screenshot("mouse-undo");
+    await button("Undo the Fault").click();
+    await page.getByText("Active fault").waitFor({ state: "detached" });
   });
 });

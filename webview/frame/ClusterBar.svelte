@@ -56,69 +56,71 @@
       </span>
     {/if}
   </span>
-  <!-- It comes first, so that no other button moves under the pointer when it goes. -->
-  {#if fault !== undefined}
-    <button
-      type="button"
-      class="tool"
-      onclick={() => dashboard.send("undoFault", { id: fault.id })}
-      use:passFocus
-    >
-      {t`Undo Fault`}
-    </button>
-  {/if}
-  {#if isReal}
-    <Button
-      label={t`Open Terminal`}
-      look="tool"
-      title={t`Run consul and the printed commands there`}
-      onclick={steer("terminal")}
-    />
-    {#if cluster.withQuorum.includes(home)}
+  <div class="cluster-buttons">
+    <!-- It comes first, so that no other button moves under the pointer when it goes. -->
+    {#if fault !== undefined}
       <button
         type="button"
         class="tool"
-        title={t`Stop a majority of the servers of ${home}`}
-        onclick={steer("loseQuorum")}
+        onclick={() => dashboard.send("undoFault", { id: fault.id })}
         use:passFocus
       >
-        {t`Lose the Quorum`}
+        {t`Undo Fault`}
       </button>
     {/if}
-  {:else if scenario === undefined}
-    <Button
-      label={t`Merge the Pools`}
-      look="tool"
-      obstacle={mergeObstacle}
-      aria-describedby="merge-obstacle"
-      onclick={steer("merge")}
-    />
-    <Button label={t`Make a Member Unhealthy`} look="tool" onclick={steer("sicken")} />
-  {:else if scenario.verdict === undefined}
-    <button type="button" class="tool is-primary" onclick={steer("nextStep")} use:passFocus>
-      {t`Next Step`}
-    </button>
-  {/if}
-  {#if isSimulated}
-    <Button
-      label={isPaused ? t`Resume Time` : t`Stop Time`}
-      look="tool"
-      onclick={steer(isPaused ? "resume" : "pause")}
-    />
-    {#if isPaused}
-      <Button label={t`Step`} look="tool" title={t`Run for one protocol period`} onclick={steer("step")} />
+    {#if isReal}
+      <Button
+        label={t`Open Terminal`}
+        look="tool"
+        title={t`Run consul and the printed commands there`}
+        onclick={steer("terminal")}
+      />
+      {#if cluster.withQuorum.includes(home)}
+        <button
+          type="button"
+          class="tool"
+          title={t`Stop a majority of the servers of ${home}`}
+          onclick={steer("loseQuorum")}
+          use:passFocus
+        >
+          {t`Lose the Quorum`}
+        </button>
+      {/if}
+    {:else if scenario === undefined}
+      <Button
+        label={t`Merge the Pools`}
+        look="tool"
+        obstacle={mergeObstacle}
+        aria-describedby="merge-obstacle"
+        onclick={steer("merge")}
+      />
+      <Button label={t`Make a Member Unhealthy`} look="tool" onclick={steer("sicken")} />
+    {:else if scenario.verdict === undefined}
+      <button type="button" class="tool is-primary" onclick={steer("nextStep")} use:passFocus>
+        {t`Next Step`}
+      </button>
     {/if}
-  {/if}
-  {#if scenario !== undefined}<Button label={t`End Scenario`} look="tool" onclick={steer("end")} />{/if}
-  <MoreMenu
-    label={t`More actions for the test cluster`}
-    actions={[
-      { label: t`Inject Fault…`, run: steer("fault") },
-      isReal && { label: t`Open Agent Log…`, run: steer("agentLog") },
-      isReal && { label: t`Open Consul UI`, run: steer("consulUi") },
-      isSimulated && { label: t`Set Speed (${cluster.speed}×)…`, run: steer("speed") },
-      isSimulated && { label: t`Run Until…`, run: steer("runUntil") },
-      scenario === undefined && { label: t`Stop Test Cluster`, run: steer("end") },
-    ]}
-  />
+    {#if isSimulated}
+      <Button
+        label={isPaused ? t`Resume Time` : t`Stop Time`}
+        look="tool"
+        onclick={steer(isPaused ? "resume" : "pause")}
+      />
+      {#if isPaused}
+        <Button label={t`Step`} look="tool" title={t`Run for one protocol period`} onclick={steer("step")} />
+      {/if}
+    {/if}
+    {#if scenario !== undefined}<Button label={t`End Scenario`} look="tool" onclick={steer("end")} />{/if}
+    <MoreMenu
+      label={t`More actions for the test cluster`}
+      actions={[
+        { label: t`Inject Fault…`, run: steer("fault") },
+        isReal && { label: t`Open Agent Log…`, run: steer("agentLog") },
+        isReal && { label: t`Open Consul UI`, run: steer("consulUi") },
+        isSimulated && { label: t`Set Speed (${cluster.speed}×)…`, run: steer("speed") },
+        isSimulated && { label: t`Run Until…`, run: steer("runUntil") },
+        scenario === undefined && { label: t`Stop Test Cluster`, run: steer("end") },
+      ]}
+    />
+  </div>
 </div>
