@@ -87,6 +87,7 @@ describe.skipIf(isSkipped)("without a working consul", () => {
   });
 
   it("offers to choose the program, and starts with the chosen one", async () => {
+    await workbench.run("Notifications: Clear All Notifications");
     rmSync(standIn);
     await startLink().click();
     await workbench.choice("Real Consul").click();
@@ -217,7 +218,7 @@ describe.skipIf(isSkipped)("built-in members", () => {
   it("have a step that undoes a fault which has stopped none of them", async () => {
     await dot("dc1-client-2").click();
     await button("Disconnect").click();
-    await button("Undo the Fault").waitFor();
+    await headline(/dc1-client-2/);
     await workbench.screenshot("mouse-undo");
     await button("Undo the Fault").click();
     await page.getByText("Active fault").waitFor({ state: "detached" });

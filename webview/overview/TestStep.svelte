@@ -1,10 +1,9 @@
 <script lang="ts">
   /** A step in a test cluster that this page steers: the button that does it. */
-  import { listed } from "../../engine/base/message.ts";
   import { actionsOn } from "../../engine/view/testMembers.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
-  import { t } from "../l10n.ts";
+  import { listed, t } from "../l10n.ts";
   import type { ShownCluster } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 

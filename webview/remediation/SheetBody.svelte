@@ -1,10 +1,9 @@
 <script lang="ts">
   /** The commands of a sheet, by where they run, with what to know before and after. */
-  import { listed } from "../../engine/base/message.ts";
   import type { CommandGroup, CommandSheet } from "../../engine/view/commandSheet.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
-  import { t } from "../l10n.ts";
+  import { listed, t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
   interface Props {
