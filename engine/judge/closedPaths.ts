@@ -1,17 +1,8 @@
 /** Where a firewall may cause a problem, and the part of its step that offers the rules for that. */
 import { msg, series, type Message } from "../base/message.ts";
 import { quoteIfNeeded } from "../base/shell.ts";
-import {
-  BLOCKED_ON_PURPOSE,
-  crossesBlock,
-  endName,
-  endsOf,
-  HERE,
-  LACKS_AN_END,
-  pathText,
-  type ClosedPath,
-  type SavedBlock,
-} from "../view/closedPath.ts";
+import { HERE, pathText, type ClosedPath, type SavedBlock } from "../view/closedPath.ts";
+import { BLOCKED_ON_PURPOSE, crossesBlock, endName, endsOf, LACKS_AN_END } from "../view/pathEnds.ts";
 import { ALLOW_FORMATS } from "../view/commandSheet.ts";
 import { hasMeshGateways } from "../view/federation.ts";
 import { isListedFailed } from "../view/problemKinds.ts";

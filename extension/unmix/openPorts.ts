@@ -1,6 +1,7 @@
 /** The command *Open Ports…*: shows the rules for what was clicked, on the cluster's dashboard. */
 import * as vscode from "vscode";
-import { endName, type ClosedPath } from "../../engine/view/closedPath.ts";
+import type { ClosedPath } from "../../engine/view/closedPath.ts";
+import { endName } from "../../engine/view/pathEnds.ts";
 import { placesOf, rowsNamedBy } from "../../engine/view/report/places.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";

@@ -53,7 +53,11 @@
       onclick={() => dashboard.send("startRunbook", {})}
     />
     {#if !isRingView(view)}
-      <Button label={t`Block Traffic…`} needsPool onclick={() => dashboard.send("chooseRuleSides", {})} />
+      <Button
+        label={t`Choose Sides to Block…`}
+        needsPool
+        onclick={() => dashboard.send("chooseRuleSides", {})}
+      />
       <Button label={t`Verify Isolation…`} needsPool onclick={() => dashboard.send("verifyIsolation", {})} />
     {/if}
   </p>

@@ -1,6 +1,7 @@
 /** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a current list. */
 import { listed, t } from "../../base/message.ts";
-import { endsOf, HERE, type ClosedPath } from "../closedPath.ts";
+import { HERE, type ClosedPath } from "../closedPath.ts";
+import { endsOf } from "../pathEnds.ts";
 import { isLeftovers } from "../problemKinds.ts";
 import { shownDatacenter } from "../datacenters.ts";
 import { shownName, stateOf, type MemberId } from "../view.ts";

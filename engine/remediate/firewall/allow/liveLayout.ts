@@ -4,7 +4,7 @@ import { listed, t } from "../../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool, productNamed, type ProductId } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { clusterName, isServer, type RosterMember } from "../../../diagnose/evidence/member.ts";
-import { endName, type Ends } from "../../../view/closedPath.ts";
+import { endName, type Ends } from "../../../view/pathEnds.ts";
 import { CLI } from "../../../view/commandWords.ts";
 import { shownDatacenter } from "../../../view/datacenters.ts";
 import { hasMeshGateways } from "../../../view/federation.ts";

@@ -2,15 +2,8 @@
 import type { Address } from "../../../base/address.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import {
-  BLOCKED_ON_PURPOSE,
-  crossesBlock,
-  endsOf,
-  HERE,
-  type ClosedPath,
-  type Ends,
-  type SavedBlock,
-} from "../../../view/closedPath.ts";
+import { HERE, type ClosedPath, type SavedBlock } from "../../../view/closedPath.ts";
+import { BLOCKED_ON_PURPOSE, crossesBlock, endsOf, type Ends } from "../../../view/pathEnds.ts";
 import {
   refusedSheet,
   type AllowFormat,
