@@ -140,7 +140,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // Each side of a split takes the other for dead. A peer that is dead gives no list.
   {
     causes: ["peersApart"],
-    effects: ["vanished", "alone", "failed", "suspect", "strayInstance"],
+    effects: ["vanished", "alone", "failed", "suspect", "strayInstance", "unheard", "unreached"],
     share: "peers",
   },
   {
@@ -155,7 +155,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: ["failed"], effects: ["peerMissing"], share: "members" },
   { causes: ["split", "notJoined", "cutOff"], effects: ["strayInstance", "alone"], share: "datacenter" },
-  { causes: ["peersApart", "split"], effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
+  { causes: ["peersApart", "split", "cutOff"], effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
   {
     causes: ["ringUnusable", "strayInstance"],
     effects: ["peerMissing", "peerReplaced", "vanished"],

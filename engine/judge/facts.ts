@@ -250,11 +250,16 @@ function remoteServers(each: Leadership, seen: Seen): Facts {
   return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
 }
 
-function rings({ rings, mayHavePartitions }: Seen): Facts {
+function rings({ rings, mayHavePartitions, hasLoneIngester }: Seen): Facts {
   const partitions = mayHavePartitions
     ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
     : "";
   if (rings !== "read") return notChecked(clauses(msg`open the ring page of the ingesters`, partitions));
+  if (hasLoneIngester === true)
+    return {
+      status: "unchecked",
+      facts: clauses(msg`one ingester, which is enough only with replication factor 1`, msg`a distributor's URL shows the factor`, partitions),
+    };
   return {
     status: mayHavePartitions ? "unchecked" : "ok",
     facts: clauses(msg`no unhealthy instance`, partitions),

@@ -58,6 +58,7 @@ export const seenIn = memoize((view: PoolView): Seen => {
     down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
     servers,
     rings: isRing ? ringsIn(view) : "none",
+    hasLoneIngester: view.hasLoneIngester,
     isAnonymous:
       isRing &&
       states.some(
@@ -159,12 +160,12 @@ function withAutopilot(
 function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
   const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
   const current = views.map((view) => seenIn(view));
-  const { rings } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
+  const { rings, hasLoneIngester } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
   const isNamed = views.some((view) => view.named !== undefined);
-  if (!isNamed) return { ...joined, rings, servers: current[0]?.servers ?? joined.servers };
+  if (!isNamed) return { ...joined, rings, hasLoneIngester, servers: current[0]?.servers ?? joined.servers };
 
   const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
-  return { ...joined, rings, peers: peerCount(joined.kind, named, unnamedPeers(views).length) };
+  return { ...joined, rings, hasLoneIngester, peers: peerCount(joined.kind, named, unnamedPeers(views).length) };
 }
 
 function currentWan(pools: readonly ClusterPool[]): Seen["wan"] {

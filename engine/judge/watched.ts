@@ -13,6 +13,7 @@ import { statesInCluster } from "./memberStates.ts";
 import { offWan } from "./offWan.ts";
 import { peersApart } from "./peers/apart.ts";
 import { missingPeers } from "./peers/missing.ts";
+import { refusingPeers } from "./peers/refusing.ts";
 import { findingsOfPools } from "./poolFindings.ts";
 import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
@@ -25,6 +26,7 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
       ...cluster.pools.flatMap(splitOf),
       ...cluster.pools.flatMap((pool) => gapsOf(pool, cluster)),
       ...peersApart(cluster),
+      ...refusingPeers(cluster, gaps),
       ...missingPeers(cluster, gaps),
       ...statesInCluster(cluster),
       ...offWan(cluster),

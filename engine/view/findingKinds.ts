@@ -35,6 +35,7 @@ const MISSING_SERVERS = [
 
 const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
 const FIX_OWN_ERROR = { hasOwnError: true, step: "fixOwnError" } as const;
+const RECONNECT_RING = { isApart: true, step: "reconnectSides" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
 const FIND_PODS = { isEffect: true, isListed: false, platform: "kubernetes", step: "findPods" } as const;
 
@@ -217,8 +218,14 @@ export const KINDS = {
     title: msg`Unhealthy instances in a ring`,
     check: "rings",
     nature: "absence",
-    when: [START_PODS],
+    when: [START_PODS, RECONNECT_RING],
     step: "forgetInstances",
+  },
+  ringAddress: {
+    title: msg`Odd address in a ring`,
+    check: "rings",
+    nature: "hint",
+    step: "correctRingAddress",
   },
   goneInstance: {
     title: msg`Ring instances without a pod`,
@@ -442,6 +449,7 @@ export const KINDS = {
     nature: "outage",
     when: [
       START_PODS,
+      RECONNECT_RING,
       { isOfRing: true, step: "forgetInstances" },
       { isListed: true, step: "compareReplicas" },
     ],

@@ -2,6 +2,7 @@
 import type { Mark } from "../base/document.ts";
 import type { Sentence } from "../base/message.ts";
 import type { ProductId } from "../base/products.ts";
+import type { Refused } from "./namedPeers.ts";
 import type { Check, ReleasedKind } from "./report/parts.ts";
 import type { PathFault } from "./servers.ts";
 
@@ -90,6 +91,10 @@ export interface Facts {
   readonly isOfPods?: true;
   /** The ring itself was read, but no pods. */
   readonly isOfRing?: true;
+  /** The instances work in another member's copy of the ring. */
+  readonly isApart?: true;
+  /** The peer refuses the label or the key that the others accept. */
+  readonly refuses?: Refused;
   /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
   readonly mayBe?:
     | "intended"

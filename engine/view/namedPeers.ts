@@ -1,10 +1,27 @@
 /** Without Raft, only the addresses that the user has named say who should be in a cluster. */
 import { memoize } from "../base/collections.ts";
+import { msg, type Message } from "../base/message.ts";
 import { takesPart } from "./memberStates.ts";
-import { memberRow, type MemberRow, type PoolView } from "./view.ts";
+import { memberRow, type MemberRow, type PoolProblem, type PoolView } from "./view.ts";
 
 /** How long a peer may be away before that is an error, ms. `announced`: it was seen to leave gracefully. */
 export const RESTART_MS = { unannounced: 60_000, announced: 300_000 } as const;
+
+export type Refused = "label" | "key";
+
+/** What a member has refused of ours. One with another label closes the connection without a word. */
+export function refusedIn(problem: PoolProblem | undefined): Refused | undefined {
+  if (problem === undefined || problem.cause === "ownKey") return undefined;
+  if (problem.kind === "labelMismatch") return "label";
+  return ["wrongKey", "keyNeeded", "keyNotNeeded"].includes(problem.kind) ? "key" : undefined;
+}
+
+/** Why a named peer that no list has is cut off. */
+export function refusalSentence(who: string, refused: Refused): Message {
+  return refused === "key"
+    ? msg`${who} runs, but is cut off: it refuses the gossip key that the other peers accept.`
+    : msg`${who} runs, but is cut off: it refuses the label that the other peers accept.`;
+}
 
 export const rowsOf = memoize((view: PoolView) =>
   Array.from({ length: view.count }, (_, id) => memberRow(view, id)),

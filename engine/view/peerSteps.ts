@@ -1,7 +1,8 @@
 /** The steps for peers that are missing or apart, whether one pool shows that, or only several lists together. */
-import { msg, term, type Message } from "../base/message.ts";
+import { listed, msg, term, type Message } from "../base/message.ts";
 import { familyOf, hasForceLeave, PRODUCTS, type ProductId } from "../base/products.ts";
 import { CLI, withValues } from "./commandWords.ts";
+import type { Refused } from "./namedPeers.ts";
 import type { Step } from "./report/parts.ts";
 
 export function startPeer(who: Message): Step {
@@ -13,22 +14,28 @@ export function startPeer(who: Message): Step {
 
 /** In a pool that forgets its dead, a cut looks like a peer that never joined. */
 export function reconnectPeers(product: ProductId, who: Message, port = 0): Step {
-  const { join } = PRODUCTS[product].settings;
+  const { join, label } = PRODUCTS[product].settings;
   const check = msg`Check routes and firewalls between ${who} and the others, for ${transportsOf(product)} on ${gossipPort(port)}.`;
-  if (hasForceLeave(product))
-    return [
-      { text: check },
-      { text: msg`Don't force-leave the failed members: they are running.`, caution: "always" },
-    ];
+  const settings = hasForceLeave(product) ? [msg`gossip keys`] : [label ?? [], join ?? []].flat().map((name) => msg`\`${name}\``);
+  const text = settings.length === 0 ? check : msg`${check} Then compare their ${listed(settings)}.`;
+  return [{ text }, ...keepMembers(product)];
+}
 
-  const keep = {
-    text: msg`Don't forget their instances in the ring: they are running.`,
-    caution: "always",
-  } as const;
+export function compareSecret(product: ProductId, who: Message, refuses: Refused): Step {
+  const { label } = PRODUCTS[product].settings;
+  const secret = refuses === "key" ? msg`gossip key` : label === undefined ? msg`label` : msg`\`${label}\``;
   return [
-    { text: join === undefined ? check : msg`${check} Then compare their \`${join}\`.` },
-    ...(familyOf(product) === "ring" ? [keep] : []),
+    { text: msg`${who} refuses what the others accept. Give it the same ${secret} as theirs, and restart it.` },
+    ...keepMembers(product),
   ];
+}
+
+function keepMembers(product: ProductId): Step {
+  if (hasForceLeave(product))
+    return [{ text: msg`Don't force-leave the failed members: they are running.`, caution: "always" }];
+  return familyOf(product) === "ring"
+    ? [{ text: msg`Don't forget their instances in the ring: they are running.`, caution: "always" }]
+    : [];
 }
 
 export function gossipPort(port = 0): Message {

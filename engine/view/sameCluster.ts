@@ -2,6 +2,7 @@
  * Whether an agent's API belongs to the cluster of another view. Names prove nothing, since two clusters may both
  * be dc1, and be built with the same names and addresses.
  */
+import type { RingReadings } from "./ringCopy.ts";
 import { formatAddress } from "../base/address.ts";
 import { memoize } from "../base/collections.ts";
 import { PRODUCTS } from "../base/products.ts";
@@ -17,6 +18,8 @@ export interface SharedRaft {
   /** With IDs and votes, and the time of reading. */
   readonly configurations: readonly ReportedRaft[];
   readonly answers: readonly RaftAnswer[];
+  /** A cluster without Raft shares its rings instead. */
+  readonly rings?: RingReadings;
 }
 
 /**

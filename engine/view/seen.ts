@@ -42,6 +42,8 @@ export interface Seen {
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
   /** Mimir or Tempo, whose data may be in partitions of Kafka. No source reads who owns those. */
   readonly mayHavePartitions?: boolean;
+  /** The ring has one ingester, and the replication factor is unknown. */
+  readonly hasLoneIngester?: boolean | undefined;
   /** A pasted table without the servers' tags. */
   readonly lacksTags?: boolean;
   readonly hasProbes: boolean;

@@ -11,6 +11,7 @@ import type { MemberColumns } from "./columns.ts";
 import type { Federated } from "./federated.ts";
 import type { Certainty } from "./findingKinds.ts";
 import { peerName } from "./peerName.ts";
+import type { RingCopy } from "./ringCopy.ts";
 import type { LinkCount, PathFault, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
@@ -116,6 +117,8 @@ export interface DeadInstance {
   readonly id: string;
   /** The page that can forget it, such as `http://10.1.0.4:3100/ring`. */
   readonly url: string;
+  /** Its own address wasn't asked, so it may only be cut off from the members that were. */
+  readonly isUnasked?: true;
 }
 
 /**
@@ -299,6 +302,10 @@ export interface PoolView {
   readonly named?: NamedHost;
   /** Present while a ring is read. Absent in recordings. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
+  /** The rings as the member has them that the user has named. Absent in recordings. */
+  readonly ringCopy?: RingCopy | undefined;
+  /** The ring has one ingester, and the replication factor is unknown. Absent in recordings. */
+  readonly hasLoneIngester?: true | undefined;
   /** The pairs of datacenters between whose servers the last ping was answered. Absent in recordings. */
   readonly passingLinks?: readonly (readonly [string, string])[];
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */

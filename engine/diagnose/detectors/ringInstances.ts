@@ -4,10 +4,12 @@ import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { hostOf } from "../../view/ring.ts";
-import { isPasted } from "../evidence/evidence.ts";
+import type { DeadInstance } from "../../view/view.ts";
+import type { RingMember } from "../../view/ringCopy.ts";
+import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { installationOf, isOutOfRing, podName, type RingPage, type SeenRing } from "../evidence/pods.ts";
-import { deadInstances, ringsIn } from "../evidence/rings.ts";
+import { deadInstances, listedBy, ringsIn } from "../evidence/rings.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
@@ -20,11 +22,15 @@ const EVIDENCE_MAX = 10;
 export const ringInstances: Detector = {
   *inAll(all) {
     const rings = ringsIn(all.evidence).map((ring) => withStates(ring, all));
+    const unusable = rings.filter((ring) => ring.page === undefined && failsWrites(ring));
     yield* rings.flatMap(sharedAddresses);
+    yield* oddAddresses(rings, all);
     yield* rings.flatMap((ring) => tooFewReplicas(ring, all));
     yield* rings.flatMap(inKubernetes);
+    yield* rings.flatMap(leftTogether);
     yield* unhealthy(
-      rings.filter((ring) => ring.page === undefined && !failsWrites(ring)),
+      rings.filter((ring) => ring.page === undefined && !unusable.includes(ring)),
+      unusable.flatMap(({ idle }) => idle),
       all,
     );
   },
@@ -43,16 +49,18 @@ interface Ring extends SeenRing {
   readonly idle: readonly (Member & PodState & { readonly isDown: boolean })[];
   /** The active instances whose members run. */
   readonly working: readonly Member[];
+  /** The members that run. */
+  readonly members: readonly RingMember[];
 }
 
 /** Adds what pods and members show, since a crashed instance stays active until its heartbeat times out (up to 10 min). */
 function withStates(ring: SeenRing, all: Pools): Ring {
   const { instances, page } = ring;
-  const members = all.pools.filter(isMemberList).flatMap(({ present }) => present);
-  const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
-  const isInPool = ({ name, ip }: Member): boolean => running.has(name) || running.has(ip);
-  // Without pods, the member list counts if it is current, and has any of the instances.
-  const doMembersTell = page === undefined && !isPasted(all.evidence) && instances.some(isInPool);
+  const members = ring.side ?? all.pools.filter(isMemberList).flatMap(({ present }) => present);
+  const hosts = new Set(members.map(({ name }) => hostOf(name)));
+  const isInPool = listedBy(members);
+  // The list in the same answer counts, if it has any of the instances.
+  const doMembersTell = ring.side !== undefined && instances.some(isInPool);
 
   const idle = instances.flatMap((instance) => {
     const pod: PodState =
@@ -62,8 +70,8 @@ function withStates(ring: SeenRing, all: Pools): Ring {
     const isAway = doMembersTell ? !isInPool(instance) : pod.isReady === false;
     return isDown || isAway || isOutOfRing(instance) ? [{ ...instance, ...pod, isDown }] : [];
   });
-  const working = instances.filter((each) => !isOutOfRing(each) && running.has(each.name));
-  return { ...ring, idle, working };
+  const working = instances.filter((each) => !isOutOfRing(each) && hosts.has(each.name));
+  return { ...ring, idle, working, members };
 }
 
 /** loki-0 and loki-1 both run, and have entered 172.17.0.2:9095. `sharedAddress.ts` finds that on a pasted page. */
@@ -82,31 +90,120 @@ function sharedAddresses({ from, role, working }: Ring): Detection[] {
     }));
 }
 
-/** One finding for all rings, because one process is in several. */
-function unhealthy(rings: readonly Ring[], { evidence }: Pools): Detection[] {
-  const down = rings.flatMap(({ idle }) => idle.filter(({ isDown }) => isDown));
-  const away = rings.flatMap((ring) =>
-    ring.takesWrites ? ring.idle.filter(({ isJoining }) => !isJoining) : [],
-  );
+/** loki-2 gossips at 10.1.0.3, but has entered 172.17.0.2. If all instances do that, there are two networks. */
+function oddAddresses(rings: readonly Ring[], { evidence }: Pools): Detection[] {
+  // After a merge, the member of that name may be another cluster's.
+  const pods = evidence.pods.flatMap((list) => list.pods.flatMap(({ name, ips }) => ips.map((ip) => ({ name, ip }))));
+  const compared = rings.flatMap(({ from, working, members }) => {
+    const byHost = groupBy([...members, ...pods], ({ name }) => hostOf(name));
+    return working.flatMap((instance) => {
+      const ips = (byHost.get(instance.name) ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
+      return instance.ip === "" || ips[0] === undefined ? [] : { from, instance, gossipIp: ips[0], agrees: ips.includes(instance.ip) };
+    });
+  });
+  const odd = [...new Map(compared.filter(({ agrees }) => !agrees).map((each) => [each.instance.name, each])).values()];
+  if (odd.length === 0 || !compared.some(({ agrees }) => agrees)) return [];
+
+  const members = odd.map(({ instance }) => instance);
+  const who = listed(members.map(({ name, ip }) => `${name} (${ip})`));
+  return [
+    {
+      id: "ringAddress",
+      kind: "ringAddress",
+      subject: aboutMembers(members),
+      certainty: "possible",
+      sentence: msg`Unlike the other instances, ${who} ${odd.length}{has|have} another address in the ring than in gossip.`,
+      evidence: odd
+        .slice(0, EVIDENCE_MAX)
+        .map(({ from, instance, gossipIp }) => msg`${from}: ${instance.name} has ${instance.ip}, but gossips at ${gossipIp}`),
+      checks: [msg`connect from a distributor to that address: a second network may be intended`],
+      members,
+    },
+  ];
+}
+
+/** One finding for all rings, because one process is in several. Another finding already names those in `told`. */
+function unhealthy(rings: readonly Ring[], told: readonly Member[], { evidence }: Pools): Detection[] {
+  const isNews = ({ name }: Member): boolean => !told.some((each) => each.name === name);
+  const down = rings.flatMap(({ idle }) => idle.filter((each) => each.isDown && isNews(each)));
+  const away = rings.flatMap(awayFrom);
   const members = [...new Map((down.length > 0 ? down : away).map((each) => [each.name, each])).values()];
   if (members.length === 0) return [];
 
-  const names = listed(members.map(({ name }) => name).sort(compareNames));
-  const state =
-    down.length > 0
-      ? msg`A ring still has ${names}, whose heartbeats have stopped.`
-      : msg`${names} ${members.length}{takes|take} no writes, and may be restarting.`;
   const ingesters = rings.find(({ takesWrites, idle }) => takesWrites && idle.length > 0);
+  // A rolling restart takes one instance or zone at a time.
+  const areTooMany =
+    ingesters !== undefined && ingesters.replicas === undefined && placesOf({ ...ingesters, idle: away }).down > 1;
+
+  const names = listed(members.map(({ name }) => name).sort(compareNames));
+  const whyAway = areTooMany
+    ? msg`${names} take no writes, which is more than a rolling restart stops at once.`
+    : msg`${names} ${members.length}{takes|take} no writes, and may be restarting.`;
+  const apart = aboutOtherCopies(rings, members);
+  const state = down.length > 0 ? msg`A ring still has ${names}, whose heartbeats have stopped.` : whyAway;
   return [
     {
       id: "strayInstance",
       kind: "strayInstance",
       subject: aboutMembers(members),
-      certainty: down.length > 0 ? "certain" : "possible",
-      sentence: joinMessages([state, ingesters ? aboutWrites(ingesters) : msg`Writes and queries may fail.`]),
+      certainty: down.length > 0 || areTooMany ? "certain" : "possible",
+      sentence: joinMessages([
+        apart?.areAll ? "" : state,
+        apart?.sentence ?? "",
+        ingesters ? aboutWrites(ingesters) : msg`Writes and queries may fail.`,
+      ]),
       evidence: evidenceFor(members),
       members,
-      instances: deadInstances(evidence, rings),
+      ...apart?.facts,
+      instances: deadAmong(members, evidence),
+    },
+  ];
+}
+
+function awayFrom({ takesWrites, idle }: Ring): Ring["idle"] {
+  return takesWrites ? idle.filter(({ isJoining }) => !isJoining) : [];
+}
+
+function deadAmong(members: readonly Member[], evidence: Evidence): DeadInstance[] {
+  const names = new Set(members.map(({ name }) => name));
+  return deadInstances(evidence).filter(({ id }) => names.has(id));
+}
+
+/** Undefined unless some of these idle instances work in another member's copy of their ring. */
+function aboutOtherCopies(rings: readonly Ring[], idle: readonly Member[]) {
+  const apartIn = ({ idle: here, runningElsewhere = [] }: Ring): Member[] =>
+    here.filter(({ name, state, isJoining }) => state !== "leaving" && !isJoining && runningElsewhere.includes(name));
+  const ring = rings.find((each) => apartIn(each).length > 0);
+  const names = new Set(rings.flatMap(apartIn).map(({ name }) => name));
+  const apart = idle.filter(({ name }) => names.has(name));
+  if (ring === undefined || apart.length === 0) return undefined;
+
+  const who = listed(apart.map(({ name }) => name).sort(compareNames));
+  const side = listed(ring.members.map(({ name }) => hostOf(name)).sort(compareNames));
+  return {
+    areAll: apart.length === idle.length,
+    sentence: msg`The members' rings differ: ${who} ${apart.length}{runs|run}, but not in the ring of ${side}.`,
+    facts: { who, isApart: true },
+  } as const;
+}
+
+/** Instances that unregister leave a ring that looks healthy. One zone or instance is enough only with factor 1. */
+function leftTogether(ring: Ring): Detection[] {
+  const { from, takesWrites, replicas, instances, departed = [] } = ring;
+  const { all, down } = placesOf({ instances: [...instances, ...departed], idle: departed });
+  if (!takesWrites || replicas !== undefined || instances.length !== 1 || down < 2 || all - down > 1) return [];
+
+  const names = listed(departed.map(({ name }) => name).sort(compareNames));
+  return [
+    {
+      id: "strayInstance/departed",
+      kind: "strayInstance",
+      subject: aboutMembers(departed),
+      certainty: "likely",
+      sentence: msg`${names} have left the ring, and one ingester remains. Writes fail unless the replication factor is 1.`,
+      evidence: [from],
+      checks: [msg`give a distributor's URL, which shows the replication factor`],
+      members: departed,
     },
   ];
 }
@@ -195,7 +292,7 @@ function podOf(
 }
 
 /** Replicas go to different zones if there are zones, and else to different instances. */
-function placesOf({ instances, idle }: Ring): { all: number; down: number; areZones: boolean } {
+function placesOf({ instances, idle }: Readonly<Record<"instances" | "idle", readonly Member[]>>): { all: number; down: number; areZones: boolean } {
   const zones = new Set(instances.map(({ zone = "" }) => zone));
   const areZones = zones.size > 1 && !zones.has("");
   const count = (some: readonly Member[]): number =>
@@ -246,18 +343,19 @@ function tooFewReplicas(ring: Ring, { evidence }: Pools): Detection[] {
     members.length > 0
       ? msg`Writes fail for lack of replicas: of ${instances.length}{one ingester|# ingesters}, ${listed(members.map(({ name }) => name))} ${members.length}{takes|take} none.`
       : msg`Writes fail for lack of replicas: the ring has ${instances.length}{one ingester|# ingesters}.`;
+  const apart = aboutOtherCopies([ring], members);
   return [
     {
       id: "ringUnusable/writes",
       kind: "ringUnusable",
       subject: aboutDatacenter(""),
       certainty: "likely",
-      sentence: joinMessages([sentence, need]),
+      sentence: joinMessages([apart?.sentence ?? "", sentence, need]),
       evidence: [from],
       checks: [msg`look for "live replicas required" or "empty ring" in the logs of the distributors`],
       members,
       ...(page === undefined
-        ? { isOfRing: true, instances: deadInstances(evidence, [ring]) }
+        ? { isOfRing: true, ...apart?.facts, instances: deadAmong(members, evidence) }
         : { isOfPods: true, page }),
     },
   ];

@@ -8,8 +8,9 @@ import type { RaftAnswer } from "../../view/servers.ts";
 import type { MemberId, PoolType, PoolView } from "../../view/view.ts";
 import type { FailedStart, Failure } from "./failure.ts";
 import { type AgentLog, type Coverage, type RepeatedLine } from "./logFact.ts";
+import type { RingReadings } from "../../view/ringCopy.ts";
 import type { Member } from "./member.ts";
-import type { PodList, SeenRing } from "./pods.ts";
+import type { PodList } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";
 
 export { ALL_READ, type Coverage, type TextLine } from "./logFact.ts";
@@ -104,7 +105,6 @@ export interface SeenStore {
   readonly keys: readonly string[];
   /** Its values were read too, so `keys` are only those that running members write to. */
   readonly isLive?: true;
-  readonly rings?: readonly SeenRing[];
 }
 
 /** Log messages of one kind that are warnings or errors, or that the catalog says to look into. */
@@ -157,7 +157,7 @@ export interface NamedPool {
   readonly source?: string | undefined;
 }
 
-export interface Evidence {
+export interface Evidence extends RingReadings {
   /** Two watched pools that the user takes for separate ones, or none. */
   readonly namedPools: readonly NamedPool[];
   readonly lists: readonly MemberList[];
@@ -192,6 +192,8 @@ export const NO_EVIDENCE: Evidence = {
   clues: [],
   counts: [],
   stores: [],
+  ringCopies: [],
+  unanswered: [],
   pods: [],
   oneSided: [],
   claims: [],

@@ -1,6 +1,7 @@
 /** The pods of a Kubernetes cluster, as far as they matter for gossip pools. */
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import type { RingMember } from "../../view/ringCopy.ts";
 import type { KubePlace } from "../../view/view.ts";
 import type { Member } from "./member.ts";
 
@@ -65,6 +66,11 @@ export interface SeenRing {
   /** The page that was read: at a URL, or in Kubernetes. */
   readonly url?: string;
   readonly page?: RingPage;
+  /** Only by gossip or URL: the members that have this copy of the ring, and the instances that work in another copy. */
+  readonly side?: readonly RingMember[];
+  readonly runningElsewhere?: readonly string[];
+  /** They have unregistered in the last minutes. */
+  readonly departed?: readonly Member[];
 }
 
 /** Where a pod shows a ring. */
@@ -76,7 +82,7 @@ export interface RingPage {
 }
 
 /** Only an active instance takes writes. */
-export function isOutOfRing({ state, isJoining }: Member): boolean {
+export function isOutOfRing({ state, isJoining }: Pick<Member, "state" | "isJoining">): boolean {
   return state !== "alive" || isJoining === true;
 }
 

@@ -1,49 +1,147 @@
 /** The rings of Loki, Tempo and Mimir in one form, whether gossip, a URL, Kubernetes or pasted text has shown them. */
+import { groupBy, memoize } from "../../base/collections.ts";
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { ringOfInstance, ringOfRole, systemOfName } from "../../view/ring.ts";
+import { hostOf, ringOfInstance, ringOfRole, systemOfName } from "../../view/ring.ts";
+import type { CopiedRing, RingCopy, RingEntry, RingMember } from "../../view/ringCopy.ts";
 import type { DeadInstance } from "../../view/view.ts";
 import type { Evidence } from "./evidence.ts";
-import { systemOfMember, type Member } from "./member.ts";
-import type { SeenRing } from "./pods.ts";
+import { memberByName, type Member } from "./member.ts";
+import { isOutOfRing, type SeenRing } from "./pods.ts";
 
-export function ringsIn({ lists, stores, pods }: Evidence): SeenRing[] {
-  const pasted = lists
+/** One for each role, from all members that were asked. */
+export const ringsIn = memoize((evidence: Evidence): SeenRing[] => {
+  const pasted = evidence.lists
     .filter(({ ring }) => ring === "instances")
     .map(({ from, members }) => ({ from, role: "", instances: members, takesWrites: false }));
-  return [...[...pods, ...stores].flatMap(({ rings = [] }) => rings), ...pasted];
+  return [...evidence.pods.flatMap(({ rings = [] }) => rings), ...liveRings(evidence), ...pasted];
+});
+
+interface Held {
+  readonly ring: CopiedRing;
+  readonly copy: RingCopy;
 }
 
-/** The instances whose heartbeats have stopped. Those in Kubernetes are left out, since no URL leads to their page. */
-export function deadInstances(
-  evidence: Evidence,
-  rings: readonly SeenRing[] = ringsIn(evidence),
-): DeadInstance[] {
-  const inPool = evidence.lists.flatMap(({ members }) => members);
-  return rings
+function liveRings(evidence: Evidence): SeenRing[] {
+  // Every source of the cluster must choose the same copy.
+  const copies = ownCopies(evidence).sort((a, b) => compareNames(a.from, b.from));
+  const replicas = copies.find((copy) => copy.replicas !== undefined)?.replicas;
+  const held = copies.flatMap((copy) => copy.rings.map((ring) => ({ ring, copy })));
+
+  return [...groupBy(held, ({ ring }) => ring.role).values()].flatMap((all) => {
+    const [worst] = [...all].sort(worstFirst);
+    if (worst === undefined) return [];
+
+    const { ring, copy } = worst;
+    const decidesWrites = copy.isOfDistributor || !all.some((each) => each.copy.isOfDistributor);
+    return {
+      ...ring,
+      instances: ring.instances.map(asMember),
+      departed: (ring.departed ?? []).map(asMember),
+      takesWrites: decidesWrites && all.every((each) => each.ring.takesWrites),
+      replicas,
+      side: copy.members,
+      runningElsewhere: all.flatMap((each) => (each === worst ? [] : workingIn(each))),
+    };
+  });
+}
+
+/** A copy with trouble comes first, and of those a distributor's. The dead of two copies never add up. */
+function worstFirst(a: Held, b: Held): number {
+  const idleIn = (held: Held): number => held.ring.instances.length - workingIn(held).length;
+  return (
+    Number(idleIn(b) > 0) - Number(idleIn(a) > 0) ||
+    Number(b.copy.isOfDistributor) - Number(a.copy.isOfDistributor) ||
+    idleIn(b) - idleIn(a) ||
+    a.ring.instances.length - b.ring.instances.length
+  );
+}
+
+/** The names of the active instances whose members run. */
+const workingIn = memoize(({ ring, copy }: Held): string[] => {
+  const isListed = listedBy(copy.members);
+  return ring.instances.filter((each) => !isOutOfRing(each) && isListed(each)).map(({ name }) => name);
+});
+
+/** One ingester is enough only with replication factor 1. */
+export function hasLoneIngester(evidence: Evidence): boolean {
+  return ringsIn(evidence).some(
+    ({ takesWrites, replicas, instances }) => takesWrites && replicas === undefined && instances.length === 1,
+  );
+}
+
+/** Tells whether one of these members runs an instance. */
+export function listedBy(members: readonly RingMember[]): (instance: RingEntry) => boolean {
+  const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
+  return ({ name, ip }) => running.has(name) || running.has(ip);
+}
+
+function asMember(entry: RingEntry): Member {
+  return { ...memberByName(entry.name), ...entry };
+}
+
+/** After a separation, the other cluster's members may still answer. They came in a merge, or run another product. */
+function ownCopies({ ringCopies: copies, lists }: Evidence): RingCopy[] {
+  const members = lists.flatMap((list) => list.members);
+  const namesOf = (origin: Member["origin"]): Set<string> =>
+    new Set(members.filter((each) => each.origin === origin).map(({ name }) => name));
+  const came = namesOf("elsewhere");
+  const own = namesOf("here");
+
+  const isOfMergedSide = (copy: RingCopy): boolean =>
+    copy.members.some(({ name }) => came.has(name)) && !copy.members.some(({ name }) => own.has(name));
+  return copies.filter((copy) => !isOfMergedSide(copy) && !areOtherProducts(copies[0] ?? copy, copy));
+}
+
+export function areOtherProducts(...sides: readonly [Pick<RingCopy, "members">, Pick<RingCopy, "members">]): boolean {
+  const [here = [], there = []] = sides.map(({ members }) => members.flatMap(({ system }) => system ?? []));
+  return here.length > 0 && there.length > 0 && !there.some((system) => here.includes(system));
+}
+
+/**
+ * The instances whose heartbeats have stopped, once for each ring, unless they are known to run in this cluster.
+ * Those in Kubernetes are left out, since no URL leads to their page.
+ */
+export function deadInstances(evidence: Evidence): DeadInstance[] {
+  const { ringCopies: copies, unanswered } = evidence;
+  const own = ownCopies(evidence);
+  const runsHere = namedAfter(own.flatMap(({ members }) => members));
+  const isOfOtherCluster = namedAfter(copies.flatMap((copy) => (own.includes(copy) ? [] : copy.members)));
+
+  return ringsIn(evidence)
     .filter(({ page }) => page === undefined)
-    .flatMap(({ role, instances, url }) =>
-      instances
-        .filter(({ state }) => state === "failed")
-        .map(({ name }) => ({
-          id: name,
-          url: url ?? usualUrl(name, role, role === "" ? instances : inPool),
-        })),
+    .flatMap(({ role, instances, url, side, runningElsewhere = [] }) =>
+      instances.flatMap((instance) => {
+        const { name, ip, state } = instance;
+        const asked = unanswered.filter(({ host }) => host === ip || host.split(".")[0] === name);
+        const runs = runsHere(instance) || runningElsewhere.includes(name) || asked.some((each) => each.runs);
+        if (state !== "failed" || runs) return [];
+
+        const isUnasked = side !== undefined && asked.length === 0 && !isOfOtherCluster(instance);
+        const running = side ?? instances.filter((each) => each.state === "alive");
+        return { id: name, url: url ?? usualUrl(name, role, running), ...(isUnasked && { isUnasked }) };
+      }),
     )
     .sort((a, b) => compareNames(a.id, b.id));
 }
 
-/** The page of an instance's ring, with the product's usual port. A part that is unknown is in capitals. */
-function usualUrl(id: string, ringRole: string, members: readonly Member[]): string {
+/** Addresses don't count: a pod may have got that of a dead instance. */
+function namedAfter(members: readonly RingMember[]): (instance: RingEntry) => boolean {
+  const hosts = new Set(members.map(({ name }) => hostOf(name)));
+  return ({ name }) => hosts.has(name);
+}
+
+/** The page of an instance's ring on one of these members, with the product's usual port. What is unknown is in capitals. */
+function usualUrl(id: string, ringRole: string, members: readonly RingMember[]): string {
   const ring = ringRole === "" ? ringOfInstance(id) : ringOfRole(ringRole);
   const isOfIngesters = ring?.role === "ingester";
 
   // Distributors show the ingesters' ring. Any other ring is shown by its own instances.
-  const running = members.filter(({ state, ip }) => state === "alive" && ip !== "");
+  const running = members.filter(({ ip }) => ip !== "");
   const role = isOfIngesters ? "distributor" : ring?.role;
   const host = running.find(({ roles = "" }) => roles.split(",").some((each) => each === role)) ?? running[0];
 
-  const system = (host && systemOfMember(host)) || systemOfName(id);
+  const system = (host && (host.system ?? systemOfName(host.name))) || systemOfName(id);
   const { httpPort = "PORT", ingestersPage } = PRODUCTS[productNamed(system)];
   const { ip = "MEMBER" } = host ?? {};
   const page = isOfIngesters ? (ingestersPage ?? PRODUCTS.mimir.ingestersPage) : ring?.pages[0];

@@ -5,6 +5,7 @@
 import type { Message } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { FindingKind } from "../../view/findingKinds.ts";
+import type { Refused } from "../../view/namedPeers.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { LinkTrial } from "./linkTrial.ts";
 import type { Member } from "./member.ts";
@@ -120,6 +121,8 @@ export type Signal = Dated &
       }
     /** No listed member has this address of the user's host name. A peer answers there, or nothing does. */
     | { readonly kind: "runsApart" | "silentAddress"; readonly host: string; readonly ip: string }
+    /** The user has named this peer. It refuses what the others accept, and no list has it as running. */
+    | { readonly kind: "refusingPeer"; readonly member: string; readonly refuses: Refused }
     /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
     | { readonly kind: "primaryKey"; readonly member: string; readonly key: number }
     /** The lists should be of one pool: the user said so, or else `hint` says why it seems so. */

@@ -28,7 +28,7 @@ import { serverSets } from "../detectors/serverSets.ts";
 import { sharedAddress } from "../detectors/sharedAddress.ts";
 import { sharedNodeId } from "../detectors/sharedNodeId.ts";
 import { splitRaft } from "../detectors/splitRaft.ts";
-import { runsApart, silentAddress, vanished } from "../health/missingPeers.ts";
+import { refusingPeers, runsApart, silentAddress, vanished } from "../health/missingPeers.ts";
 import type { Detector } from "../model/detector.ts";
 import { blockedBetweenGroups, linkCut, lossBetweenMembers, lossOverWan } from "../health/betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "../health/blockedPorts.ts";
@@ -101,6 +101,7 @@ export const DETECTORS: readonly Detector[] = [
   { inSignals: vanished }, //              is no longer listed, and wasn't replaced
   { inSignals: silentAddress }, //         is in DNS, but was never seen
   { inSignals: runsApart }, //             is in DNS and answers, but isn't listed
+  { inSignals: refusingPeers }, //         was named, and has another label or key
   { inSignals: highLatency }, //           every answer is slow
   { inSignals: slowMember }, //            answers, but sometimes late
   { inSignals: lossSeenFromHere }, //      answers some pings and not others

@@ -10,6 +10,7 @@ import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, memberByName } from "../evidence/member.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
+import { hasLoneIngester } from "../evidence/rings.ts";
 import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
 import { DETECTORS } from "./allDetectors.ts";
@@ -64,6 +65,7 @@ function seenIn(all: Pools, servers: readonly ServerSummary[]): Seen {
     servers,
     isAnonymous: program === "alertmanager" && lanes.length + evidence.pods.length === 0,
     mayHavePartitions: program === "ring" && ringProduct(evidence) !== "loki",
+    hasLoneIngester: hasLoneIngester(evidence),
     hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
     hasLogs: evidence.logs.length > 0,
   };

@@ -84,7 +84,7 @@ const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
   ],
 
   nameConflict: [UNREACHABLE],
-  sharedAddress: [UNREACHABLE],
+  sharedAddress: [UNREACHABLE, { kinds: ["ringAddress"], same: "members" }],
   renamed: [UNREACHABLE],
   boundToLoopback: [UNREACHABLE],
   otherNetwork: [UNREACHABLE],

@@ -1,6 +1,7 @@
 /** Peers that should be in a pool, but that its lists lack. Without Serf, a pool forgets them within a minute. */
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
+import { refusalSentence } from "../../view/namedPeers.ts";
 import { peerName } from "../../view/peerName.ts";
 import { hostOf } from "../../view/ring.ts";
 import { isPresent } from "../evidence/member.ts";
@@ -44,6 +45,18 @@ export function silentAddress(tally: Tally): Found[] {
       evidence: [msg`Other addresses of ${host} belong to peers.`],
       toBeCertain: msg`A peer may be starting there, or the record may be out of date.`,
     }));
+}
+
+export function refusingPeers(tally: Tally): Found[] {
+  return tally.all("refusingPeer").map(({ member, refuses }) => ({
+    kind: "cutOff",
+    certainty: "likely",
+    members: [member],
+    sentence: refusalSentence(member, refuses),
+    evidence: [msg`You have named it, and no other peer lists it as running.`],
+    toBeCertain: msg`Another program, or a peer of another cluster, may have that address.`,
+    refuses,
+  }));
 }
 
 /** The peer at one address of a name answers, but the others don't list it. */

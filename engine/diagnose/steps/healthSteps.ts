@@ -11,7 +11,7 @@ import {
   type ProductId,
 } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
-import { gossipPort, reconnectPeers, startPeer, transportsOf } from "../../view/peerSteps.ts";
+import { gossipPort, compareSecret, reconnectPeers, startPeer, transportsOf } from "../../view/peerSteps.ts";
 import { asAlternative } from "../../view/report/parts.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
@@ -205,8 +205,8 @@ export const HEALTH_STEPS = {
     ),
     KEEP_OTHERS,
   ],
-  reconnectMember: ({ who = "", port, program }) =>
-    isRing({ program })
+  reconnectMember: ({ who = "", port, program, refuses }) =>
+    refuses !== undefined ? compareSecret(program, who, refuses) : isRing({ program })
       ? reconnectPeers(program, who, port)
       : [
           say(

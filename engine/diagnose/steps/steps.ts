@@ -270,13 +270,25 @@ export const FIRST = {
     if (members.length === 0) return START_INGESTERS;
     if (instances.length === 0)
       return msg`Check that ${namesOf(members)} ${members.length}{starts|start} again. Until then, restart no other ingester.`;
+
+    const lines = [...new Set(instances.filter(({ isUnasked }) => !isUnasked).map(forgetLine))];
+    const onPage = detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`);
+    if (lines.length === 0)
+      return [
+        caution(msg`If such an instance is yours, start it again. If it runs, it is cut off.`),
+        {
+          ...say(msg`If it is another cluster's or gone for good, this prints what forgets it:`, "lanekeeper force-leave --failed"),
+          needsSource: true,
+        },
+        onPage,
+      ];
     return [
       caution(msg`If such an instance is yours, start it again.`),
       say(
         msg`Only if it is another cluster's or gone for good, forget it on its ring's page. Your port may differ:`,
-        ...[...new Set(instances.map(forgetLine))].slice(0, FORGET_LINES_MAX),
+        ...lines.slice(0, FORGET_LINES_MAX),
       ),
-      detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`),
+      onPage,
     ];
   },
   startPods: ({ members: [member] = [], page }) =>

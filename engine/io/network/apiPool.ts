@@ -113,6 +113,7 @@ export class ApiPool extends FedPool implements PoolSource {
   }
 
   setRaft(raft: SharedRaft): void {
+    this.observer.findings.handleSharedRings(wallMs(), raft.rings);
     this.observer.raft.handleShared(wallMs(), raft);
     this.notify();
   }

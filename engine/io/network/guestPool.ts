@@ -181,6 +181,7 @@ export class GuestPool extends FedPool implements PoolSource {
   }
 
   setRaft(raft: SharedRaft): void {
+    this.observer.findings.handleSharedRings(wallMs(), raft.rings);
     this.observer.raft.handleShared(wallMs(), raft);
     this.notify();
   }

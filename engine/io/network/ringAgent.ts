@@ -1,4 +1,4 @@
-/** Polls the page on which a member of Loki, Tempo, Mimir or Alertmanager lists its pool, and the ingesters' ring. */
+/** Polls the page on which a member of Loki, Tempo, Mimir or Alertmanager lists its pool, and the rings that it serves. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersPath } from "../../diagnose/evidence/pods.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
@@ -6,21 +6,25 @@ import {
   needsReplicas,
   noRingPage,
   problemsInMetrics,
-  readInstances,
   readMembersPage,
   readReplicas,
+  readRingPage,
   ringFailed,
+  withRings,
+  type RingPageRead,
 } from "../../observe/client/rings/membersPage.ts";
 import type { ApiAccess } from "../../view/poolProtocol.ts";
-import { ALERTMANAGER, ringOfRole, takesWrites } from "../../view/ring.ts";
+import { ALERTMANAGER, ringsOfKeys } from "../../view/ring.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { ApiAgent } from "./apiPool.ts";
 import { HTTP_LIMITS, HttpClient, type AgentClient } from "./http.ts";
 import type { Tunnel } from "./tunnel.ts";
 
 export class RingAgent implements ApiAgent {
-  /** The pages that may show the ingesters' ring, until one has. */
-  private ringPaths = ringOfRole("ingester")?.pages ?? [];
+  /** The pages of rings that this member doesn't have. */
+  private readonly absent = new Set<string>();
+  /** Undefined until its metrics were read. Only a distributor's have `replicas`. */
+  private factor: { readonly replicas: number | undefined } | undefined;
 
   /** An agent for a URL whose product is unknown: it tries the ring's page, then Alertmanager's. */
   static at(
@@ -59,7 +63,7 @@ export class RingAgent implements ApiAgent {
       const page = readMembersPage(this.reporter, answer.value.body.toString("utf8"));
       if (!page.ok || !this.readsMore) return page;
       return ok(
-        await (page.value.rings?.isAlertmanager ? this.withMetrics(page.value) : this.withRing(page.value)),
+        await (page.value.rings?.isAlertmanager ? this.withMetrics(page.value) : this.readRings(page.value)),
       );
     }
     return fail(this.client.withProxy(noRingPage(this.reporter, status)));
@@ -70,37 +74,49 @@ export class RingAgent implements ApiAgent {
   }
 
   /** Some components serve no ring. The report then says that none was read. */
-  private async withRing(reading: AgentReading): Promise<AgentReading> {
-    const { reporter, stores = [], members = [], problems } = reading;
-    for (const path of this.ringPaths) {
-      const answer = await this.client.get(path, this.headers);
-      if (answer.ok && answer.value.status === 404) continue;
+  private async readRings(reading: AgentReading): Promise<AgentReading> {
+    const { stores = [], members = [], problems } = reading;
+    const keys = stores.flatMap((store) => store.keys);
 
-      const url = `${reporter}${path}`;
-      const instances =
-        answer.ok && answer.value.status === 200
-          ? readInstances(answer.value.body.toString("utf8"))
-          : undefined;
-      if (instances === undefined) return { ...reading, problems: [...problems, ringFailed(url)] };
-      this.ringPaths = [path];
-
-      const keys = stores.flatMap((store) => store.keys);
-      const ring = {
-        from: url,
-        url,
-        role: "ingester",
-        instances,
-        takesWrites: takesWrites("ingester", keys),
-      };
-      const isInDoubt =
-        ring.takesWrites && needsReplicas(instances, ({ ip }) => members.some((each) => each.ip === ip));
-      const replicas = isInDoubt ? readReplicas(await this.readMetrics()) : undefined;
-      return {
-        ...reading,
-        stores: [...stores, { from: url, system: "", keys: [], rings: [{ ...ring, replicas }] }],
-      };
+    const pages: RingPageRead[] = [];
+    for (const { role, pages: paths } of ringsOfKeys(["ring", ...keys])) {
+      const page = await this.readRing(role, paths, keys);
+      if (page?.ok === true) pages.push(page.value);
+      // Where other rings aren't in use, their pages say so in words.
+      else if (page !== undefined && role === "ingester") return { ...reading, problems: [...problems, page.error] };
     }
-    return reading;
+
+    const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
+    if (ingesters === undefined) return withRings(reading, pages, undefined);
+
+    const isInDoubt = needsReplicas(ingesters, ({ ip }) => members.some((each) => each.ip === ip));
+    if (isInDoubt || this.factor === undefined)
+      this.factor = { replicas: readReplicas(await this.readMetrics()) ?? this.factor?.replicas };
+    return withRings(reading, pages, this.factor.replicas);
+  }
+
+  /** Undefined if it has none of these pages. */
+  private async readRing(
+    role: string,
+    paths: readonly string[],
+    keys: readonly string[],
+  ): Promise<Result<RingPageRead, PoolProblem> | undefined> {
+    for (const path of paths.filter((each) => !this.absent.has(each))) {
+      const answer = await this.client.get(path, this.headers);
+      if (answer.ok && answer.value.status === 404) {
+        this.absent.add(path);
+        continue;
+      }
+
+      const url = `${this.reporter}${path}`;
+      const body = answer.ok && answer.value.status === 200 ? answer.value.body.toString("utf8") : "";
+      const page = readRingPage(url, role, keys, body);
+      return page === undefined ? fail(ringFailed(url)) : ok(page);
+    }
+
+    // A member that is starting may not serve the ingesters' ring yet.
+    if (role === "ingester") for (const path of paths) this.absent.delete(path);
+    return undefined;
   }
 
   private async readMetrics(): Promise<string> {

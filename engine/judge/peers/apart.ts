@@ -1,5 +1,5 @@
 /** The named peers that answer, but that other peers don't list. */
-import { listed, msg } from "../../base/message.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import { namedPeers, runningPeers } from "../../view/namedPeers.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { peerName } from "../../view/peerName.ts";
@@ -27,29 +27,38 @@ export function peersApart(cluster: WholeCluster): Reason[] {
   const names = [...new Set(apart.map(peerName).map(hostOf))].sort(compareNames);
   const who = listed(names);
   const areAll = apart.length === peers.length;
+  const sides = twoSides(views);
+  const sentence = areAll
+    ? msg`${who} run, but don't all list each other.`
+    : msg`${who} ${names.length}{runs, but is|run, but are} cut off from the other peers.`;
   return [
     {
       kind: "peersApart",
       subject: { kind: "sides", datacenters: [] },
       aliases: aliasesOf(views.flatMap((view) => runningPeers(view))),
-      sentence: areAll
-        ? msg`${who} run, but don't all list each other.`
-        : msg`${who} ${names.length}{runs, but is|run, but are} cut off from the other peers.`,
-      label: msg`${who} cut off`,
+      sentence: sides === undefined ? sentence : msg`The pool is split in two: ${sides[0]} on one side, ${sides[1]} on the other.`,
+      label: sides === undefined ? msg`${who} cut off` : msg`split in two`,
       effect: { check: "network", status: isNew ? "warning" : "error" },
-      step: reconnectPeers(productIn(views[0]), areAll ? msg`each peer` : who, apart[0]?.port),
+      step: reconnectPeers(productIn(views[0]), sides?.[1] ?? (areAll ? msg`each peer` : who), apart[0]?.port),
     },
   ];
 }
 
-/**
- * Gives a ring that a split has made unusable the split's label and step. Failing writes page sooner than the split
- * itself, and their own step would restart or forget instances that run.
- */
+/** Failing writes page sooner than the split that causes them, so they go by its name. */
 export function withSplitAsCause(reason: Reason): Reason {
   const { kind, label, step } = reason.explainedBy ?? {};
   if (reason.kind !== "ringUnusable" || kind !== "peersApart" || label === undefined) return reason;
   return { ...reason, label, step };
+}
+
+/** The names on each side, the larger first, if the lists show two groups of several peers with none in common. */
+function twoSides(views: readonly PoolView[]): readonly [Message, Message] | undefined {
+  const lists = views.map((view) => runningPeers(view).map(peerName).map(hostOf).sort(compareNames));
+  const [a = [], b = [], third] = [...new Map(lists.map((names) => [names.join(), names])).values()].sort(
+    (one, other) => other.length - one.length,
+  );
+  const areTwo = third === undefined && b.length > 1 && !a.some((name) => b.includes(name));
+  return areTwo ? [listed(a), listed(b)] : undefined;
 }
 
 /** The peers that the most lists lack: the smaller side of a split, or all if the sides are equal. */

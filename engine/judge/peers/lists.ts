@@ -1,8 +1,9 @@
 /** The current lists of the peers that the user has named one by one. */
-import { rowsOf, runningPeers } from "../../view/namedPeers.ts";
+import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
+import { namedPeers, rowsOf, runningPeers, unnamedPeers } from "../../view/namedPeers.ts";
 import { hostOf } from "../../view/ring.ts";
 import { peerName } from "../../view/peerName.ts";
-import type { MemberRow, PoolView } from "../../view/view.ts";
+import type { MemberRow, NamedHost, PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 
 export interface Lists {
@@ -19,6 +20,17 @@ export function currentLists({ pools }: WholeCluster): Lists | undefined {
 /** Peers are compared by address, because a restart changes their names. */
 export function runsIn(view: PoolView, { address }: MemberRow): boolean {
   return runningPeers(view).some((peer) => peer.address === address);
+}
+
+/** Whether an address that gives no list is named like those of peers, and can't be a running member's. */
+export function isPlaceOfPeer({ host, port }: Pick<NamedHost, "host" | "port">, views: readonly PoolView[]): boolean {
+  const peers = views.flatMap((view) => (view.named && namedPeers(view).length > 0 ? view.named : []));
+  const isAlike =
+    peers.some((peer) => peer.port === port) ||
+    (peers.length > 1 && peers.every((peer) => peer.host === host));
+
+  // We don't know which member a host name stands for.
+  return isAlike && !unnamedPeers(views).some((address) => !looksLikeIp(host) || ipOf(address) === host);
 }
 
 /** The members of all lists, also those that are gone. */

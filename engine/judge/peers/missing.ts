@@ -1,8 +1,8 @@
 /** The named peers that don't answer, and run in no list. A balancer or a tunnel is only a source: no member has its address. */
-import { ipOf, looksLikeIp, withPort } from "../../base/hostPort.ts";
+import { withPort } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
-import { namedPeers, RESTART_MS, runningPeers, unnamedPeers } from "../../view/namedPeers.ts";
+import { namedPeers, refusedIn, RESTART_MS, runningPeers, unnamedPeers } from "../../view/namedPeers.ts";
 import { startPeer } from "../../view/peerSteps.ts";
 import { lastAnswerMs } from "../../view/poolFacts.ts";
 import type { Gap } from "../../view/report/inputs.ts";
@@ -11,7 +11,7 @@ import { distinctDatacenters } from "../../view/subject.ts";
 import type { MemberRow, NamedHost, PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import type { Reason } from "../reason.ts";
-import { aliasesOf, allRows, currentLists, hasJustChanged, runsIn, type Lists } from "./lists.ts";
+import { aliasesOf, allRows, currentLists, hasJustChanged, isPlaceOfPeer, runsIn, type Lists } from "./lists.ts";
 
 interface Missing extends Pick<NamedHost, "host" | "port"> {
   /** The address in the subject of its source's gaps. */
@@ -34,6 +34,7 @@ export function missingPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reaso
 
 function ofLostSource(last: PoolView, lists: Lists): Reason[] {
   const [peer] = namedPeers(last);
+  if (refusedIn(last.reporters[0]?.problem) !== undefined) return [];
   if (last.named === undefined || peer === undefined || lists.views.some((view) => runsIn(view, peer)))
     return [];
 
@@ -45,22 +46,12 @@ function ofLostSource(last: PoolView, lists: Lists): Reason[] {
   return [missing({ ...last.named, source, rows, answeredAtMs: lastAnswerMs(last) }, lists)];
 }
 
-function ofUnreachedSource({ named, subject }: Gap, lists: Lists): Reason[] {
+function ofUnreachedSource({ named, subject, refuses }: Gap, lists: Lists): Reason[] {
+  if (refuses !== undefined) return [];
   if (named === undefined || subject?.kind !== "source" || !isPlaceOfPeer(named, lists.views)) return [];
 
   const rows = allRows(lists).filter((row) => row.ip === named.host && !runsIn(lists.views[0], row));
   return [missing({ ...named, source: subject.address, rows, answeredAtMs: -Infinity }, lists)];
-}
-
-/** Whether an address that has never answered is named like those of peers, and can't be a running member's. */
-function isPlaceOfPeer({ host, port }: NonNullable<Gap["named"]>, views: readonly PoolView[]): boolean {
-  const peers = views.flatMap((view) => (view.named && namedPeers(view).length > 0 ? view.named : []));
-  const isAlike =
-    peers.some((peer) => peer.port === port) ||
-    (peers.length > 1 && peers.every((peer) => peer.host === host));
-
-  // We don't know which member a host name stands for.
-  return isAlike && !unnamedPeers(views).some((address) => !looksLikeIp(host) || ipOf(address) === host);
 }
 
 /** A peer that has joined since the lost one's `last` answer, if the cluster is as large again as it was then. */

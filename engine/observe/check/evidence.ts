@@ -7,7 +7,8 @@ import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evid
 import { isActive } from "../../view/memberStates.ts";
 import { type MemberList } from "../client/members/memberList.ts";
 import { storeOf } from "../client/rings/ringSummary.ts";
-import { missingSignals } from "./namedSeeds.ts";
+import { missingSignals, refusalSignals } from "./namedSeeds.ts";
+import { ringsRead } from "./ringSides.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -34,6 +35,7 @@ export function evidenceOf(results: Results): Evidence {
       coverage: ALL_READ,
     })),
     stores: distinct.flatMap(({ from, rings }) => (rings === undefined ? [] : storeOf(from, rings))),
+    ...ringsRead(results.exchanges),
   };
 }
 
@@ -57,6 +59,7 @@ function signalsOf(results: Results): PoolSignals {
       { kind: "states", members, isComplete: true, raft: results.raft },
       ...lists.map(listSignal),
       ...missingSignals(results),
+      ...refusalSignals(results),
       ...results.trials,
       ...members
         .filter((member) => !isPresent(member) && stillAnswers(results, member.name))
@@ -93,6 +96,7 @@ function listSignal({ reporter, members }: MemberList): Signal {
 function exchangeSignals(results: Results, exchange: Exchange): Signal[] {
   const { request, result, list, key, rttMs } = exchange;
   const outcome = results.outcomeOf(exchange);
+  if ("isOfInstance" in request) return [];
   if (request.kind === "indirect") {
     const from = request.to.name;
     const to = request.target.name;

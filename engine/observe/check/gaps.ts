@@ -13,7 +13,7 @@ import type { PoolProblem } from "../../view/view.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
-import { excusedSeeds } from "./namedSeeds.ts";
+import { excusedSeeds, refusingAddresses } from "./namedSeeds.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
@@ -99,8 +99,9 @@ export function unprovedLinks({ trials }: Results, findings: readonly Finding[],
 
 function seedProblems(results: Results): Message[] {
   const excused = excusedSeeds(results);
+  const refusing = refusingAddresses(results);
   return results.exchanges.flatMap(({ request: { to }, problem }) => {
-    if (to.name !== "" || problem === undefined) return [];
+    if (to.name !== "" || problem === undefined || refusing.includes(to.endpoint.text)) return [];
     return isTransient(problem) && excused.includes(to.endpoint.text)
       ? []
       : msg`${problem.message} ${adviceWithFlags(problem)}`;

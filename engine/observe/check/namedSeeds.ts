@@ -3,6 +3,7 @@ import { formatAddress } from "../../base/address.ts";
 import { hasForceLeave, hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Signal } from "../../diagnose/evidence/signals.ts";
+import { refusedIn, type Refused } from "../../view/namedPeers.ts";
 import { peerCount, type Seen } from "../../view/seen.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { Results, Seed } from "./results.ts";
@@ -19,6 +20,39 @@ function missingSeeds(results: Results): Seed[] {
   return results.target.seeds.filter(
     (seed) => silent.includes(formatAddress(seed)) && !running.has(formatAddress(seed)),
   );
+}
+
+/** The seeds that refuse our label or key and run in no list, while the pool accepts it at a member's own address. */
+function refusingSeeds(results: Results): { readonly seed: Seed; readonly refuses: Refused }[] {
+  const running = runningAt(results);
+  const accepting = results.target.seeds.filter((seed) => results.lists.some(({ from }) => from === formatAddress(seed) && running.has(from)));
+  if (hasRaft(results.kind)) return [];
+
+  return results.target.seeds.flatMap((seed) => {
+    const address = formatAddress(seed);
+    const asked = results.exchanges.filter(({ request: { to } }) => to.endpoint.text === address);
+    const refuses = refusedIn(asked.find(({ problem }) => problem !== undefined)?.problem);
+    const isLikePeer = accepting.some(({ ip, port }) => port === seed.port || (ip === seed.ip && accepting.length > 1));
+    const isOut = !running.has(address) && !asked.some(({ list }) => list !== undefined);
+    return refuses !== undefined && isLikePeer && isOut ? { seed, refuses } : [];
+  });
+}
+
+export function refusingAddresses(results: Results): string[] {
+  return refusingSeeds(results).map(({ seed }) => formatAddress(seed));
+}
+
+export function refusalSignals(results: Results): Signal[] {
+  return refusingSeeds(results).map(({ seed, refuses }) => ({
+    kind: "refusingPeer",
+    member: nameOfSeed(seed, results),
+    refuses,
+  }));
+}
+
+function nameOfSeed({ ip, port }: Seed, { target }: Results): string {
+  const sharesHost = target.seeds.some((other) => other.ip === ip && other.port !== port);
+  return sharesHost ? formatAddress({ ip, port }) : ip;
 }
 
 /** The seeds whose silence is no gap in the check: missing peers are reported, and a host name needs only one answer. */
@@ -38,10 +72,9 @@ export function missingSignals(results: Results): Signal[] {
   return missing.map(({ ip, port, oneOf }) => {
     if (oneOf !== undefined) return { kind: "silentAddress", host: oneOf, ip };
 
-    const sharesHost = results.target.seeds.some((other) => other.ip === ip && other.port !== port);
     return {
       kind: "missing",
-      member: sharesHost ? formatAddress({ ip, port }) : ip,
+      member: nameOfSeed({ ip, port }, results),
       ip,
       port,
       isGone: !isRemembered,

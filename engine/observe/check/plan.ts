@@ -6,6 +6,7 @@ import { isActive } from "../../view/memberStates.ts";
 import { doListsDiffer, type KnownMember } from "../client/members/memberList.ts";
 import { tryLinks } from "./linkSteps.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
+import { lostInstances } from "./ringSides.ts";
 import type { Results, Steps } from "./results.ts";
 
 /** The most members that are checked closely, which includes a ping between each pair. */
@@ -43,6 +44,9 @@ export function* planCheck(
   if (reachable(results).length > CHECKED_MAX) results = yield* screen(results, random);
 
   for (let hop = 0; hop < LIST_HOPS; hop += 1) {
+    const lost = unasked(results).slice(0, SUSPECTS_MAX);
+    if (lost.length > 0) results = yield lost.map((to) => ({ kind: "list", to, isOfInstance: true }));
+
     const added = choose(results, checked, random);
     checked.push(...added);
     const unread = added.filter(
@@ -80,6 +84,12 @@ export function* planCheck(
 
   // Only new lists tell a member that has left in order from one that has crashed.
   if (peers.some((peer) => mayHaveLeft(results, peer))) yield readAgain(results, 0);
+}
+
+/** A ring keeps the instances of members that its pool has forgotten. They may run on the other side of a split. */
+function unasked(results: Results): Peer[] {
+  const peers = lostInstances(results.lists).flatMap((instance) => results.peerOf(instance) ?? []);
+  return peers.filter((peer) => results.sentTo(peer).length === 0);
 }
 
 function mayHaveLeft(results: Results, peer: Peer): boolean {

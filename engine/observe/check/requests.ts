@@ -35,8 +35,11 @@ export interface Peer {
 
 export type Request =
   | { readonly kind: "tcp" | "udp" | "paddedUdp"; readonly to: Peer }
-  /** With `againAt`, the list was read before, and the request waits until then. */
-  | { readonly kind: "list"; readonly to: Peer; readonly againAt?: Instant }
+  /**
+   * With `againAt`, the list was read before, and the request waits until then. With `isOfInstance`, `to` is an
+   * instance of a ring that no list has.
+   */
+  | { readonly kind: "list"; readonly to: Peer; readonly againAt?: Instant; readonly isOfInstance?: true }
   /** Asks `to` to ping `target` over UDP. */
   | { readonly kind: "indirect"; readonly to: Peer; readonly target: Peer };
 

@@ -19,6 +19,7 @@ import {
   type MemberList,
 } from "../client/members/memberList.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
+import { isOtherSide, withForgotten } from "./ringSides.ts";
 
 export interface Seed extends Address {
   /** The host name that has this address among others. */
@@ -52,9 +53,12 @@ export interface CheckedPair {
 
 /** Another agent may have taken over a member's address. Its list isn't of this pool. */
 function listsIn(exchanges: readonly Exchange[]): MemberList[] {
-  return exchanges.flatMap(({ request: { to }, list }) =>
-    list !== undefined && (to.name === "" || to.name === list.reporter) ? [list] : [],
-  );
+  return exchanges.flatMap(({ request, list }) => {
+    if (list === undefined) return [];
+    const { name } = request.to;
+    const isExpected = "isOfInstance" in request ? isOtherSide(list, name, exchanges) : name === "" || name === list.reporter;
+    return isExpected ? [list] : [];
+  });
 }
 
 export class Results {
@@ -79,10 +83,11 @@ export class Results {
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
     const isRepeated = ({ request }: Exchange): boolean => "againAt" in request;
-    const { lists, newcomers } = latestLists(
+    const { lists: latest, newcomers } = latestLists(
       listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
       listsIn(exchanges.filter(isRepeated)),
     );
+    const lists = withForgotten(latest);
     this.lists = lists;
     this.newcomers = newcomers;
 
@@ -106,7 +111,7 @@ export class Results {
   }
 
   /** Undefined if the member's address is unknown or may not be contacted. */
-  peerOf({ name, ip, port }: KnownMember): Peer | undefined {
+  peerOf({ name, ip, port }: Pick<KnownMember, "name" | "ip" | "port">): Peer | undefined {
     const endpoint = ip === "" ? undefined : this.transport.admit({ ip, port });
     return endpoint instanceof Endpoint ? { name, endpoint } : undefined;
   }

@@ -44,6 +44,7 @@ import {
   type MemberEvent,
   type MemberReport,
 } from "./members/belief.ts";
+import { addForgotten } from "./members/forgotten.ts";
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { datacenterOf } from "./members/viewTable.ts";
@@ -53,7 +54,7 @@ import { ViewBuilder } from "./members/viewBuilder.ts";
 import { LiveFindings } from "./findings/liveFindings.ts";
 import { KnownRaft } from "./raft/knownRaft.ts";
 import { Origins } from "./origins/origins.ts";
-import type { RingSummary } from "./rings/ringSummary.ts";
+import { copyOf, type RingSummary } from "./rings/ringSummary.ts";
 import { Contact } from "./connection/contact.ts";
 import { Reporters } from "./members/reporters.ts";
 
@@ -108,10 +109,11 @@ export class Observer {
   ): void {
     this.contact.answered(nowMs, reporter);
     this.reporters.setRings(reporter, rings);
+    if (rings?.isAlertmanager === false) this.handleRingCopy(nowMs, reporter, rows, rings);
 
     // Each side of a partition lists the other as failed. Believing both would flip the members with every answer.
     if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
-      this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
+      this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf), rings !== undefined);
       return this.findings.evaluate(nowMs);
     }
     if (this.partition.isHome(reporter))
@@ -125,7 +127,7 @@ export class Observer {
     if (rings !== undefined) this.findings.handleRings(nowMs, rings);
     if (serf !== undefined) this.raft.handleUserState(rows.userState);
 
-    this.rememberAnswer(nowMs, reporter, answer);
+    this.rememberAnswer(nowMs, reporter, answer, rings !== undefined);
     this.findings.evaluate(nowMs);
   }
 
@@ -280,6 +282,14 @@ export class Observer {
     };
     this.viewBuilder.notify(event);
     return event;
+  }
+
+  private handleRingCopy(nowMs: number, reporter: string, rows: PushPullColumns, rings: RingSummary): void {
+    const isAsked = (name: string, row: number): boolean =>
+      rings.members.has(name) && formatAddress({ ip: rows.ip(row), port: rows.ports[row] ?? 0 }) === reporter;
+    const holder = rows.names.find(isAsked) ?? "";
+    const left = rows.names.filter((_, row) => rows.state(row) === "left");
+    this.findings.handleRingCopy(nowMs, copyOf(reporter, holder, rings), holder, left);
   }
 
   private handleRows(
@@ -495,7 +505,8 @@ export class Observer {
     }
   }
 
-  private rememberAnswer(nowMs: number, reporter: string, answer: ListedStates): void {
+  private rememberAnswer(nowMs: number, reporter: string, answer: ListedStates, forgetsDead: boolean): void {
+    if (forgetsDead) addForgotten(nowMs, reporter, answer, this.viewBuilder);
     const after = answer.trimmed(this.viewBuilder.table.count);
     const before = this.reporters.lastOf(reporter);
 

@@ -1,4 +1,4 @@
-/** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
+/** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft and rings among them. */
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
 import { asOnePool } from "../../view/meant.ts";
@@ -27,6 +27,7 @@ import {
   type SessionGroup,
   type SessionHost,
 } from "./session.ts";
+import { ringsOf } from "./sharedRings.ts";
 import { readingsOf, type Source } from "./sources.ts";
 
 export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> {
@@ -41,7 +42,7 @@ const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 export class ClusterWatch<Own extends Session> {
   private readonly finder: ClusterFinder;
   private readonly federatedPools: FederatedPools<Own>;
-  /** What each pool was last told of Raft, as JSON. */
+  /** What each pool was last told of Raft and rings, as JSON. */
   private readonly shared = new WeakMap<Own, string>();
 
   constructor(
@@ -54,7 +55,14 @@ export class ClusterWatch<Own extends Session> {
 
   /** Acts on what the sessions have read. Resolves with false if there was no further pool to try. */
   renew(): Promise<boolean> {
-    for (const session of this.host.list()) this.shareRaftWith(session);
+    const sessions = this.host.list();
+    const hasRings = sessions.length > 1 && sessions.some(({ view }) => view?.ringCopy !== undefined);
+    const groups = (hasRings ? this.finder.find(sessions, this.clock()) : []).map(({ main, parts }) => [main, ...parts]);
+
+    for (const session of sessions) {
+      const others = groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
+      this.shareWith(session, { ...this.raftFor(session), ...(others.length > 0 && { rings: ringsOf(others) }) });
+    }
     return this.federatedPools.renew();
   }
 
@@ -147,10 +155,9 @@ export class ClusterWatch<Own extends Session> {
     };
   }
 
-  private shareRaftWith(session: Own): void {
-    const raft = this.raftFor(session);
+  private shareWith(session: Own, raft: SharedRaft): void {
     const text = JSON.stringify(raft);
-    if (session.hasEnded || text === (this.shared.get(session) ?? JSON.stringify(NOTHING_SHARED))) return;
+    if (session.hasEnded || (raft.rings && !session.view) || text === (this.shared.get(session) ?? JSON.stringify(NOTHING_SHARED))) return;
     this.shared.set(session, text);
     session.shareRaft(raft);
   }

@@ -2,6 +2,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { adviceWithFlags } from "../../view/commandWords.ts";
+import { refusedIn } from "../../view/namedPeers.ts";
 import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
 import type { Check } from "../../view/report/parts.ts";
 import type { PoolProblem } from "../../view/view.ts";
@@ -52,11 +53,13 @@ function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {
   }
 
   const { problem } = source;
+  const refuses = pool.api === undefined ? refusedIn(problem) : undefined;
   const advice = problem === undefined ? "" : adviceWithFlags(problem);
   return {
     ...gap,
     kind: "unreached",
     ...(problem && isTransient(problem) && { named: { host: pool.host, port: pool.port } }),
+    ...(refuses && { named: { host: pool.host, port: pool.port }, refuses }),
     sentence: problem === undefined ? msg`${name} isn't read.` : msg`${name} isn't read: ${problem.message}`,
     label: msg`no answer from ${isWanAlong(pool) ? msg`the WAN pool` : name}`,
     step: advice === "" ? undefined : [{ text: advice }],

@@ -30,6 +30,8 @@ const NOT_RECORDED = {
   census: undefined,
   lastElected: undefined,
   deadInstances: undefined,
+  ringCopy: undefined,
+  hasLoneIngester: undefined,
   named: undefined,
   kube: undefined,
   links: undefined,

@@ -4,7 +4,7 @@
  *
  *     store          repeated: length (u32, big-endian), protobuf { 1 key, 2 value, 3 codec, 4 deleted }
  *     ringDesc       a snappy block around protobuf { 1 repeated { 1 id, 2 instance } }
- *     instance       { 1 address, 2 heartbeat, 3 state, 8 registered }; times in seconds since 1970
+ *     instance       { 1 address, 2 heartbeat, 3 state, 6 tokens, 7 zone, 8 registered }; times in seconds since 1970
  *     partitions     as ringDesc: { 1 repeated { 2 { 2 state, 4 number } }, 2 repeated { 1 id, 2 { 1 partition, 2 state } } }
  *     Alertmanager   protobuf { 1 repeated { 1 key, 2 data } }
  *
@@ -22,6 +22,9 @@ export interface RingInstance {
   /** `host:port` of its gRPC server. */
   readonly address: string;
   readonly state: (typeof INSTANCE_STATES)[number] | "unknown";
+  /** "" if it has none. */
+  readonly zone: string;
+  readonly hasTokens: boolean;
   readonly heartbeatMs: number;
   /** 0 if it doesn't say. */
   readonly registeredMs: number;
@@ -104,6 +107,8 @@ function addInstances(instances: RingInstance[], key: string, ring: Uint8Array):
       id: textOf(entry, 1),
       address: textOf(fields, 1),
       state: INSTANCE_STATES[numberOf(fields, 3)] ?? "unknown",
+      zone: textOf(fields, 7),
+      hasTokens: fields[6] !== undefined,
       heartbeatMs: 1_000 * numberOf(fields, 2),
       registeredMs: 1_000 * numberOf(fields, 8),
     });

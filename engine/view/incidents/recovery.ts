@@ -141,7 +141,7 @@ function readingsIn(seen: Seen): Reading[] {
   const ofAll = {
     wan: lists.some(({ poolType }) => poolType === "wan"),
     links: links !== undefined && links.passing + links.failing > 0,
-    rings: rings === "read",
+    rings: rings === "read" && seen.hasLoneIngester !== true,
     peerings: servers.some(({ peerings }) => peerings !== undefined),
   };
   return [

@@ -2,6 +2,7 @@
 import type { Message } from "../../base/message.ts";
 import type { Background } from "../background.ts";
 import type { SavedBlock } from "../closedPath.ts";
+import type { Refused } from "../namedPeers.ts";
 import type { ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";
@@ -37,6 +38,8 @@ export interface Gap {
   readonly aboutFailed?: readonly string[];
   /** Set if nothing answers at this address, where a peer may be missing. */
   readonly named?: Pick<NamedHost, "host" | "port">;
+  /** Set if it refuses our label or key instead. */
+  readonly refuses?: Refused;
   /** What to do about it. For a question, what protects data while it is open. */
   readonly step?: Step | undefined;
 }

@@ -1,6 +1,6 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
-import { deadInstances, ringsIn } from "../../../diagnose/evidence/rings.ts";
+import { deadInstances, hasLoneIngester, ringsIn } from "../../../diagnose/evidence/rings.ts";
 import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
 import { censusOf } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
@@ -15,10 +15,12 @@ import { isWanCut } from "../../../diagnose/model/finding.ts";
 import { poolsOf } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/findingKinds.ts";
 import { isOnePartition } from "../../../view/poolFacts.ts";
+import { NO_RINGS, type RingCopy } from "../../../view/ringCopy.ts";
 import type { MemberId, NamedHost, PoolView } from "../../../view/view.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
+import { RingCopies } from "../rings/ringCopies.ts";
 import { RingTracker, storeOf, type RingSummary } from "../rings/ringSummary.ts";
 import type { AgentReading } from "../members/answer.ts";
 import { Claims } from "./addressClaims.ts";
@@ -60,6 +62,7 @@ export class LiveFindings {
   private isCensusStale = false;
   private gaps: Gaps = new Map();
   private readonly ringTracker: RingTracker;
+  private readonly ringCopies = new RingCopies();
   private stores: readonly SeenStore[] = [];
   private pods: readonly PodList[] = [];
 
@@ -79,12 +82,36 @@ export class LiveFindings {
     this.touch();
   }
 
+  /** Takes one member's rings, from whichever side of a split. It lists the members in `left` as left. */
+  handleRingCopy(nowMs: number, copy: RingCopy, holder?: string, left?: readonly string[]): void {
+    this.ringCopies.add(nowMs, copy, holder, left);
+    if (copy.from === this.viewBuilder.get("reporters")[0]?.address || this.viewBuilder.get("ringCopy") === undefined)
+      this.show("ringCopy", copy);
+    this.touch();
+  }
+
+  /** The member still lists its pool, but no longer shows its rings. */
+  private dropRingCopy(): void {
+    this.ringCopies.clear();
+    this.show("ringCopy", undefined);
+  }
+
+  /** Takes what the cluster's other sources have read of its rings. */
+  handleSharedRings(nowMs: number, rings = NO_RINGS): void {
+    if (rings === this.ringCopies.shared) return;
+    this.ringCopies.shared = rings;
+    this.hurry();
+    this.evaluate(nowMs);
+  }
+
   /** Takes what an API's answer has besides members and Raft. */
   handleReading(
     nowMs: number,
-    { rings, stores, pods }: Pick<AgentReading, "rings" | "stores" | "pods">,
+    { rings, ringCopy, stores, pods }: Pick<AgentReading, "rings" | "ringCopy" | "stores" | "pods">,
   ): void {
     if (rings !== undefined) this.handleRings(nowMs, rings);
+    if (ringCopy !== undefined) this.handleRingCopy(nowMs, ringCopy);
+    else if (rings !== undefined) this.dropRingCopy();
     this.stores = stores ?? this.stores;
     if (pods === undefined) return;
     this.pods = [pods];
@@ -138,9 +165,10 @@ export class LiveFindings {
     return this.listed.members;
   }
 
-  /** Drops the address claims of a reporter that no longer answers. */
+  /** Drops the address claims and the rings of a reporter that no longer answers. */
   forget(reporter: string): void {
     if (this.claims.forget(reporter)) this.touch();
+    if (this.ringCopies.drop(reporter)) this.touch();
   }
 
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
@@ -191,6 +219,7 @@ export class LiveFindings {
         raft: this.viewBuilder.get("raft"),
       }),
       stores: this.stores,
+      ...this.ringCopies.all(reporters),
       oneSided: pairs,
       claims: this.claims.lasting(this.nameOf, this.addressOf),
       returns: this.returns.list(this.nameOf, nowMs),
@@ -212,6 +241,7 @@ export class LiveFindings {
     this.show("findings", withTestSteps(this.shown.update(nowMs, findings, this.heardAtMs), testCluster));
     this.show("servers", servers);
     this.show("deadInstances", ringsIn(evidence).length > 0 ? deadInstances(evidence) : undefined);
+    this.show("hasLoneIngester", hasLoneIngester(evidence) || undefined);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
@@ -244,7 +274,7 @@ export class LiveFindings {
 
   private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
-  private show<Part extends "findings" | "servers" | "edges" | "census" | "kube" | "deadInstances">(
+  private show<Part extends "findings" | "servers" | "edges" | "census" | "kube" | "deadInstances" | "ringCopy" | "hasLoneIngester">(
     part: Part,
     value: Required<PoolView>[Part],
   ): void {

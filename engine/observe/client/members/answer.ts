@@ -3,6 +3,7 @@ import { parseHostPort } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
 import type { SerfState } from "../../../protocol/serf/pushPullMessage.ts";
 import { stateCode, stateOf, type MemberId, type MemberState, type PoolProblem } from "../../../view/view.ts";
+import type { RingCopy } from "../../../view/ringCopy.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
@@ -148,6 +149,7 @@ export interface AgentReading extends RaftReport {
   readonly coordinates: readonly (readonly [name: string, coordinate: VivaldiCoordinate])[];
   /** What the page of a ring shows besides its members. */
   readonly rings?: RingSummary;
+  readonly ringCopy?: RingCopy;
   readonly stores?: readonly SeenStore[];
   /** In Kubernetes: the pods of the pool's namespace, and others that have a member's address. */
   readonly pods?: PodList;

@@ -9,10 +9,9 @@ import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import { agentFacts, NO_FACTS } from "../../../protocol/products/agentFacts.ts";
 import { decodeRingStore } from "../../../protocol/wire/ringStore.ts";
 import { isActive } from "../../../view/memberStates.ts";
-import { ringRoles, systemOfRings } from "../../../view/ring.ts";
 import type { PoolKind } from "../../../view/view.ts";
 import { stateOfRow } from "./answer.ts";
-import { summarizeRings, type RingSummary } from "../rings/ringSummary.ts";
+import { ringFacts, summarizeRings, type RingSummary } from "../rings/ringSummary.ts";
 
 /** Most failed members have no address: after half a minute, gossip has only their names. */
 export interface KnownMember extends Member {
@@ -62,12 +61,6 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
   // Signals keep the empty name for this machine.
   members.delete("");
   return { from: askedAt, reporter, kind, members, rings };
-}
-
-function ringFacts(rings: number, name: string): Pick<Member, "system" | "roles"> {
-  const system = systemOfRings(rings, name);
-  const roles = ringRoles(rings);
-  return { ...(system === "" ? {} : { system }), ...(roles === "" ? {} : { roles }) };
 }
 
 /** Whether the list's reporter still gossips with the member at this address. */

@@ -1,5 +1,5 @@
 /** Reads the pages of Loki, Tempo or Mimir, or Alertmanager's status: the pool's members, and a ring's instances. */
-import { asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
+import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
 import { msg } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
@@ -7,7 +7,8 @@ import { isOutOfRing } from "../../../diagnose/evidence/pods.ts";
 import { NO_COMMAND, type Found } from "../../../diagnose/input/block.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { findRecords } from "../../../diagnose/input/records.ts";
-import { ringBit } from "../../../view/ring.ts";
+import { hostOf, ringBit, takesWrites } from "../../../view/ring.ts";
+import type { CopiedRing, RingEntry } from "../../../view/ringCopy.ts";
 import type { PoolProblem } from "../../../view/view.ts";
 import type { AgentReading } from "../members/answer.ts";
 import { problem } from "../connection/problems.ts";
@@ -41,7 +42,7 @@ export function readMembersPage(reporter: string, body: string): Result<AgentRea
     coordinates: [],
     rings: {
       isAlertmanager,
-      members: new Map(running.map(({ name }) => [name, { rings, ageMs: 0 }])),
+      members: new Map(running.map(({ name, ip }) => [name, { ip, rings, ageMs: 0 }])),
       keys: [],
       strays: [],
       partitions: [],
@@ -59,6 +60,56 @@ export function readInstances(body: string): readonly Member[] | undefined {
   if (list === undefined) return EMPTY_RING.test(body) ? [] : undefined;
   const isWhole = list.unread.length === 0 && !list.command.isPartial;
   return isWhole ? list.members.filter(({ state }) => state !== "left") : undefined;
+}
+
+/** A ring's page, as a member has served it. */
+export interface RingPageRead {
+  readonly ring: CopiedRing;
+  /** By instance: how long it had been registered at its last heartbeat, ms. Only JSON has that. */
+  readonly ages: ReadonlyMap<string, number>;
+}
+
+export function readRingPage(url: string, role: string, keys: readonly string[], body: string): RingPageRead | undefined {
+  const instances = readInstances(body)?.map(({ agent: _agent, known: _known, ...entry }): RingEntry => entry);
+  if (instances === undefined) return undefined;
+
+  const json = parseJson(body);
+  const shards = (json.ok ? asList(field(asRecord(json.value), "shards")) : undefined) ?? [];
+  const ages = shards.map(asRecord).map((shard): [string, number] => {
+    const timeOf = (name: string): number => Date.parse(asText(field(shard, name)) ?? "");
+    // An instance that doesn't say has the year 1.
+    const registeredMs = timeOf("registered_timestamp");
+    const ageMs = registeredMs > 0 ? timeOf("timestamp") - registeredMs : 0;
+    return [asText(field(shard, "id")) ?? "", ageMs || 0];
+  });
+  return { ring: { from: url, url, role, instances, takesWrites: takesWrites(role, keys) }, ages: new Map(ages) };
+}
+
+/** Adds the same facts to a member list that gossip has in its store. */
+export function withRings(
+  reading: AgentReading,
+  pages: readonly RingPageRead[],
+  replicas: number | undefined,
+): AgentReading {
+  const { reporter: from, rings: summary } = reading;
+  if (summary === undefined || pages.length === 0) return reading;
+
+  const members = [...summary.members].map(([name, { ip }]) => ({ name, ip }));
+  const aged = [...summary.members].map(([name, member]) => {
+    const ageMs = Math.max(...pages.map(({ ages }) => ages.get(hostOf(name)) ?? 0));
+    return [name, { ...member, ageMs }] as const;
+  });
+
+  const hosts = new Set(members.map(({ name }) => hostOf(name)));
+  const rings = pages.map(({ ring }) => ring);
+  const strays = rings
+    .flatMap(({ instances }) => instances.filter(({ name }) => !hosts.has(name)))
+    .map(({ name, ip, state }) => ({ key: "", id: name, ip, isUnhealthy: state === "failed" }));
+  return {
+    ...reading,
+    rings: { ...summary, members: new Map(aged), strays },
+    ringCopy: { from, members, rings, replicas, isOfDistributor: replicas !== undefined },
+  };
 }
 
 /** JSON without shards, or an HTML table that has a header but no cells. */
@@ -113,8 +164,8 @@ export function problemsInMetrics(
 
 /** Whether the replication factor matters. Metrics are long, and three instances are a majority of up to five replicas. */
 export function needsReplicas(
-  instances: readonly Member[],
-  isRunning: (instance: Member) => boolean,
+  instances: readonly RingEntry[],
+  isRunning: (instance: RingEntry) => boolean,
 ): boolean {
   return instances.length < 3 || instances.some((each) => isOutOfRing(each) || !isRunning(each));
 }

@@ -7,10 +7,10 @@ import { portIn, withoutPort } from "../../../base/hostPort.ts";
 import { parseIp } from "../../../base/address.ts";
 import { addTo } from "../../../base/collections.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
-import { memberByName, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Origin } from "../../../view/columns.ts";
 import { RESTART_MS } from "../../../view/namedPeers.ts";
 import { hostOf, ringBit, ringRoles, startOfPeer, systemOfRings, takesWrites } from "../../../view/ring.ts";
+import type { RingCopy, RingEntry, RingMember } from "../../../view/ringCopy.ts";
 import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/view.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { RingInstance, RingStore } from "../../../protocol/wire/ringStore.ts";
@@ -24,28 +24,36 @@ const JOIN_MS = 20_000;
 const TOGETHER_MS = 30_000;
 const STRAYS_MAX = 1_000;
 
+interface RunningMember {
+  ip: string;
+  /** As bits of `view/ring.ts`. */
+  rings: number;
+  /** How long ago it entered its first ring, ms; 0 if that is unknown. */
+  ageMs: number;
+}
+
 /** A ring store, matched with the running members of the same answer. */
 export interface RingSummary {
   readonly isAlertmanager: boolean;
-  /** By member name: its rings as bits of `view/ring.ts`, and how long ago it entered its first ring, ms. */
-  readonly members: ReadonlyMap<string, { readonly rings: number; readonly ageMs: number }>;
+  /** By name. */
+  readonly members: ReadonlyMap<string, Readonly<RunningMember>>;
   /** Keys under which a running member has a fresh heartbeat. */
   readonly keys: readonly string[];
   /** Only entries under `keys`, because no member reads the other keys. */
   readonly strays: readonly StrayInstance[];
   readonly partitions: readonly OwnedPartition[];
-  /** The rings that this pool uses, by key. */
-  readonly instances: ReadonlyMap<string, readonly Member[]>;
+  /** The rings that this pool uses, by key. An instance that has unregistered is `left` for some minutes. */
+  readonly instances: ReadonlyMap<string, readonly RingEntry[]>;
 }
 
 export function summarizeRings({ of, instances, partitions }: RingStore, rows: PushPullColumns): RingSummary {
   const isAlertmanager = of === "alertmanager";
-  const members = new Map<string, { rings: number; ageMs: number }>();
+  const members = new Map<string, RunningMember>();
   const namesAtIp = new Map<string, string[]>();
   const namesOnHost = new Map<string, string[]>();
   for (const [row, name] of rows.names.entries()) {
     if (rows.state(row) === "dead" || rows.state(row) === "left") continue;
-    members.set(name, { rings: isAlertmanager ? ringBit("sil") : 0, ageMs: 0 });
+    members.set(name, { ip: rows.ip(row), rings: isAlertmanager ? ringBit("sil") : 0, ageMs: 0 });
     addTo(namesAtIp, rows.ip(row), name);
     addTo(namesOnHost, hostOf(name), name);
   }
@@ -65,14 +73,14 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
   const keys = new Set<string>();
   const running = new Map<string, readonly string[]>();
   const strays: StrayInstance[] = [];
-  const byKey = new Map<string, Member[]>();
+  const byKey = new Map<string, RingEntry[]>();
   for (const instance of located) {
     const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
     const owners = ownersOf(instance);
     const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
     const isStray = owners.length === 0 || (!isFresh && !namesOnHost.has(id));
     if (isStray) strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
-    addTo(byKey, key, asMember(instance, isStray ? nowMs - heartbeatMs : 0));
+    addTo(byKey, key, asEntry(instance, isStray ? nowMs - heartbeatMs : 0));
 
     if (owners.length === 0 || !isFresh) continue;
     keys.add(key);
@@ -85,6 +93,8 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     member.rings |= ringBit(key);
     if (registeredMs > 0) member.ageMs = Math.max(member.ageMs, heartbeatMs - registeredMs);
   }
+
+  for (const each of instances) if (each.state === "left") addTo(byKey, each.key, asEntry(each, 0));
 
   const used = strays.filter(({ key }) => keys.has(key)).slice(0, STRAYS_MAX);
   const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
@@ -108,30 +118,45 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
 }
 
 /** The instance as its ring's page would list it. */
-function asMember(instance: RingInstance, silentMs: number): Member {
-  const { id, address, state } = instance;
-  const member = { ...memberByName(id), ip: ipOf(instance), port: portIn(address) ?? 0 };
+function asEntry(instance: RingInstance, silentMs: number): RingEntry {
+  const { id, address, state, zone, hasTokens } = instance;
+  const entry = { name: id, ip: ipOf(instance), port: portIn(address) ?? 0, ...(zone !== "" && { zone }) };
+  if (state === "left") return { ...entry, state };
 
   // It may keep its place while it restarts.
-  if (state === "leaving")
-    return { ...member, state: silentMs > RESTART_MS.announced ? "failed" : "leaving" };
-  if (silentMs > HEARTBEAT_TIMEOUT_MS) return { ...member, state: "failed" };
-  return { ...member, state: "alive", ...(state !== "active" && { isJoining: true }) };
+  if (state === "leaving") return { ...entry, state: silentMs > RESTART_MS.announced ? "failed" : "leaving" };
+  if (silentMs > HEARTBEAT_TIMEOUT_MS) return { ...entry, state: "failed" };
+  if (state === "active") return { ...entry, state: "alive" };
+  return { ...entry, state: "alive", isJoining: true, ...(!hasTokens && { hasNoTokens: true }) };
 }
 
-/** The store as evidence. Gossip doesn't show the replication factor. */
-export function storeOf(from: string, { keys, instances, partitions }: RingSummary): SeenStore {
-  const partitionKeys = partitions.map(({ key }) => key);
-  const rings = [...instances].map(([key, members]) => {
+export function storeOf(from: string, { keys }: RingSummary): SeenStore {
+  return { from, system: "", keys, isLive: true };
+}
+
+/** The rings of the member called `holder`. Gossip doesn't show the replication factor. */
+export function copyOf(from: string, holder: string, summary: RingSummary): RingCopy {
+  const partitionKeys = summary.partitions.map(({ key }) => key);
+  const rings = [...summary.instances].map(([key, entries]) => {
     const role = ringRoles(ringBit(key)) || key;
     return {
       from: `${from}, ${key}`,
       role,
-      instances: members,
+      instances: entries.filter(({ state }) => state !== "left"),
+      departed: entries.filter(({ state }) => state === "left"),
       takesWrites: takesWrites(role, partitionKeys),
     };
   });
-  return { from, system: "", keys, isLive: true, rings };
+
+  const members = [...summary.members].map(([name, { ip, rings }]) => ({ name, ip, ...ringFacts(rings, name) }));
+  const isOfDistributor = ((summary.members.get(holder)?.rings ?? 0) & ringBit("distributor")) !== 0;
+  return { from, members, rings, isOfDistributor };
+}
+
+export function ringFacts(rings: number, name: string): Pick<RingMember, "system" | "roles"> {
+  const system = systemOfRings(rings, name);
+  const roles = ringRoles(rings);
+  return { ...(system === "" ? {} : { system }), ...(roles === "" ? {} : { roles }) };
 }
 
 function ipOf({ address }: RingInstance): string {

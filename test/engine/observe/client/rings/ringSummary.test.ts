@@ -162,6 +162,8 @@ function answerOf(ingesters: readonly Ingester[]): Answer {
     id: name.slice(0, -9),
     address: `${ip}:9095`,
     state: "active" as const,
+    zone: "",
+    hasTokens: true,
     heartbeatMs,
     registeredMs: heartbeatMs - ageMs,
   }));
