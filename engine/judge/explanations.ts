@@ -137,10 +137,13 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: ["datacenterCut"], effects: ["flapping", "cutOff"], share: "datacenterInPool" },
 
+  // The others still list the peer that refuses their key, so the pool itself shows why it is cut off.
+  { causes: ["missingKey"], effects: ["peersApart"], share: "members" },
+
   // Each side of a split takes the other for dead. A peer that is dead gives no list.
   {
     causes: ["peersApart"],
-    effects: ["vanished", "alone", "failed", "suspect", "strayInstance", "unheard", "unreached"],
+    effects: ["vanished", "alone", "failed", "suspect", "unheard", "unreached"],
     share: "peers",
   },
   {
@@ -154,8 +157,20 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "peers",
   },
   { causes: ["failed"], effects: ["peerMissing"], share: "members" },
-  { causes: ["split", "notJoined", "cutOff"], effects: ["strayInstance", "alone"], share: "datacenter" },
-  { causes: ["peersApart", "split", "cutOff"], effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
+  { causes: ["split", "notJoined", "cutOff"], effects: ["alone"], share: "datacenter" },
+  { causes: ["peersApart"], effects: ["strayInstance"], share: "peers", keepsRow: true },
+  {
+    causes: ["split", "notJoined", "cutOff"],
+    effects: ["strayInstance"],
+    share: "datacenter",
+    keepsRow: true,
+  },
+  {
+    causes: ["peersApart", "split", "cutOff"],
+    effects: ["ringUnusable"],
+    share: "datacenter",
+    keepsRow: true,
+  },
   {
     causes: ["ringUnusable", "strayInstance"],
     effects: ["peerMissing", "peerReplaced", "vanished"],

@@ -258,7 +258,11 @@ function rings({ rings, mayHavePartitions, hasLoneIngester }: Seen): Facts {
   if (hasLoneIngester === true)
     return {
       status: "unchecked",
-      facts: clauses(msg`one ingester, which is enough only with replication factor 1`, msg`a distributor's URL shows the factor`, partitions),
+      facts: clauses(
+        msg`one ingester, which is enough only with replication factor 1`,
+        msg`a distributor's URL shows the factor`,
+        partitions,
+      ),
     };
   return {
     status: mayHavePartitions ? "unchecked" : "ok",

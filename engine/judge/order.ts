@@ -38,10 +38,16 @@ export function inOrder(rated: readonly Rated[], seen: Seen): Problem[] {
         rankOfStatus(a.problem) - rankOfStatus(b.problem) ||
         a.tier - b.tier ||
         Number(a.problem.check === "wan") - Number(b.problem.check === "wan") ||
+        Number(isEffectInRing(a.problem)) - Number(isEffectInRing(b.problem)) ||
         rankOfKind(a.problem) - rankOfKind(b.problem) ||
         doubtOf(a.problem) - doubtOf(b.problem),
     )
     .map(({ problem }) => problem);
+}
+
+/** Its own step would start or forget instances that are only cut off. */
+function isEffectInRing({ check, explainedBy }: Problem): boolean {
+  return check === "rings" && explainedBy !== undefined;
 }
 
 /** A few leftovers come even after what couldn't be read, since that may be how an outage begins. */
@@ -76,7 +82,7 @@ function rankedWithItsOutage(problem: Problem, at: number, all: readonly Problem
     subject.kind !== "link" &&
     kind !== "datacenterCut" &&
     (places.length === 0 || datacentersIn(subject).every((name) => places.includes(name)));
-  return isSureFinding(problem) && all.slice(at + 1).some(isItsOutage)
+  return isSureFinding(problem) && !isEffectInRing(problem) && all.slice(at + 1).some(isItsOutage)
     ? { ...problem, tone: "outage" }
     : problem;
 }

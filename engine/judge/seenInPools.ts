@@ -165,7 +165,12 @@ function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
   if (!isNamed) return { ...joined, rings, hasLoneIngester, servers: current[0]?.servers ?? joined.servers };
 
   const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
-  return { ...joined, rings, hasLoneIngester, peers: peerCount(joined.kind, named, unnamedPeers(views).length) };
+  return {
+    ...joined,
+    rings,
+    hasLoneIngester,
+    peers: peerCount(joined.kind, named, unnamedPeers(views).length),
+  };
 }
 
 function currentWan(pools: readonly ClusterPool[]): Seen["wan"] {

@@ -222,7 +222,7 @@ export const KINDS = {
     step: "forgetInstances",
   },
   ringAddress: {
-    title: msg`Odd address in a ring`,
+    title: msg`Odd ring address`,
     check: "rings",
     nature: "hint",
     step: "correctRingAddress",

@@ -16,7 +16,9 @@ export function startPeer(who: Message): Step {
 export function reconnectPeers(product: ProductId, who: Message, port = 0): Step {
   const { join, label } = PRODUCTS[product].settings;
   const check = msg`Check routes and firewalls between ${who} and the others, for ${transportsOf(product)} on ${gossipPort(port)}.`;
-  const settings = hasForceLeave(product) ? [msg`gossip keys`] : [label ?? [], join ?? []].flat().map((name) => msg`\`${name}\``);
+  const settings = hasForceLeave(product)
+    ? [msg`gossip keys`]
+    : [label ?? [], join ?? []].flat().map((name) => msg`\`${name}\``);
   const text = settings.length === 0 ? check : msg`${check} Then compare their ${listed(settings)}.`;
   return [{ text }, ...keepMembers(product)];
 }
@@ -25,7 +27,7 @@ export function compareSecret(product: ProductId, who: Message, refuses: Refused
   const { label } = PRODUCTS[product].settings;
   const secret = refuses === "key" ? msg`gossip key` : label === undefined ? msg`label` : msg`\`${label}\``;
   return [
-    { text: msg`${who} refuses what the others accept. Give it the same ${secret} as theirs, and restart it.` },
+    { text: msg`If ${who} belongs to this pool, give it the same ${secret} as the others, and restart it.` },
     ...keepMembers(product),
   ];
 }

@@ -10,6 +10,8 @@ export interface RingCopy {
   readonly rings: readonly CopiedRing[];
   /** Writes go by a distributor's copy. */
   readonly isOfDistributor: boolean;
+  /** Its member still answers after a separation. */
+  readonly isOfOtherCluster?: true;
   /** The replication factor, if its metrics have shown it. */
   readonly replicas?: number | undefined;
 }
@@ -17,6 +19,8 @@ export interface RingCopy {
 export interface RingMember {
   readonly name: string;
   readonly ip: string;
+  /** Only gossip shows that. */
+  readonly isSuspect?: boolean;
   /** Its product and its rings, where gossip shows them. */
   readonly system?: string;
   readonly roles?: string;
@@ -48,8 +52,16 @@ export interface RingEntry {
 /** What one or more sources know of a cluster's rings. */
 export interface RingReadings {
   readonly ringCopies: readonly RingCopy[];
-  /** The hosts that were asked, and gave no copy. One that refuses us still `runs`. */
+  /** The hosts that were asked, and gave no copy. A named peer that refuses us still `runs`. */
   readonly unanswered: readonly { readonly host: string; readonly runs: boolean }[];
+}
+
+/** Whether the two have no product in common. Such members were never one cluster. */
+export function areOtherProducts(one: RingCopy, other: RingCopy): boolean {
+  const [here = [], there = []] = [one, other].map(({ members }) =>
+    members.flatMap(({ system }) => system ?? []),
+  );
+  return here.length > 0 && there.length > 0 && !there.some((system) => here.includes(system));
 }
 
 export const NO_RINGS: RingReadings = { ringCopies: [], unanswered: [] };

@@ -96,7 +96,9 @@ export class RingLab {
   }
 
   async untilActive(...hosts: readonly string[]): Promise<void> {
-    const ingesters = hosts.flatMap((host) => this.members[host] ?? []).filter(({ target }) => target !== "distributor");
+    const ingesters = hosts
+      .flatMap((host) => this.members[host] ?? [])
+      .filter(({ target }) => target !== "distributor");
     await eventually(`${hosts.join()} to be active`, async () => {
       const { stdout } = await this.get("a1", PAGES[this.product].ring);
       return ingesters.every(({ name }) => stdout.includes(`"id":"${name}","state":"ACTIVE"`));
@@ -120,7 +122,13 @@ export class RingLab {
   }
 
   get(host: string, page: string): Promise<Outcome> {
-    return this.lab.exec("rt", "curl", ["-sfm5", "--noproxy", "*", "-HAccept: application/json", `${this.url(host)}${page}`]);
+    return this.lab.exec("rt", "curl", [
+      "-sfm5",
+      "--noproxy",
+      "*",
+      "-HAccept: application/json",
+      `${this.url(host)}${page}`,
+    ]);
   }
 
   lanekeeper(...words: readonly string[]): Promise<Outcome> {
@@ -154,7 +162,9 @@ export class RingLab {
   /** Runs `check-pool` with each source. */
   async checkAll(when: string): Promise<Outcome[]> {
     this.note(`${when}: ${await this.goodWrites()} of 1,000 writes have enough replicas`);
-    const checks = await Promise.all(SOURCES.map((source) => this.lanekeeper("check-pool", ...this.wordsFor(source))));
+    const checks = await Promise.all(
+      SOURCES.map((source) => this.lanekeeper("check-pool", ...this.wordsFor(source))),
+    );
     for (const [at, { code, stdout, stderr }] of checks.entries())
       this.note(`check by ${SOURCES[at]} exits with ${code}\n${stdout}${stderr}`);
     return checks;
@@ -175,7 +185,9 @@ export class RingLab {
       const own: Record<string, string> = { gossip: gossip.stdout };
       for (const page of ["/memberlist", PAGES[this.product].ring, "/distributor/ring", "/metrics"]) {
         const { code, stdout } = await this.get(host, page);
-        if (code === 0) own[page] = page === "/metrics" ? (stdout.match(/.*replication_factor.*\n/g) ?? []).join("") : stdout;
+        if (code === 0)
+          own[page] =
+            page === "/metrics" ? (stdout.match(/.*replication_factor.*\n/g) ?? []).join("") : stdout;
       }
       answers[ip] = own;
     }
@@ -190,7 +202,10 @@ export class RingLab {
 
   /** All that Lanekeeper has printed and sent. */
   transcript(): string {
-    return [...this.notes, ...SOURCES.map((source) => `== watcher by ${source}\n${this.lab.log(source)}`)].join("\n");
+    return [
+      ...this.notes,
+      ...SOURCES.map((source) => `== watcher by ${source}\n${this.lab.log(source)}`),
+    ].join("\n");
   }
 
   private url(host: string): string {

@@ -16,6 +16,8 @@ export interface Scene {
   /** The exit codes of `check-pool`, and the pages that aren't an end, in the order of `SOURCES`. */
   readonly codes: readonly [number, number, number];
   readonly pages: readonly [number, number, number];
+  /** By default, all pages of a source belong to one. */
+  readonly incidents?: number;
   /** What the check with all URLs says. */
   readonly says: RegExp;
 }
@@ -40,7 +42,11 @@ function zones(flags: readonly string[] = []): Record<string, RingMember> {
 
 /** Two Lokis that run all components. loki-3 also joins the first, once the network lets it. */
 function twoClusters(): RingLab {
-  const loki = (number: number, ...joins: string[]): RingMember => ({ name: `loki-${number}`, target: "ingester,distributor", joins });
+  const loki = (number: number, ...joins: string[]): RingMember => ({
+    name: `loki-${number}`,
+    target: "ingester,distributor",
+    joins,
+  });
   const members = { a1: loki(1, "a2"), a2: loki(2, "a1"), a3: loki(3, "a4", "a1"), a4: loki(4, "a3") };
   return new RingLab(members, "loki", ["a1", "a2"]);
 }
@@ -55,9 +61,12 @@ function stop(signal: "SIGKILL" | "SIGTERM", ...hosts: string[]): Pick<Scene, "t
   };
 }
 
-/** Runs the commands that `force-leave` prints. */
+/** Follows the commands that a check of one own gossip address prints. */
 async function forget(ring: RingLab): Promise<void> {
-  const { stdout } = await ring.lanekeeper("force-leave", "--failed", ...ring.wordsFor("urls"));
+  const report = await ring.lanekeeper("check-pool", ...ring.wordsFor("gossip").slice(0, 2));
+  const [, words = ""] = /^ +lanekeeper (force-leave .*)/m.exec(report.stdout) ?? [];
+  const { stdout, stderr } = await ring.lanekeeper(...words.split(" "));
+  ring.note(`lanekeeper ${words}\n${stderr}${stdout}`);
   await ring.lab.exec("rt", "sh", ["-c", stdout], { no_proxy: "*" });
 }
 
@@ -74,14 +83,14 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     ring: () => new RingLab(zones()),
     ...stop("SIGKILL", "b2"),
     codes: [1, 1, 1],
-    pages: [1, 1, 1],
+    pages: [1, 2, 1],
     says: /writes still have enough replicas[^]*curl -d forget=mimir-ingester-c-0/,
   },
   "zone killed": {
     ring: () => new RingLab({ ...zones(), b3: ingester("c", 1) }),
     ...stop("SIGKILL", "b2", "b3"),
     codes: [1, 1, 1],
-    pages: [1, 1, 1],
+    pages: [1, 2, 1],
     says: /mimir-ingester-c-0 and mimir-ingester-c-1/,
   },
   "one frozen, writes fail": {
@@ -115,6 +124,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     async trouble(ring) {
       await ring.capture("before-split");
       await ring.cut(["a1", "a2"], ["b1", "b2"]);
+      // At first the lists still have the other side. The later check finds it by the rings alone.
+      await pause(90_000);
+      await ring.capture("split-early");
+      await ring.checkAll("split early");
     },
     repair: reconnect,
     codes: [1, 1, 1],
@@ -140,14 +153,16 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     },
     async repair(ring) {
       await keepApart(ring);
-      await pause(100_000);
+      await pause(150_000);
       await ring.capture("cut-apart");
       await ring.checkAll("cut apart");
       await forget(ring);
     },
+    // One look can't tell these clusters apart. The watchers page the merge, and then the dead instances.
     codes: [0, 0, 0],
     pages: [2, 2, 2],
-    says: /./,
+    incidents: 2,
+    says: /but you named only 2/,
   },
   "one restarts without its label": {
     ring: () => new RingLab(zones(), "mimir", undefined, "prod"),
@@ -190,7 +205,13 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     says: /No problem found/,
   },
   "scaling up and down": {
-    ring: () => new RingLab({ ...zones(), a3: ingester("a", 1), b3: ingester("b", 1) }, "mimir", ["a1", "a2", "b1", "b2"]),
+    ring: () =>
+      new RingLab({ ...zones(), a3: ingester("a", 1), b3: ingester("b", 1) }, "mimir", [
+        "a1",
+        "a2",
+        "b1",
+        "b2",
+      ]),
     async trouble(ring) {
       await Promise.all([ring.start("a3"), ring.start("b3")]);
       await pause(40_000);

@@ -16,7 +16,8 @@ const CALM_MS = 30_000;
 const TROUBLE_MS = 90_000;
 const RECOVERY_MS = 180_000;
 
-const isEnd = ({ text }: Page): boolean => /\b(?:Over after|No longer listed|reads the source again)/.test(text);
+const isEnd = ({ text }: Page): boolean =>
+  /\b(?:Over after|No longer listed|reads the source again)/.test(text);
 
 function countPages(ring: RingLab, counts: (page: Page) => boolean): number[] {
   return SOURCES.map((source) => ring.pages.filter((page) => page.source === source && counts(page)).length);
@@ -27,7 +28,9 @@ async function begin(ring: RingLab, scene: Scene): Promise<void> {
   await scene.prepare?.(ring);
 
   // The members of another cluster name whom they join.
-  const first = Object.keys(ring.members).filter((host) => ring.own.includes(host) || ring.members[host]?.joins);
+  const first = Object.keys(ring.members).filter(
+    (host) => ring.own.includes(host) || ring.members[host]?.joins,
+  );
   await Promise.all(first.map((host) => ring.start(host)));
   await ring.untilActive(...ring.own);
   await pause(15_000);
@@ -61,13 +64,14 @@ describe.skipIf(isSkipped).concurrent("a ring of dskit", { timeout: 900_000 }, (
       ring.note("repair");
       await scene.repair(ring);
       await pause(CALM_MS);
-      const haveEnded = (): boolean =>
-        SOURCES.map((source) => ring.pages.filter((page) => page.source === source).at(-1)).every((page) => !page || isEnd(page));
-      await eventually("each incident to end", () => Promise.resolve(haveEnded()), RECOVERY_MS);
+      const ends = scene.pages.map((count) => Math.min(count, scene.incidents ?? 1));
+      const haveEnded = () => Promise.resolve(String(countPages(ring, isEnd)) === String(ends));
+      await eventually("each incident to end", haveEnded, RECOVERY_MS);
       expect.soft((await ring.checkAll("repaired")).map(({ code }) => code)).toEqual([0, 0, 0]);
     }
 
     expect.soft(countPages(ring, (page) => !isEnd(page))).toEqual(scene.pages);
-    for (const host of running) expect.soft(ring.transcript()).not.toContain(`forget=${ring.members[host]?.name}`);
+    for (const host of running)
+      expect.soft(ring.transcript()).not.toContain(`forget=${ring.members[host]?.name}`);
   });
 });

@@ -1,4 +1,5 @@
 /** Pods with the labels and ports that the products' Helm charts give them. */
+import { readFileSync } from "node:fs";
 
 export interface PodOptions {
   readonly isReady?: boolean;
@@ -85,21 +86,31 @@ export function podList(pods: readonly object[]): string {
   return JSON.stringify({ apiVersion: "v1", items: pods, kind: "List", metadata: {} }, undefined, 4);
 }
 
+/** The pages of a real distributor. Those below are these, with other members. */
+function capturedPage<Page>(path: string): Page {
+  const file = new URL("../fixtures/rings/dskit/before-split.json", import.meta.url);
+  const answers = JSON.parse(readFileSync(file, "utf8")) as Record<string, Record<string, string>>;
+  return JSON.parse(answers["10.77.1.11"]?.[path] ?? "") as Page;
+}
+
+const MEMBERS_PAGE = capturedPage<{ SortedMembers: object[] }>("/memberlist");
+const RING_PAGE = capturedPage<{ shards: object[] }>("/ingester/ring");
+
 /** The page /memberlist as JSON, with members such as `loki-0 10.1.0.11`. */
 export function memberlistPage(members: readonly string[]): string {
   const SortedMembers = members.map((member) => {
     const [host = "", Addr = ""] = member.split(" ");
     const suffix = Addr.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
-    return { Name: `${host}-${suffix.join("")}`, Addr, Port: 7946, Meta: null, State: 0 };
+    return { ...MEMBERS_PAGE.SortedMembers[0], Name: `${host}-${suffix.join("")}`, Addr };
   });
-  return JSON.stringify({ Memberlist: {}, SortedMembers, Store: {} });
+  return JSON.stringify({ ...MEMBERS_PAGE, SortedMembers, Store: {}, StoreSizes: {} });
 }
 
 /** The page of a ring as JSON, with instances such as `loki-0 10.1.0.11 UNHEALTHY zone-a`. */
 export function ringPage(instances: readonly string[]): string {
   const shards = instances.map((instance) => {
     const [id, ip = "", state = "ACTIVE", zone = ""] = instance.split(" ");
-    return { id, state, address: `${ip}:9095`, registered_timestamp: "2020-01-01T00:00:00Z", zone };
+    return { ...RING_PAGE.shards[0], id, state, address: `${ip}:9095`, zone, tokens: undefined };
   });
-  return JSON.stringify({ shards });
+  return JSON.stringify({ ...RING_PAGE, shards });
 }

@@ -1,10 +1,9 @@
-/** Three stand-ins for the pages of Alertmanager or Loki, at three addresses with one port. */
+/** Three stand-ins for the pages of Alertmanager, at three addresses with one port. */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { onTestFinished } from "vitest";
 import { freePort } from "../../engine/io/network/addresses.ts";
 import { LOOPBACK } from "./agents/loopback.ts";
-import { memberlistPage, ringPage } from "./pods.ts";
 
 export const peerIp = (peer: number): string => `${LOOPBACK}.9.${peer}`;
 
@@ -15,15 +14,6 @@ export const alertmanagerPages: Pages = (self, listed) => {
   const peers = listed.map((peer) => ({ name: nameOf(peer), address: `${peerIp(peer)}:9094` }));
   return { "/api/v2/status": JSON.stringify({ cluster: { name: nameOf(self), status: "ready", peers } }) };
 };
-
-/** An instance is unhealthy for those that don't list its member. */
-export const lokiPages: Pages = (_self, listed) => ({
-  "/memberlist": memberlistPage(listed.map((peer) => `loki-${peer} ${peerIp(peer)}`)),
-  "/ring": ringPage(
-    [1, 2, 3].map((peer) => `loki-${peer} ${peerIp(peer)} ${listed.includes(peer) ? "ACTIVE" : "UNHEALTHY"}`),
-  ),
-  "/metrics": "loki_distributor_replication_factor 3\n",
-});
 
 /** `lists` says whom each peer lists. In `12 12 -`, the third is dead. Returns their URLs. */
 export async function servePeers(pages: Pages, lists: string): Promise<string[]> {

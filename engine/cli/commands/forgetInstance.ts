@@ -27,6 +27,11 @@ export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?:
       t`${name ?? ""} isn't listed as unhealthy. These are: ${listed([...new Set(all.map(({ id }) => id))], 10)}.`,
     );
 
+  const unasked = [...new Set(wanted.filter(({ isUnasked }) => isUnasked).map(({ id }) => id))];
+  if (unasked.length > 0)
+    warn(
+      t`${listed(unasked)} ${unasked.length}{wasn't|weren't} asked. Don't forget an instance of yours that runs: it is only cut off.`,
+    );
   warn(
     t`If an instance can come back, start it again: it may have data that was never flushed. If it is gone for good, run this, with your own HTTP port if that differs:`,
   );

@@ -117,7 +117,7 @@ export class PoolWords {
     const source =
       place === undefined
         ? wordsOf(API, access)
-        : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), ranges);
+        : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), access.ring === true ? "--ring" : "", ranges);
 
     const mendable = view?.problems.find(({ kind, advice }) => kind === "partial" && advice !== "");
     return {

@@ -93,15 +93,21 @@ function sharedAddresses({ from, role, working }: Ring): Detection[] {
 /** loki-2 gossips at 10.1.0.3, but has entered 172.17.0.2. If all instances do that, there are two networks. */
 function oddAddresses(rings: readonly Ring[], { evidence }: Pools): Detection[] {
   // After a merge, the member of that name may be another cluster's.
-  const pods = evidence.pods.flatMap((list) => list.pods.flatMap(({ name, ips }) => ips.map((ip) => ({ name, ip }))));
+  const pods = evidence.pods.flatMap((list) =>
+    list.pods.flatMap(({ name, ips }) => ips.map((ip) => ({ name, ip }))),
+  );
   const compared = rings.flatMap(({ from, working, members }) => {
     const byHost = groupBy([...members, ...pods], ({ name }) => hostOf(name));
     return working.flatMap((instance) => {
       const ips = (byHost.get(instance.name) ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
-      return instance.ip === "" || ips[0] === undefined ? [] : { from, instance, gossipIp: ips[0], agrees: ips.includes(instance.ip) };
+      return instance.ip === "" || ips[0] === undefined
+        ? []
+        : { from, instance, gossipIp: ips[0], agrees: ips.includes(instance.ip) };
     });
   });
-  const odd = [...new Map(compared.filter(({ agrees }) => !agrees).map((each) => [each.instance.name, each])).values()];
+  const odd = [
+    ...new Map(compared.filter(({ agrees }) => !agrees).map((each) => [each.instance.name, each])).values(),
+  ];
   if (odd.length === 0 || !compared.some(({ agrees }) => agrees)) return [];
 
   const members = odd.map(({ instance }) => instance);
@@ -115,7 +121,10 @@ function oddAddresses(rings: readonly Ring[], { evidence }: Pools): Detection[] 
       sentence: msg`Unlike the other instances, ${who} ${odd.length}{has|have} another address in the ring than in gossip.`,
       evidence: odd
         .slice(0, EVIDENCE_MAX)
-        .map(({ from, instance, gossipIp }) => msg`${from}: ${instance.name} has ${instance.ip}, but gossips at ${gossipIp}`),
+        .map(
+          ({ from, instance, gossipIp }) =>
+            msg`${from}: ${instance.name} has ${instance.ip}, but gossips at ${gossipIp}`,
+        ),
       checks: [msg`connect from a distributor to that address: a second network may be intended`],
       members,
     },
@@ -133,7 +142,9 @@ function unhealthy(rings: readonly Ring[], told: readonly Member[], { evidence }
   const ingesters = rings.find(({ takesWrites, idle }) => takesWrites && idle.length > 0);
   // A rolling restart takes one instance or zone at a time.
   const areTooMany =
-    ingesters !== undefined && ingesters.replicas === undefined && placesOf({ ...ingesters, idle: away }).down > 1;
+    ingesters !== undefined &&
+    ingesters.replicas === undefined &&
+    placesOf({ ...ingesters, idle: away }).down > 1;
 
   const names = listed(members.map(({ name }) => name).sort(compareNames));
   const whyAway = areTooMany
@@ -172,14 +183,21 @@ function deadAmong(members: readonly Member[], evidence: Evidence): DeadInstance
 /** Undefined unless some of these idle instances work in another member's copy of their ring. */
 function aboutOtherCopies(rings: readonly Ring[], idle: readonly Member[]) {
   const apartIn = ({ idle: here, runningElsewhere = [] }: Ring): Member[] =>
-    here.filter(({ name, state, isJoining }) => state !== "leaving" && !isJoining && runningElsewhere.includes(name));
+    here.filter(
+      ({ name, state, isJoining }) => state !== "leaving" && !isJoining && runningElsewhere.includes(name),
+    );
   const ring = rings.find((each) => apartIn(each).length > 0);
   const names = new Set(rings.flatMap(apartIn).map(({ name }) => name));
   const apart = idle.filter(({ name }) => names.has(name));
   if (ring === undefined || apart.length === 0) return undefined;
 
   const who = listed(apart.map(({ name }) => name).sort(compareNames));
-  const side = listed(ring.members.map(({ name }) => hostOf(name)).sort(compareNames));
+  const side = listed(
+    ring.members
+      .map(({ name }) => hostOf(name))
+      .filter((host) => !names.has(host))
+      .sort(compareNames),
+  );
   return {
     areAll: apart.length === idle.length,
     sentence: msg`The members' rings differ: ${who} ${apart.length}{runs|run}, but not in the ring of ${side}.`,
@@ -189,11 +207,13 @@ function aboutOtherCopies(rings: readonly Ring[], idle: readonly Member[]) {
 
 /** Instances that unregister leave a ring that looks healthy. One zone or instance is enough only with factor 1. */
 function leftTogether(ring: Ring): Detection[] {
-  const { from, takesWrites, replicas, instances, departed = [] } = ring;
+  const { from, takesWrites, replicas, instances } = ring;
+  const departed = [...(ring.departed ?? [])].sort((a, b) => compareNames(a.name, b.name));
   const { all, down } = placesOf({ instances: [...instances, ...departed], idle: departed });
-  if (!takesWrites || replicas !== undefined || instances.length !== 1 || down < 2 || all - down > 1) return [];
+  if (!takesWrites || replicas !== undefined || instances.length !== 1 || down < 2 || all - down > 1)
+    return [];
 
-  const names = listed(departed.map(({ name }) => name).sort(compareNames));
+  const names = listed(departed.map(({ name }) => name));
   return [
     {
       id: "strayInstance/departed",
@@ -292,7 +312,11 @@ function podOf(
 }
 
 /** Replicas go to different zones if there are zones, and else to different instances. */
-function placesOf({ instances, idle }: Readonly<Record<"instances" | "idle", readonly Member[]>>): { all: number; down: number; areZones: boolean } {
+function placesOf({ instances, idle }: Readonly<Record<"instances" | "idle", readonly Member[]>>): {
+  all: number;
+  down: number;
+  areZones: boolean;
+} {
   const zones = new Set(instances.map(({ zone = "" }) => zone));
   const areZones = zones.size > 1 && !zones.has("");
   const count = (some: readonly Member[]): number =>

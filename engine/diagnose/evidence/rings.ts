@@ -26,6 +26,8 @@ function liveRings(evidence: Evidence): SeenRing[] {
   // Every source of the cluster must choose the same copy.
   const copies = ownCopies(evidence).sort((a, b) => compareNames(a.from, b.from));
   const replicas = copies.find((copy) => copy.replicas !== undefined)?.replicas;
+  // Copies are read at different moments, so one may still have an instance that has just died.
+  const mayRun = (instance: RingEntry): boolean => askedAt(instance, evidence).every(({ runs }) => runs);
   const held = copies.flatMap((copy) => copy.rings.map((ring) => ({ ring, copy })));
 
   return [...groupBy(held, ({ ring }) => ring.role).values()].flatMap((all) => {
@@ -41,7 +43,10 @@ function liveRings(evidence: Evidence): SeenRing[] {
       takesWrites: decidesWrites && all.every((each) => each.ring.takesWrites),
       replicas,
       side: copy.members,
-      runningElsewhere: all.flatMap((each) => (each === worst ? [] : workingIn(each))),
+      runningElsewhere: all
+        .flatMap((each) => (each === worst ? [] : workingIn(each)))
+        .filter(mayRun)
+        .map(({ name }) => name),
     };
   });
 }
@@ -57,10 +62,10 @@ function worstFirst(a: Held, b: Held): number {
   );
 }
 
-/** The names of the active instances whose members run. */
-const workingIn = memoize(({ ring, copy }: Held): string[] => {
+/** The active instances whose members run. */
+const workingIn = memoize(({ ring, copy }: Held): RingEntry[] => {
   const isListed = listedBy(copy.members);
-  return ring.instances.filter((each) => !isOutOfRing(each) && isListed(each)).map(({ name }) => name);
+  return ring.instances.filter((each) => !isOutOfRing(each) && isListed(each));
 });
 
 /** One ingester is enough only with replication factor 1. */
@@ -80,22 +85,8 @@ function asMember(entry: RingEntry): Member {
   return { ...memberByName(entry.name), ...entry };
 }
 
-/** After a separation, the other cluster's members may still answer. They came in a merge, or run another product. */
-function ownCopies({ ringCopies: copies, lists }: Evidence): RingCopy[] {
-  const members = lists.flatMap((list) => list.members);
-  const namesOf = (origin: Member["origin"]): Set<string> =>
-    new Set(members.filter((each) => each.origin === origin).map(({ name }) => name));
-  const came = namesOf("elsewhere");
-  const own = namesOf("here");
-
-  const isOfMergedSide = (copy: RingCopy): boolean =>
-    copy.members.some(({ name }) => came.has(name)) && !copy.members.some(({ name }) => own.has(name));
-  return copies.filter((copy) => !isOfMergedSide(copy) && !areOtherProducts(copies[0] ?? copy, copy));
-}
-
-export function areOtherProducts(...sides: readonly [Pick<RingCopy, "members">, Pick<RingCopy, "members">]): boolean {
-  const [here = [], there = []] = sides.map(({ members }) => members.flatMap(({ system }) => system ?? []));
-  return here.length > 0 && there.length > 0 && !there.some((system) => here.includes(system));
+function ownCopies({ ringCopies }: Evidence): RingCopy[] {
+  return ringCopies.filter(({ isOfOtherCluster }) => !isOfOtherCluster);
 }
 
 /**
@@ -103,17 +94,17 @@ export function areOtherProducts(...sides: readonly [Pick<RingCopy, "members">, 
  * Those in Kubernetes are left out, since no URL leads to their page.
  */
 export function deadInstances(evidence: Evidence): DeadInstance[] {
-  const { ringCopies: copies, unanswered } = evidence;
-  const own = ownCopies(evidence);
-  const runsHere = namedAfter(own.flatMap(({ members }) => members));
-  const isOfOtherCluster = namedAfter(copies.flatMap((copy) => (own.includes(copy) ? [] : copy.members)));
+  const runsHere = namedAfter(ownCopies(evidence).flatMap(({ members }) => members));
+  const isOfOtherCluster = namedAfter(
+    evidence.ringCopies.flatMap((copy) => (copy.isOfOtherCluster ? copy.members : [])),
+  );
 
   return ringsIn(evidence)
     .filter(({ page }) => page === undefined)
     .flatMap(({ role, instances, url, side, runningElsewhere = [] }) =>
       instances.flatMap((instance) => {
-        const { name, ip, state } = instance;
-        const asked = unanswered.filter(({ host }) => host === ip || host.split(".")[0] === name);
+        const { name, state } = instance;
+        const asked = askedAt(instance, evidence);
         const runs = runsHere(instance) || runningElsewhere.includes(name) || asked.some((each) => each.runs);
         if (state !== "failed" || runs) return [];
 
@@ -123,6 +114,11 @@ export function deadInstances(evidence: Evidence): DeadInstance[] {
       }),
     )
     .sort((a, b) => compareNames(a.id, b.id));
+}
+
+/** The requests to the instance's own address, or to a host of its name, that brought no copy. */
+function askedAt({ name, ip }: RingEntry, { unanswered }: Evidence): Evidence["unanswered"] {
+  return unanswered.filter(({ host }) => host === ip || host.split(".")[0] === name);
 }
 
 /** Addresses don't count: a pod may have got that of a dead instance. */

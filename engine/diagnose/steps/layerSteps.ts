@@ -152,7 +152,9 @@ export const LAYER_STEPS = {
     msg`Set ${setting(program, "bind")} to this host's address in the network. A development agent (\`-dev\`) binds loopback.`,
   ownAddress: ({ program, port, members }) => ownAddress(program, port ?? members?.[0]?.port),
   correctRingAddress: ({ program, members = [] }) => [
-    say(msg`Unless the distributors reach ${members.length}{it|them} there, correct ${ringAddress(program)}.`),
+    say(
+      msg`Unless the distributors reach ${members.length}{it|them} there, correct ${ringAddress(program)}.`,
+    ),
     caution(msg`Restart one at a time.`),
   ],
   advertiseRpc: msg`On those servers, set \`advertise.rpc\` to an address that clients can reach, with the same port. Restart them one at a time.`,

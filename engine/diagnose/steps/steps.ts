@@ -277,7 +277,10 @@ export const FIRST = {
       return [
         caution(msg`If such an instance is yours, start it again. If it runs, it is cut off.`),
         {
-          ...say(msg`If it is another cluster's or gone for good, this prints what forgets it:`, "lanekeeper force-leave --failed"),
+          ...say(
+            msg`If it is another cluster's or gone for good, this prints what forgets it:`,
+            "lanekeeper force-leave --failed",
+          ),
           needsSource: true,
         },
         onPage,

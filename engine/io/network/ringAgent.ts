@@ -83,7 +83,8 @@ export class RingAgent implements ApiAgent {
       const page = await this.readRing(role, paths, keys);
       if (page?.ok === true) pages.push(page.value);
       // Where other rings aren't in use, their pages say so in words.
-      else if (page !== undefined && role === "ingester") return { ...reading, problems: [...problems, page.error] };
+      else if (page !== undefined && role === "ingester")
+        return { ...reading, problems: [...problems, page.error] };
     }
 
     const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;

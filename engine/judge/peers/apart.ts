@@ -36,10 +36,17 @@ export function peersApart(cluster: WholeCluster): Reason[] {
       kind: "peersApart",
       subject: { kind: "sides", datacenters: [] },
       aliases: aliasesOf(views.flatMap((view) => runningPeers(view))),
-      sentence: sides === undefined ? sentence : msg`The pool is split in two: ${sides[0]} on one side, ${sides[1]} on the other.`,
+      sentence:
+        sides === undefined
+          ? sentence
+          : msg`The pool is split in two: ${sides[0]} on one side, ${sides[1]} on the other.`,
       label: sides === undefined ? msg`${who} cut off` : msg`split in two`,
       effect: { check: "network", status: isNew ? "warning" : "error" },
-      step: reconnectPeers(productIn(views[0]), sides?.[1] ?? (areAll ? msg`each peer` : who), apart[0]?.port),
+      step: reconnectPeers(
+        productIn(views[0]),
+        sides?.[1] ?? (areAll ? msg`each peer` : who),
+        apart[0]?.port,
+      ),
     },
   ];
 }
@@ -51,12 +58,19 @@ export function withSplitAsCause(reason: Reason): Reason {
   return { ...reason, label, step };
 }
 
-/** The names on each side, the larger first, if the lists show two groups of several peers with none in common. */
+/**
+ * The names on each side, the larger first, if the peers form two groups of several. Peers are on one side if they list
+ * each other, because one side may give the other up much later.
+ */
 function twoSides(views: readonly PoolView[]): readonly [Message, Message] | undefined {
-  const lists = views.map((view) => runningPeers(view).map(peerName).map(hostOf).sort(compareNames));
-  const [a = [], b = [], third] = [...new Map(lists.map((names) => [names.join(), names])).values()].sort(
-    (one, other) => other.length - one.length,
-  );
+  const asked = views.flatMap((view) => answererOf(view).map((peer) => ({ view, peer })));
+  const groups = asked.map((one) => {
+    const mutual = asked.filter((other) => runsIn(one.view, other.peer) && runsIn(other.view, one.peer));
+    return [...new Set(mutual.map(({ peer }) => hostOf(peerName(peer))))].sort(compareNames);
+  });
+
+  const distinct = [...new Map(groups.map((names) => [names.join(), names])).values()];
+  const [a = [], b = [], third] = distinct.sort((one, other) => other.length - one.length);
   const areTwo = third === undefined && b.length > 1 && !a.some((name) => b.includes(name));
   return areTwo ? [listed(a), listed(b)] : undefined;
 }

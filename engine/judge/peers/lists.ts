@@ -23,7 +23,10 @@ export function runsIn(view: PoolView, { address }: MemberRow): boolean {
 }
 
 /** Whether an address that gives no list is named like those of peers, and can't be a running member's. */
-export function isPlaceOfPeer({ host, port }: Pick<NamedHost, "host" | "port">, views: readonly PoolView[]): boolean {
+export function isPlaceOfPeer(
+  { host, port }: Pick<NamedHost, "host" | "port">,
+  views: readonly PoolView[],
+): boolean {
   const peers = views.flatMap((view) => (view.named && namedPeers(view).length > 0 ? view.named : []));
   const isAlike =
     peers.some((peer) => peer.port === port) ||

@@ -11,7 +11,15 @@ import { distinctDatacenters } from "../../view/subject.ts";
 import type { MemberRow, NamedHost, PoolView } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
 import type { Reason } from "../reason.ts";
-import { aliasesOf, allRows, currentLists, hasJustChanged, isPlaceOfPeer, runsIn, type Lists } from "./lists.ts";
+import {
+  aliasesOf,
+  allRows,
+  currentLists,
+  hasJustChanged,
+  isPlaceOfPeer,
+  runsIn,
+  type Lists,
+} from "./lists.ts";
 
 interface Missing extends Pick<NamedHost, "host" | "port"> {
   /** The address in the subject of its source's gaps. */

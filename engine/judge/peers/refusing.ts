@@ -2,6 +2,7 @@
 import { withPort } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { refusalSentence, refusedIn, runningPeers, type Refused } from "../../view/namedPeers.ts";
+import { peerName } from "../../view/peerName.ts";
 import { compareSecret } from "../../view/peerSteps.ts";
 import { isByGossip } from "../../view/poolFacts.ts";
 import type { Gap } from "../../view/report/inputs.ts";
@@ -29,21 +30,31 @@ export function refusingPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reas
 
   const lists: Lists = { ...current, views: [first, ...others] };
   const all = [
-    ...cluster.pools.flatMap(({ view: { named, reporters: [own] } }): Refusing | [] => {
-      const refuses = refusedIn(own?.problem);
-      if (named === undefined || own === undefined || refuses === undefined) return [];
-      return { ...named, ips: named.addresses.map(({ ip }) => ip), source: own.address, refuses };
-    }),
+    ...cluster.pools.flatMap(
+      ({
+        view: {
+          named,
+          reporters: [own],
+        },
+      }): Refusing | [] => {
+        const refuses = refusedIn(own?.problem);
+        if (named === undefined || own === undefined || refuses === undefined) return [];
+        return { ...named, ips: named.addresses.map(({ ip }) => ip), source: own.address, refuses };
+      },
+    ),
     ...gaps.flatMap(({ named, subject, refuses }): Refusing | [] => {
       if (named === undefined || refuses === undefined || subject?.kind !== "source") return [];
-      return isPlaceOfPeer(named, lists.views) ? { ...named, ips: [named.host], source: subject.address, refuses } : [];
+      return isPlaceOfPeer(named, lists.views)
+        ? { ...named, ips: [named.host], source: subject.address, refuses }
+        : [];
     }),
   ];
   return all.flatMap((peer) => cutOff(peer, lists));
 }
 
 function cutOff({ host, port, ips, source, refuses }: Refusing, lists: Lists): Reason[] {
-  const isThere = (row: { readonly ip: string; readonly port: number }): boolean => ips.includes(row.ip) && row.port === port;
+  const isThere = (row: { readonly ip: string; readonly port: number }): boolean =>
+    ips.includes(row.ip) && row.port === port;
   if (lists.views.some((view) => runningPeers(view).some(isThere))) return [];
 
   const rows = allRows(lists).filter(isThere);
@@ -52,6 +63,7 @@ function cutOff({ host, port, ips, source, refuses }: Refusing, lists: Lists): R
     {
       kind: "peersApart",
       subject: { kind: "sides", datacenters: [] },
+      names: refuses === "key" ? rows.map(peerName) : [],
       aliases: [source, host, ...aliasesOf(rows)],
       sentence: refusalSentence(who, refuses),
       label: msg`${who} cut off`,

@@ -240,7 +240,9 @@ function checkedMember(results: Results, peer: Peer): CheckedMember {
 function scopeOf(results: Results, checked: number, pairsTried: number): Message[] {
   // A member that most lists have as left is checked too, if it answers.
   const size = Math.max(results.members.length, checked);
-  const pinged = results.exchanges.filter(({ request }) => request.to.name !== "" && !("isOfInstance" in request));
+  const pinged = results.exchanges.filter(
+    ({ request }) => request.to.name !== "" && !("isOfInstance" in request),
+  );
   const asked = new Set(pinged.map(({ request }) => request.to.name)).size;
   const members = joinMessages([
     msg`Checked ${checked} of ${size}{1 member|# members}.`,

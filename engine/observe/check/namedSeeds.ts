@@ -25,14 +25,18 @@ function missingSeeds(results: Results): Seed[] {
 /** The seeds that refuse our label or key and run in no list, while the pool accepts it at a member's own address. */
 function refusingSeeds(results: Results): { readonly seed: Seed; readonly refuses: Refused }[] {
   const running = runningAt(results);
-  const accepting = results.target.seeds.filter((seed) => results.lists.some(({ from }) => from === formatAddress(seed) && running.has(from)));
+  const accepting = results.target.seeds.filter((seed) =>
+    results.lists.some(({ from }) => from === formatAddress(seed) && running.has(from)),
+  );
   if (hasRaft(results.kind)) return [];
 
   return results.target.seeds.flatMap((seed) => {
     const address = formatAddress(seed);
     const asked = results.exchanges.filter(({ request: { to } }) => to.endpoint.text === address);
     const refuses = refusedIn(asked.find(({ problem }) => problem !== undefined)?.problem);
-    const isLikePeer = accepting.some(({ ip, port }) => port === seed.port || (ip === seed.ip && accepting.length > 1));
+    const isLikePeer = accepting.some(
+      ({ ip, port }) => port === seed.port || (ip === seed.ip && accepting.length > 1),
+    );
     const isOut = !running.has(address) && !asked.some(({ list }) => list !== undefined);
     return refuses !== undefined && isLikePeer && isOut ? { seed, refuses } : [];
   });

@@ -56,7 +56,8 @@ function listsIn(exchanges: readonly Exchange[]): MemberList[] {
   return exchanges.flatMap(({ request, list }) => {
     if (list === undefined) return [];
     const { name } = request.to;
-    const isExpected = "isOfInstance" in request ? isOtherSide(list, name, exchanges) : name === "" || name === list.reporter;
+    const isExpected =
+      "isOfInstance" in request ? isOtherSide(list, name, exchanges) : name === "" || name === list.reporter;
     return isExpected ? [list] : [];
   });
 }

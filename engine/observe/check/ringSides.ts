@@ -1,9 +1,8 @@
 /** Finds the other side of a split ring. Its pool has forgotten those members, but its rings still have their instances. */
 import { groupBy } from "../../base/collections.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
-import { areOtherProducts } from "../../diagnose/evidence/rings.ts";
 import { hostOf } from "../../view/ring.ts";
-import type { RingCopy, RingEntry, RingReadings } from "../../view/ringCopy.ts";
+import { areOtherProducts, type RingCopy, type RingEntry, type RingReadings } from "../../view/ringCopy.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { MemberList } from "../client/members/memberList.ts";
 import { copyOf } from "../client/rings/ringSummary.ts";
@@ -25,7 +24,9 @@ export function isOtherSide(list: MemberList, instance: string, exchanges: reado
   const [first] = exchanges.flatMap((exchange) => copyIn(exchange.list));
   const [copy] = copyIn(list);
   if (first === undefined || copy === undefined || areOtherProducts(first, copy)) return false;
-  return list.reporter !== "" && entriesIn(list).some(({ name, state }) => name === instance && state === "alive");
+  return (
+    list.reporter !== "" && entriesIn(list).some(({ name, state }) => name === instance && state === "alive")
+  );
 }
 
 /** Adds to each list, as failed, the members that it once had and that still run. Serf's lists have those by themselves. */
@@ -53,15 +54,22 @@ function entriesIn({ rings }: MemberList): RingEntry[] {
 /** Each address's last copy of the rings, or why it gave none. */
 export function ringsRead(exchanges: readonly Exchange[]): RingReadings {
   const byAddress = [...groupBy(exchanges, ({ request }) => request.to.endpoint.text).values()];
-  return {
-    ringCopies: byAddress.flatMap((asked) => asked.flatMap(({ list }) => copyIn(list)).slice(-1)),
-    unanswered: byAddress.flatMap((asked) => {
-      const [{ request } = {}] = asked;
-      if (request === undefined || asked.some(({ list }) => list !== undefined)) return [];
+  const copies = byAddress.flatMap((asked) => asked.flatMap(({ list }) => copyIn(list)).slice(-1));
 
-      const runs = asked.some(({ problem }) => problem !== undefined && !isTransient(problem));
-      return { host: request.to.endpoint.address.ip, runs };
-    }),
+  const unanswered = byAddress.flatMap((asked) => {
+    const [{ request } = {}] = asked;
+    if (request === undefined || asked.some(({ list }) => list !== undefined)) return [];
+
+    // One that refuses us may be the other cluster's after a separation, unless the user has named it.
+    const runs = asked.some(({ problem }) => problem !== undefined && !isTransient(problem));
+    return runs && request.to.name !== "" ? [] : { host: request.to.endpoint.address.ip, runs };
+  });
+
+  return {
+    ringCopies: copies.map((copy) =>
+      areOtherProducts(copies[0] ?? copy, copy) ? { ...copy, isOfOtherCluster: true } : copy,
+    ),
+    unanswered,
   };
 }
 

@@ -18,6 +18,7 @@ import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { PoolMemory } from "../../view/poolProtocol.ts";
+import { areOtherProducts } from "../../view/ringCopy.ts";
 import {
   isTest,
   type Coordinate,
@@ -107,9 +108,15 @@ export class Observer {
     serf: SerfState | undefined,
     rings?: RingSummary,
   ): void {
+    // After a separation, the other cluster still answers. Its list would bring the merge back.
+    if (rings !== undefined && this.handleRingCopy(nowMs, reporter, rows, rings) === "otherCluster") {
+      this.partition.noteOtherSide();
+      this.reporters.remove(reporter);
+      return this.publishReporters();
+    }
+
     this.contact.answered(nowMs, reporter);
     this.reporters.setRings(reporter, rings);
-    if (rings?.isAlertmanager === false) this.handleRingCopy(nowMs, reporter, rows, rings);
 
     // Each side of a partition lists the other as failed. Believing both would flip the members with every answer.
     if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
@@ -284,12 +291,25 @@ export class Observer {
     return event;
   }
 
-  private handleRingCopy(nowMs: number, reporter: string, rows: PushPullColumns, rings: RingSummary): void {
+  private handleRingCopy(
+    nowMs: number,
+    reporter: string,
+    rows: PushPullColumns,
+    rings: RingSummary,
+  ): "own" | "otherCluster" {
     const isAsked = (name: string, row: number): boolean =>
       rings.members.has(name) && formatAddress({ ip: rows.ip(row), port: rows.ports[row] ?? 0 }) === reporter;
     const holder = rows.names.find(isAsked) ?? "";
     const left = rows.names.filter((_, row) => rows.state(row) === "left");
-    this.findings.handleRingCopy(nowMs, copyOf(reporter, holder, rings), holder, left);
+    const copy = copyOf(reporter, holder, rings);
+
+    const own = this.viewBuilder.get("ringCopy") ?? copy;
+    const isNamed = reporter === this.viewBuilder.get("reporters")[0]?.address;
+    const isOther =
+      !isNamed && (this.findings.ringTracker.isOfOtherCluster(rings) || areOtherProducts(own, copy));
+    if (!rings.isAlertmanager)
+      this.findings.handleRingCopy(nowMs, isOther ? { ...copy, isOfOtherCluster: true } : copy, holder, left);
+    return isOther ? "otherCluster" : "own";
   }
 
   private handleRows(

@@ -57,11 +57,18 @@ export class ClusterWatch<Own extends Session> {
   renew(): Promise<boolean> {
     const sessions = this.host.list();
     const hasRings = sessions.length > 1 && sessions.some(({ view }) => view?.ringCopy !== undefined);
-    const groups = (hasRings ? this.finder.find(sessions, this.clock()) : []).map(({ main, parts }) => [main, ...parts]);
+    const groups = (hasRings ? this.finder.find(sessions, this.clock()) : []).map(({ main, parts }) => [
+      main,
+      ...parts,
+    ]);
 
     for (const session of sessions) {
-      const others = groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
-      this.shareWith(session, { ...this.raftFor(session), ...(others.length > 0 && { rings: ringsOf(others) }) });
+      const others =
+        groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
+      this.shareWith(session, {
+        ...this.raftFor(session),
+        ...(others.length > 0 && { rings: ringsOf(others) }),
+      });
     }
     return this.federatedPools.renew();
   }
@@ -157,7 +164,12 @@ export class ClusterWatch<Own extends Session> {
 
   private shareWith(session: Own, raft: SharedRaft): void {
     const text = JSON.stringify(raft);
-    if (session.hasEnded || (raft.rings && !session.view) || text === (this.shared.get(session) ?? JSON.stringify(NOTHING_SHARED))) return;
+    if (
+      session.hasEnded ||
+      (raft.rings && !session.view) ||
+      text === (this.shared.get(session) ?? JSON.stringify(NOTHING_SHARED))
+    )
+      return;
     this.shared.set(session, text);
     session.shareRaft(raft);
   }

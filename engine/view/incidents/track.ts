@@ -222,7 +222,7 @@ function incidentFor(
   );
 }
 
-/** A lost source often pages before its cause is found. That incident then gets the better name. */
+/** A lost source or an unhealthy ring often pages before its cause is found. That incident then gets the better name. */
 function incidentOfEffect(
   cause: Problem,
   report: Report,
@@ -230,14 +230,20 @@ function incidentOfEffect(
 ): Incident | undefined {
   if (isOrWasMerge(cause)) return undefined;
 
-  const symptom = symptomOf(cause);
-  const effects = [...report.problems, ...report.explained]
-    .filter(({ explainedBy }) => explainedBy !== undefined && isOneTrouble(symptomOf(explainedBy), symptom))
-    .map(symptomOf);
-  return incidents.find(
-    ({ topic, symptoms }) =>
-      topic === "blind" && symptoms.every((known) => effects.some((each) => isSame(known, each))),
-  );
+  const effectsOf = (problem: Problem): Problem[] =>
+    [...report.problems, ...report.explained].filter(
+      ({ explainedBy }) =>
+        explainedBy !== undefined && isOneTrouble(symptomOf(explainedBy), symptomOf(problem)),
+    );
+  // An unhealthy instance explains its missing peer, and that peer its lost source.
+  const effects = effectsOf(cause).flatMap((effect) => [effect, ...effectsOf(effect)]);
+  const ofRings = effects.filter(({ check }) => check === "rings").map(symptomOf);
+
+  const isEffect = (known: Symptom): boolean =>
+    known.topic === "blind"
+      ? effects.some((each) => isSame(known, symptomOf(each)))
+      : ofRings.some((each) => isOneTrouble(known, each));
+  return incidents.find(({ symptoms }) => symptoms.every(isEffect));
 }
 
 /** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. A merge can last hours. */

@@ -61,7 +61,7 @@ export class LiveFindings {
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
   private gaps: Gaps = new Map();
-  private readonly ringTracker: RingTracker;
+  readonly ringTracker: RingTracker;
   private readonly ringCopies = new RingCopies();
   private stores: readonly SeenStore[] = [];
   private pods: readonly PodList[] = [];
@@ -85,7 +85,10 @@ export class LiveFindings {
   /** Takes one member's rings, from whichever side of a split. It lists the members in `left` as left. */
   handleRingCopy(nowMs: number, copy: RingCopy, holder?: string, left?: readonly string[]): void {
     this.ringCopies.add(nowMs, copy, holder, left);
-    if (copy.from === this.viewBuilder.get("reporters")[0]?.address || this.viewBuilder.get("ringCopy") === undefined)
+    if (
+      copy.from === this.viewBuilder.get("reporters")[0]?.address ||
+      this.viewBuilder.get("ringCopy") === undefined
+    )
       this.show("ringCopy", copy);
     this.touch();
   }
@@ -165,10 +168,9 @@ export class LiveFindings {
     return this.listed.members;
   }
 
-  /** Drops the address claims and the rings of a reporter that no longer answers. */
+  /** Drops the address claims of a reporter that no longer answers. */
   forget(reporter: string): void {
     if (this.claims.forget(reporter)) this.touch();
-    if (this.ringCopies.drop(reporter)) this.touch();
   }
 
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
@@ -274,10 +276,17 @@ export class LiveFindings {
 
   private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
-  private show<Part extends "findings" | "servers" | "edges" | "census" | "kube" | "deadInstances" | "ringCopy" | "hasLoneIngester">(
-    part: Part,
-    value: Required<PoolView>[Part],
-  ): void {
+  private show<
+    Part extends
+      | "findings"
+      | "servers"
+      | "edges"
+      | "census"
+      | "kube"
+      | "deadInstances"
+      | "ringCopy"
+      | "hasLoneIngester",
+  >(part: Part, value: Required<PoolView>[Part]): void {
     if (JSON.stringify(value) !== JSON.stringify(this.viewBuilder.get(part)))
       this.viewBuilder.set(part, value);
   }

@@ -162,8 +162,11 @@ export class ReadSchedule {
     const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
     const due = free
       .filter((one) => now >= one.turnAt + this.pauseMs(one))
-      // A member that was force-left behind a partition still answers.
-      .filter(({ listed, failures }) => listed !== "left" || failures === 0 || !isAnyAnswering);
+      // A member that was force-left behind a partition still answers. The seed may come back with another label or key.
+      .filter(
+        ({ listed, failures, endpoint }) =>
+          listed !== "left" || failures === 0 || !isAnyAnswering || endpoint.text === this.seed,
+      );
 
     // In a rolling restart many addresses are outdated, so fall back to the member that last responded.
     const fallback = due.find((one) => one === this.lastResponder && one.failures === 0);

@@ -11,7 +11,12 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 /** An older answer doesn't show that the member still runs, ms. */
 const CURRENT_MS = 120_000;
 
-export function addForgotten(nowMs: number, reporter: string, answer: ListedStates, viewBuilder: ViewBuilder): void {
+export function addForgotten(
+  nowMs: number,
+  reporter: string,
+  answer: ListedStates,
+  viewBuilder: ViewBuilder,
+): void {
   const { columns, count } = viewBuilder.table;
   // One that has just started lists only itself, and the others haven't heard of it.
   const isSettled = (id: MemberId): boolean => nowMs - (columns.firstSeenMs[id] ?? nowMs) >= SETTLED_MS;

@@ -93,6 +93,10 @@ export class Reporters {
       if (!addresses.includes(address)) this.byAddress.delete(address);
   }
 
+  remove(address: string): void {
+    this.byAddress.delete(address);
+  }
+
   /** The reporter gave the same answer as before. */
   repeatAnswer(address: string, atMs: number): void {
     const reporter = this.at(address);

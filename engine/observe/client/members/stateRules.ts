@@ -52,6 +52,11 @@ export class PartitionSide {
     return others.length > 1 && others.every((each) => isGone(reporters.stateOf(each, own)));
   }
 
+  /** A member has answered for a side that is no longer followed. What it reported before may be wrong. */
+  noteOtherSide(): void {
+    this.isPartitioned = true;
+  }
+
   /** Stops following a suspect that we can't reach either: reports that it failed don't indicate a partition. */
   lose(address: string): void {
     if (address === this.home) this.home = "";

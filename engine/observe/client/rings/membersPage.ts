@@ -69,8 +69,15 @@ export interface RingPageRead {
   readonly ages: ReadonlyMap<string, number>;
 }
 
-export function readRingPage(url: string, role: string, keys: readonly string[], body: string): RingPageRead | undefined {
-  const instances = readInstances(body)?.map(({ agent: _agent, known: _known, ...entry }): RingEntry => entry);
+export function readRingPage(
+  url: string,
+  role: string,
+  keys: readonly string[],
+  body: string,
+): RingPageRead | undefined {
+  const instances = readInstances(body)?.map(
+    ({ agent: _agent, known: _known, ...entry }): RingEntry => entry,
+  );
   if (instances === undefined) return undefined;
 
   const json = parseJson(body);
@@ -82,7 +89,10 @@ export function readRingPage(url: string, role: string, keys: readonly string[],
     const ageMs = registeredMs > 0 ? timeOf("timestamp") - registeredMs : 0;
     return [asText(field(shard, "id")) ?? "", ageMs || 0];
   });
-  return { ring: { from: url, url, role, instances, takesWrites: takesWrites(role, keys) }, ages: new Map(ages) };
+  return {
+    ring: { from: url, url, role, instances, takesWrites: takesWrites(role, keys) },
+    ages: new Map(ages),
+  };
 }
 
 /** Adds the same facts to a member list that gossip has in its store. */

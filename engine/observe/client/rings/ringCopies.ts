@@ -19,9 +19,10 @@ export class RingCopies {
   shared = NO_RINGS;
   private kept: readonly Kept[] = [];
 
-  /** Members that list each other soon have the same rings, so one copy is kept for each side of a split. */
+  /** Members that list each other as alive soon have the same rings, so one copy is kept for each side of a split. */
   add(atMs: number, copy: RingCopy, holder = "", left: readonly string[] = []): void {
-    const lists = ({ members }: RingCopy, name: string): boolean => members.some((each) => each.name === name);
+    const lists = ({ members }: RingCopy, name: string): boolean =>
+      members.some((each) => each.name === name && !each.isSuspect);
     const isReplaced = (old: Kept): boolean =>
       old.copy.from === copy.from ||
       atMs - old.atMs > CURRENT_MS ||
@@ -30,24 +31,25 @@ export class RingCopies {
     this.kept = [...this.kept.filter((old) => !isReplaced(old)), { copy, atMs, holder }].slice(-COPIES_MAX);
   }
 
-  /** Drops the copy of a member that no longer answers. The last one stays, since nothing newer is known. */
-  drop(from: string): boolean {
-    const others = this.kept.filter(({ copy }) => copy.from !== from);
-    const isDropped = others.length > 0 && others.length < this.kept.length;
-    if (isDropped) this.kept = others;
-    return isDropped;
-  }
-
   clear(): void {
     this.kept = [];
   }
 
   all(reporters: readonly Reporter[]): RingReadings {
-    const own = reporters.flatMap(({ address, problem }) =>
-      problem === undefined ? [] : { host: withoutPort(address), runs: !isTransient(problem) },
+    const own = reporters.flatMap(({ address, problem }, at) => {
+      if (problem === undefined) return [];
+      // One that refuses us may be the other cluster's after a separation, unless the user has named it.
+      const runs = !isTransient(problem);
+      return runs && at > 0 ? [] : { host: withoutPort(address), runs };
+    });
+
+    // The copy of a member that no longer answers counts only while nothing else is known.
+    const copies = this.kept.map(({ copy }) => copy);
+    const current = copies.filter(
+      ({ from }) => !reporters.some(({ address, problem }) => address === from && problem),
     );
     return {
-      ringCopies: [...this.kept.map(({ copy }) => copy), ...this.shared.ringCopies],
+      ringCopies: [...(current.length > 0 ? current : copies), ...this.shared.ringCopies],
       unanswered: [...own, ...this.shared.unanswered],
     };
   }

@@ -26,6 +26,7 @@ const STRAYS_MAX = 1_000;
 
 interface RunningMember {
   ip: string;
+  isSuspect?: boolean;
   /** As bits of `view/ring.ts`. */
   rings: number;
   /** How long ago it entered its first ring, ms; 0 if that is unknown. */
@@ -53,7 +54,12 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
   const namesOnHost = new Map<string, string[]>();
   for (const [row, name] of rows.names.entries()) {
     if (rows.state(row) === "dead" || rows.state(row) === "left") continue;
-    members.set(name, { ip: rows.ip(row), rings: isAlertmanager ? ringBit("sil") : 0, ageMs: 0 });
+    members.set(name, {
+      ip: rows.ip(row),
+      isSuspect: rows.state(row) === "suspect",
+      rings: isAlertmanager ? ringBit("sil") : 0,
+      ageMs: 0,
+    });
     addTo(namesAtIp, rows.ip(row), name);
     addTo(namesOnHost, hostOf(name), name);
   }
@@ -80,7 +86,9 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
     const isStray = owners.length === 0 || (!isFresh && !namesOnHost.has(id));
     if (isStray) strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
-    addTo(byKey, key, asEntry(instance, isStray ? nowMs - heartbeatMs : 0));
+    // If its member is alive, an old heartbeat may only be a clock that is behind.
+    const isInDoubt = isStray || owners.every((name) => members.get(name)?.isSuspect);
+    addTo(byKey, key, asEntry(instance, isInDoubt ? nowMs - heartbeatMs : 0));
 
     if (owners.length === 0 || !isFresh) continue;
     keys.add(key);
@@ -148,7 +156,12 @@ export function copyOf(from: string, holder: string, summary: RingSummary): Ring
     };
   });
 
-  const members = [...summary.members].map(([name, { ip, rings }]) => ({ name, ip, ...ringFacts(rings, name) }));
+  const members = [...summary.members].map(([name, { ip, rings, isSuspect = false }]) => ({
+    name,
+    ip,
+    isSuspect,
+    ...ringFacts(rings, name),
+  }));
   const isOfDistributor = ((summary.members.get(holder)?.rings ?? 0) & ringBit("distributor")) !== 0;
   return { from, members, rings, isOfDistributor };
 }
@@ -213,6 +226,16 @@ export class RingTracker {
 
     for (const [id, { origin }] of present) this.viewBuilder.setOrigin(id, origin);
     this.answeredAtMs = nowMs;
+  }
+
+  /** Whether this answer has members that came in a merge, and none of the pool's own any more. */
+  isOfOtherCluster({ isAlertmanager, members }: RingSummary): boolean {
+    const origins = [...members.keys()].map((name) => {
+      const id = this.viewBuilder.table.find(name);
+      const address = id === undefined ? "" : this.viewBuilder.address(id);
+      return this.residents.get(isAlertmanager ? address : hostOf(name))?.origin;
+    });
+    return origins.includes("elsewhere") && !origins.includes("here");
   }
 
   private resident(key: string, appearedAtMs: number): Resident {

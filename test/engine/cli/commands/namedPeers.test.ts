@@ -2,10 +2,8 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { runObserve } from "../../../../engine/cli/commands/observe/observe.ts";
 import { checkCluster } from "../../../../engine/cli/input/checkCluster.ts";
-import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
-import { ringPage } from "../../../support/pods.ts";
-import { alertmanagerPages, lokiPages, peerIp, servePeers } from "../../../support/standInPeers.ts";
+import { alertmanagerPages, peerIp, servePeers } from "../../../support/standInPeers.ts";
 
 async function check(...words: string[]) {
   const { status, stdout } = await runInProcess("check-pool", ...words);
@@ -72,55 +70,5 @@ describe("the URLs of all Alertmanagers", () => {
     const urls = await servePeers(alertmanagerPages, lists);
     const { status, stdout } = await runInProcess("observe", ...urls, "--once", "--alarm-on", "trouble");
     expect([status, stdout.match(/^NAME/gm)?.length]).toEqual([code, 1]);
-  });
-});
-
-describe("a ring that is read by URL", () => {
-  it("fails writes with one ingester of three, and names the page that forgets the others", async () => {
-    const [url = ""] = await servePeers(lokiPages, "1");
-    const { status, stdout } = await check(`${url}/ring`);
-    expect([status, stdout]).toEqual([1, expect.stringContaining("Writes fail")]);
-    expect(stdout).toContain(`curl -d forget=loki-2 ${url}/ring`);
-
-    const forget = await runInProcess("force-leave", "loki-3", "--from", url);
-    expect(forget.stdout).toBe(`curl -d forget=loki-3 ${url}/ring\n`);
-  });
-
-  it.each([
-    [{ "/metrics": "" }, "1", 1, "the replication factor wasn't read"],
-    [{ "/ring": "<html>Sign in</html>" }, "123", 2, "didn't show its ring"],
-    [{ "/ring": ringPage([`loki-1 ${peerIp(1)}`]) }, "1", 1, "a write needs 2 ingesters"],
-    [{ "/ring": ringPage(["loki-1 172.17.0.2", "loki-2 172.17.0.2"]) }, "12", 1, "172.17.0.2:9095"],
-    [
-      { "/ring": ringPage([1, 2, 3].map((n) => `loki-${n} ${peerIp(n)}`)) },
-      "12",
-      2,
-      "loki-3 takes no writes",
-    ],
-  ])("gets no all-clear with the pages %j", async (changed, lists, code, words) => {
-    const urls = await servePeers((...peer) => ({ ...lokiPages(...peer), ...changed }), lists);
-    const { status, stdout } = await check(...urls);
-    expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
-  });
-
-  it("pages a split as a split, also when failing writes come first", async () => {
-    const urls = await servePeers(lokiPages, "12 12 3");
-    const checked = await checkCluster(
-      urls,
-      { poolType: "lan", cidr: [], output: "text" },
-      Promise.resolve(),
-    );
-    const [split, writes] = checked.ok ? makeReport(checked.value.readings).problems : [];
-    expect(writes).toMatchObject({
-      finding: { kind: "ringUnusable" },
-      label: split?.label,
-      step: split?.step,
-    });
-  });
-
-  it("gets no command that forgets an instance that is only cut off", async () => {
-    const { headline, stdout } = await check(...(await servePeers(lokiPages, "12 12 3")));
-    expect(headline).toContain("loki-3 runs, but is cut off");
-    expect(stdout).not.toContain("forget=");
   });
 });

@@ -1,0 +1,97 @@
+/** What the commands say about the captured pages of real rings. */
+import { expect, it } from "vitest";
+import { LOOPBACK } from "../../../support/agents/loopback.ts";
+import { MIMIR, serveRing } from "../../../support/capturedRing.ts";
+import { runInProcess } from "../../../support/inProcess.ts";
+
+const LOKI = ["10.77.1.11", "10.77.1.12"];
+
+async function check(...words: string[]) {
+  const { status, stdout } = await runInProcess("check-pool", ...words);
+  return { status, stdout, headline: stdout.split("\n")[0] };
+}
+
+it.each([
+  ["before-split", 0, "No problem found in the 4 members"],
+  ["one-killed", 1, "writes still have enough replicas (replication factor 3)"],
+  ["two-leaving", 1, "Writes fail for lack of replicas: of 3 ingesters"],
+  ["two-left", 1, "a write needs 2 ingesters"],
+  ["one-cut-off", 1, "mimir-ingester-c-0 runs, but is cut off"],
+  ["wrong-addresses", 2, `mimir-ingester-b-0 (${LOOPBACK}.8.1) and mimir-ingester-c-0 (${LOOPBACK}.8.2)`],
+])("%s exits with %d, whichever URL comes first", async (scene, code, words) => {
+  const urls = await serveRing(scene);
+  for (const order of [urls, [...urls].reverse()]) {
+    const { status, stdout } = await check(...order);
+    expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
+    expect(stdout).not.toContain("wasn't read");
+  }
+});
+
+it.each(["split-early", "split"])(
+  "%s has both sides, says that writes fail, and forgets nothing",
+  async (scene) => {
+    const urls = await serveRing(scene);
+    const { status, headline, stdout } = await check(...urls);
+    expect([status, headline]).toEqual([
+      1,
+      expect.stringMatching(/split in two: mimir-distributor-0 and mimir-ingester-a-0 on one side/),
+    ]);
+    expect(stdout).toContain(
+      "mimir-ingester-b-0 and mimir-ingester-c-0 run, but not in the ring of mimir-distributor-0 and mimir-ingester-a-0. Writes fail",
+    );
+    expect(stdout).not.toMatch(/forget=|merge\b/);
+    expect((await runInProcess("force-leave", "--failed", ...urls)).stdout).toBe("");
+  },
+);
+
+it("forgets an instance only if its own address was asked, or the user asks for that", async () => {
+  const urls = await serveRing("one-killed");
+  const [url = ""] = urls;
+  const forget = `curl -d forget=mimir-ingester-c-0 ${url}/ingester/ring\n`;
+  expect((await check(...urls)).stdout).toContain(forget);
+
+  const { stdout } = await check(url);
+  expect(stdout).not.toContain("forget=");
+  expect(stdout).toContain(`lanekeeper force-leave --failed --http ${url}\n`);
+  expect(await runInProcess("force-leave", "--failed", "--http", url)).toMatchObject({
+    stdout: forget,
+    stderr: expect.stringContaining("mimir-ingester-c-0 wasn't asked") as string,
+  });
+});
+
+it("forgets the other cluster's instances in each ring after a separation", async () => {
+  const [url = ""] = await serveRing("cut-apart", LOKI);
+  const { stdout } = await runInProcess("force-leave", "loki-3", "--from", url);
+  expect(stdout).toBe(`curl -d forget=loki-3 ${url}/ring\ncurl -d forget=loki-3 ${url}/distributor/ring\n`);
+});
+
+it.each([
+  ["one-killed", "/metrics", /.+/s, "", 1, "the replication factor wasn't read"],
+  ["two-left", "/metrics", /.+/s, "", 0, "one ingester, which is enough only with replication factor 1"],
+  ["two-leaving", "/metrics", /.+/s, "", 1, "1 of 3 ingesters is active"],
+  ["before-split", "/ingester/ring", /.+/s, "<html>Sign in</html>", 2, "didn't show its ring"],
+  [
+    "before-split",
+    "/ingester/ring",
+    /[\d.]+:9095/g,
+    "172.17.0.2:9095",
+    1,
+    "one address in the ingester ring",
+  ],
+  ["one-killed", "/ingester/ring", /UNHEALTHY/, "ACTIVE", 2, "mimir-ingester-c-0 takes no writes"],
+])("%s with another %s (%s)", async (scene, path, part, other, code, words) => {
+  const urls = await serveRing(scene, MIMIR.slice(0, 1), (pages) => ({
+    ...pages,
+    [path]: pages[path]?.replace(part, other) ?? "",
+  }));
+  const { status, stdout } = await check(...urls);
+  expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
+});
+
+it("takes other addresses of all instances for a second network", async () => {
+  const elsewhere = (pages: Readonly<Record<string, string>>) =>
+    Object.fromEntries(
+      Object.entries(pages).map(([path, page]) => [path, page.replace(/10\.77(?=[\d.]+:9095)/g, "172.17")]),
+    );
+  expect((await check(...(await serveRing("before-split", MIMIR, elsewhere)))).status).toBe(0);
+});
