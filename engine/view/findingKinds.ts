@@ -221,12 +221,7 @@ export const KINDS = {
     when: [START_PODS, RECONNECT_RING],
     step: "forgetInstances",
   },
-  ringAddress: {
-    title: msg`Odd ring address`,
-    check: "rings",
-    nature: "hint",
-    step: "correctRingAddress",
-  },
+  ringAddress: { title: msg`Odd ring address`, check: "rings", nature: "hint", step: "correctRingAddress" },
   goneInstance: {
     title: msg`Ring instances without a pod`,
     check: "rings",

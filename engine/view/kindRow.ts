@@ -2,7 +2,6 @@
 import type { Mark } from "../base/document.ts";
 import type { Sentence } from "../base/message.ts";
 import type { ProductId } from "../base/products.ts";
-import type { Refused } from "./namedPeers.ts";
 import type { Check, ReleasedKind } from "./report/parts.ts";
 import type { PathFault } from "./servers.ts";
 
@@ -43,6 +42,8 @@ export interface ProblemRow {
   /** Alarms need a kind of finding. This one stands in, if it has none. */
   readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown";
 }
+
+export type Refused = "label" | "key";
 
 /** All that a first step may depend on. */
 export interface Facts {

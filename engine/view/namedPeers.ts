@@ -1,13 +1,12 @@
 /** Without Raft, only the addresses that the user has named say who should be in a cluster. */
 import { memoize } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
+import type { Refused } from "./kindRow.ts";
 import { takesPart } from "./memberStates.ts";
 import { memberRow, type MemberRow, type PoolProblem, type PoolView } from "./view.ts";
 
 /** How long a peer may be away before that is an error, ms. `announced`: it was seen to leave gracefully. */
 export const RESTART_MS = { unannounced: 60_000, announced: 300_000 } as const;
-
-export type Refused = "label" | "key";
 
 /** What a member has refused of ours. One with another label closes the connection without a word. */
 export function refusedIn(problem: PoolProblem | undefined): Refused | undefined {

@@ -2,7 +2,7 @@
 import { listed, msg, term, type Message } from "../base/message.ts";
 import { familyOf, hasForceLeave, PRODUCTS, type ProductId } from "../base/products.ts";
 import { CLI, withValues } from "./commandWords.ts";
-import type { Refused } from "./namedPeers.ts";
+import type { Refused } from "./kindRow.ts";
 import type { Step } from "./report/parts.ts";
 
 export function startPeer(who: Message): Step {
@@ -25,7 +25,8 @@ export function reconnectPeers(product: ProductId, who: Message, port = 0): Step
 
 export function compareSecret(product: ProductId, who: Message, refuses: Refused): Step {
   const { label } = PRODUCTS[product].settings;
-  const secret = refuses === "key" ? msg`gossip key` : label === undefined ? msg`label` : msg`\`${label}\``;
+  const setting = label === undefined ? msg`label` : msg`\`${label}\``;
+  const secret = refuses === "key" ? msg`gossip key` : setting;
   return [
     { text: msg`If ${who} belongs to this pool, give it the same ${secret} as the others, and restart it.` },
     ...keepMembers(product),

@@ -1,5 +1,4 @@
 /** Each member of Loki, Tempo or Mimir has its own copy of the rings. In a split they differ, so none stands for the cluster. */
-import type { MemberState } from "./view.ts";
 
 /** What one member has answered. */
 export interface RingCopy {
@@ -43,7 +42,7 @@ export interface RingEntry {
   readonly name: string;
   readonly ip: string;
   readonly port: number;
-  readonly state: MemberState;
+  readonly state: "alive" | "leaving" | "failed" | "left";
   readonly zone?: string;
   readonly isJoining?: true;
   readonly hasNoTokens?: true;

@@ -87,14 +87,14 @@ export function podList(pods: readonly object[]): string {
 }
 
 /** The pages of a real distributor. Those below are these, with other members. */
-function capturedPage<Page>(path: string): Page {
+function capturedPage(path: string): unknown {
   const file = new URL("../fixtures/rings/dskit/before-split.json", import.meta.url);
   const answers = JSON.parse(readFileSync(file, "utf8")) as Record<string, Record<string, string>>;
-  return JSON.parse(answers["10.77.1.11"]?.[path] ?? "") as Page;
+  return JSON.parse(answers["10.77.1.11"]?.[path] ?? "");
 }
 
-const MEMBERS_PAGE = capturedPage<{ SortedMembers: object[] }>("/memberlist");
-const RING_PAGE = capturedPage<{ shards: object[] }>("/ingester/ring");
+const MEMBERS_PAGE = capturedPage("/memberlist") as { SortedMembers: object[] };
+const RING_PAGE = capturedPage("/ingester/ring") as { shards: object[] };
 
 /** The page /memberlist as JSON, with members such as `loki-0 10.1.0.11`. */
 export function memberlistPage(members: readonly string[]): string {

@@ -16,7 +16,8 @@ import { Observer } from "../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../engine/observe/client/rings/membersPage.ts";
 import { reportDocument } from "../../engine/view/report/report.ts";
 import { reportOn } from "../engine/view/judged.ts";
-import { alertmanagerPages, lokiPages } from "../support/standInPeers.ts";
+import { memberlistPage } from "../support/pods.ts";
+import { alertmanagerPages, peerIp } from "../support/standInPeers.ts";
 import { worded } from "../support/worded.ts";
 
 const RINGS = ["loki", "tempo", "mimir"] as const;
@@ -47,8 +48,11 @@ function foreignTerms(product: Product, text: string): string[] {
 /** What the first of three agents says while only these run. The third of Nomad's is in a region of its own. */
 function readingOf(product: Product, running: readonly number[]) {
   const { poolKind, roles, gossipPort: port, membersPage = "" } = PRODUCTS[product];
-  const pages = (product === "alertmanager" ? alertmanagerPages : lokiPages)(1, running);
-  const page = readMembersPage("agent", (pages[membersPage] ?? "").replaceAll("loki", product));
+  const body =
+    product === "alertmanager"
+      ? alertmanagerPages(1, running)[membersPage]
+      : memberlistPage(running.map((peer) => `${product}-${peer} ${peerIp(peer)}`));
+  const page = readMembersPage("agent", body ?? "");
   if (poolKind === "ring" && page.ok) return page.value;
 
   const members = [1, 2, 3].map((n) => {

@@ -17,6 +17,8 @@ export const ringsIn = memoize((evidence: Evidence): SeenRing[] => {
   return [...evidence.pods.flatMap(({ rings = [] }) => rings), ...liveRings(evidence), ...pasted];
 });
 
+type Named = Pick<Member, "name" | "ip">;
+
 interface Held {
   readonly ring: CopiedRing;
   readonly copy: RingCopy;
@@ -76,7 +78,7 @@ export function hasLoneIngester(evidence: Evidence): boolean {
 }
 
 /** Tells whether one of these members runs an instance. */
-export function listedBy(members: readonly RingMember[]): (instance: RingEntry) => boolean {
+export function listedBy(members: readonly RingMember[]): (instance: Named) => boolean {
   const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
   return ({ name, ip }) => running.has(name) || running.has(ip);
 }
@@ -117,12 +119,12 @@ export function deadInstances(evidence: Evidence): DeadInstance[] {
 }
 
 /** The requests to the instance's own address, or to a host of its name, that brought no copy. */
-function askedAt({ name, ip }: RingEntry, { unanswered }: Evidence): Evidence["unanswered"] {
+function askedAt({ name, ip }: Named, { unanswered }: Evidence): Evidence["unanswered"] {
   return unanswered.filter(({ host }) => host === ip || host.split(".")[0] === name);
 }
 
 /** Addresses don't count: a pod may have got that of a dead instance. */
-function namedAfter(members: readonly RingMember[]): (instance: RingEntry) => boolean {
+function namedAfter(members: readonly RingMember[]): (instance: Named) => boolean {
   const hosts = new Set(members.map(({ name }) => hostOf(name)));
   return ({ name }) => hosts.has(name);
 }

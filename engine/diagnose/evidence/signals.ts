@@ -5,7 +5,7 @@
 import type { Message } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { FindingKind } from "../../view/findingKinds.ts";
-import type { Refused } from "../../view/namedPeers.ts";
+import type { Refused } from "../../view/kindRow.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { LinkTrial } from "./linkTrial.ts";
 import type { Member } from "./member.ts";

@@ -205,17 +205,14 @@ export const HEALTH_STEPS = {
     ),
     KEEP_OTHERS,
   ],
-  reconnectMember: ({ who = "", port, program, refuses }) =>
-    refuses !== undefined
-      ? compareSecret(program, who, refuses)
-      : isRing({ program })
-        ? reconnectPeers(program, who, port)
-        : [
-            say(
-              msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}.`,
-            ),
-            caution(msg`Don't force-leave the members that it lists as failed.`),
-          ],
+  reconnectMember: ({ who = "", port, program, refuses }) => {
+    if (refuses !== undefined) return compareSecret(program, who, refuses);
+    if (isRing({ program })) return reconnectPeers(program, who, port);
+    return [
+      say(msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}.`),
+      caution(msg`Don't force-leave the members that it lists as failed.`),
+    ];
+  },
   reconnectSides: ({ who = "", port = 0, program }) => reconnectPeers(program, who, port),
   checkLink: ({ who = "", others = "", port, program }) =>
     msg`Check routes and firewall rules between ${who} and ${others}, in both directions, for ${transportsOf(program)} on ${gossipPort(port)}.`,

@@ -1,7 +1,8 @@
 /** The named peers that refuse the label or key that the others accept, and run in no list. */
 import { withPort } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
-import { refusalSentence, refusedIn, runningPeers, type Refused } from "../../view/namedPeers.ts";
+import type { Refused } from "../../view/kindRow.ts";
+import { refusalSentence, refusedIn, runningPeers } from "../../view/namedPeers.ts";
 import { peerName } from "../../view/peerName.ts";
 import { compareSecret } from "../../view/peerSteps.ts";
 import { isByGossip } from "../../view/poolFacts.ts";

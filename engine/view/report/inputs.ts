@@ -2,7 +2,7 @@
 import type { Message } from "../../base/message.ts";
 import type { Background } from "../background.ts";
 import type { SavedBlock } from "../closedPath.ts";
-import type { Refused } from "../namedPeers.ts";
+import type { Refused } from "../kindRow.ts";
 import type { ProblemKind } from "../problemKinds.ts";
 import type { Seen } from "../seen.ts";
 import type { Subject } from "../subject.ts";

@@ -2,6 +2,7 @@
 import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
 import { msg } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { isoMs } from "../../../base/time.ts";
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import { isOutOfRing } from "../../../diagnose/evidence/pods.ts";
 import { NO_COMMAND, type Found } from "../../../diagnose/input/block.ts";
@@ -75,24 +76,26 @@ export function readRingPage(
   keys: readonly string[],
   body: string,
 ): RingPageRead | undefined {
-  const instances = readInstances(body)?.map(
-    ({ agent: _agent, known: _known, ...entry }): RingEntry => entry,
-  );
+  const instances = readInstances(body)?.map(asEntry);
   if (instances === undefined) return undefined;
 
   const json = parseJson(body);
   const shards = (json.ok ? asList(field(asRecord(json.value), "shards")) : undefined) ?? [];
   const ages = shards.map(asRecord).map((shard): [string, number] => {
-    const timeOf = (name: string): number => Date.parse(asText(field(shard, name)) ?? "");
+    const timeOf = (name: string): number => isoMs(asText(field(shard, name)) ?? "") ?? 0;
     // An instance that doesn't say has the year 1.
     const registeredMs = timeOf("registered_timestamp");
     const ageMs = registeredMs > 0 ? timeOf("timestamp") - registeredMs : 0;
-    return [asText(field(shard, "id")) ?? "", ageMs || 0];
+    return [asText(field(shard, "id")) ?? "", Math.max(0, ageMs)];
   });
   return {
     ring: { from: url, url, role, instances, takesWrites: takesWrites(role, keys) },
     ages: new Map(ages),
   };
+}
+
+function asEntry({ agent: _agent, known: _known, state, ...place }: Member): RingEntry {
+  return { ...place, state: state === "alive" || state === "failed" ? state : "leaving" };
 }
 
 /** Adds the same facts to a member list that gossip has in its store. */
@@ -174,8 +177,8 @@ export function problemsInMetrics(
 
 /** Whether the replication factor matters. Metrics are long, and three instances are a majority of up to five replicas. */
 export function needsReplicas(
-  instances: readonly RingEntry[],
-  isRunning: (instance: RingEntry) => boolean,
+  instances: readonly Pick<Member, "ip" | "state" | "isJoining">[],
+  isRunning: (instance: Pick<Member, "ip">) => boolean,
 ): boolean {
   return instances.length < 3 || instances.some((each) => isOutOfRing(each) || !isRunning(each));
 }

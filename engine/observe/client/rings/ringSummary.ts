@@ -5,7 +5,7 @@
  */
 import { portIn, withoutPort } from "../../../base/hostPort.ts";
 import { parseIp } from "../../../base/address.ts";
-import { addTo } from "../../../base/collections.ts";
+import { addTo, groupBy } from "../../../base/collections.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { Origin } from "../../../view/columns.ts";
 import { RESTART_MS } from "../../../view/namedPeers.ts";
@@ -47,22 +47,12 @@ export interface RingSummary {
   readonly instances: ReadonlyMap<string, readonly RingEntry[]>;
 }
 
-export function summarizeRings({ of, instances, partitions }: RingStore, rows: PushPullColumns): RingSummary {
-  const isAlertmanager = of === "alertmanager";
-  const members = new Map<string, RunningMember>();
-  const namesAtIp = new Map<string, string[]>();
-  const namesOnHost = new Map<string, string[]>();
-  for (const [row, name] of rows.names.entries()) {
-    if (rows.state(row) === "dead" || rows.state(row) === "left") continue;
-    members.set(name, {
-      ip: rows.ip(row),
-      isSuspect: rows.state(row) === "suspect",
-      rings: isAlertmanager ? ringBit("sil") : 0,
-      ageMs: 0,
-    });
-    addTo(namesAtIp, rows.ip(row), name);
-    addTo(namesOnHost, hostOf(name), name);
-  }
+export function summarizeRings(store: RingStore, rows: PushPullColumns): RingSummary {
+  const { instances, partitions } = store;
+  const isAlertmanager = store.of === "alertmanager";
+  const members = runningIn(rows, isAlertmanager ? ringBit("sil") : 0);
+  const namesAtIp = groupBy([...members.keys()], (name) => members.get(name)?.ip);
+  const namesOnHost = groupBy([...members.keys()], hostOf);
 
   const located = instances
     .filter(({ state }) => state !== "left")
@@ -79,7 +69,9 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
   const keys = new Set<string>();
   const running = new Map<string, readonly string[]>();
   const strays: StrayInstance[] = [];
-  const byKey = new Map<string, RingEntry[]>();
+  // The ingesters' ring counts even if it is empty.
+  const ofIngesters = store.keys.filter((key) => ringBit(key) === ringBit("ring"));
+  const byKey = new Map<string, RingEntry[]>(ofIngesters.map((key) => [key, []]));
   for (const instance of located) {
     const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
     const owners = ownersOf(instance);
@@ -123,6 +115,16 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     partitions: owned,
     instances: inUse,
   };
+}
+
+function runningIn(rows: PushPullColumns, rings: number): Map<string, RunningMember> {
+  const members = new Map<string, RunningMember>();
+  for (const [row, name] of rows.names.entries()) {
+    const state = rows.state(row);
+    if (state === "alive" || state === "suspect")
+      members.set(name, { ip: rows.ip(row), isSuspect: state === "suspect", rings, ageMs: 0 });
+  }
+  return members;
 }
 
 /** The instance as its ring's page would list it. */
