@@ -70,9 +70,9 @@ async function forget(ring: RingLab): Promise<void> {
   await ring.lab.exec("rt", "sh", ["-c", stdout], { no_proxy: "*" });
 }
 
-async function restartAll(ring: RingLab): Promise<void> {
+async function restartAll(ring: RingLab, ...flags: readonly string[]): Promise<void> {
   for (const host of ["a2", "b1", "b2", "a1"]) {
-    await ring.restart(host);
+    await ring.restart(host, ...flags);
     await pause(15_000);
   }
 }
@@ -202,6 +202,17 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     trouble: restartAll,
     codes: [0, 0, 0],
     pages: [0, 0, 0],
+    says: /No problem found/,
+  },
+  "rollout of a label": {
+    ring: () => new RingLab(zones()),
+    async trouble(ring) {
+      const [label, unverified] = ["-memberlist.cluster-label=prod", "-memberlist.cluster-label-verification-disabled"];
+      for (const flags of [[unverified], [unverified, label], [label]]) await restartAll(ring, ...flags);
+    },
+    // By gossip, Lanekeeper asks for the new label.
+    codes: [0, 0, 2],
+    pages: [0, 0, 1],
     says: /No problem found/,
   },
   "scaling up and down": {

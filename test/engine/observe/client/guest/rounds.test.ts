@@ -55,7 +55,7 @@ it("a member that answers from behind a cut is asked and found until it is silen
   expect(rounds.find("b")).toContain("no member is called");
 });
 
-it("a member that left in order is not asked again while others answer", () => {
+it("a member that left in order is not asked again while others answer, unless the user has named it", () => {
   const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
   const reads = new ReadSchedule(guestBudget(5_000));
   const rounds = new Rounds(transport, reads, SEED, new SeededRandom(1));
@@ -64,11 +64,15 @@ it("a member that left in order is not asked again while others answer", () => {
   rounds.learn(0, answer({ a: "alive", b: "alive" }));
   reads.answered(seed, 100);
   reads.answered(other, 100);
-  rounds.learn(0, answer({ a: "left", b: "alive" }));
-  reads.failed(0, { endpoint: seed, ...IN_TURN }, false);
-  expect(asked(reads, 10)).toEqual(["10.2.0.1:7946", "10.2.0.1:7946"]);
+  rounds.learn(0, answer({ a: "alive", b: "left" }));
   reads.failed(0, { endpoint: other, ...IN_TURN }, false);
+  expect(asked(reads, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
+  reads.failed(0, { endpoint: seed, ...IN_TURN }, false);
   expect(asked(reads, 20).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
+
+  rounds.learn(0, answer({ a: "left", b: "alive" }));
+  reads.answered(other, 100);
+  expect(asked(reads, 30).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
 });
 
 it.each(["gossip", "a list"])(
