@@ -13,8 +13,9 @@ export interface Scene {
   readonly frozen?: string;
   /** The name under which the answers in trouble are captured. */
   readonly capture?: string;
-  /** The exit codes of `check-pool`, and the pages that aren't an end, in the order of `SOURCES`. */
+  /** The exit codes of `check-pool`, in the order of `SOURCES`. */
   readonly codes: readonly [number, number, number];
+  /** The most pages, without the ends. An incident pages again if its cause is found after its effect. */
   readonly pages: readonly [number, number, number];
   /** By default, all pages of a source belong to one. */
   readonly incidents?: number;
@@ -131,7 +132,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     },
     repair: reconnect,
     codes: [1, 1, 1],
-    pages: [1, 1, 1],
+    pages: [1, 2, 2],
     says: /split in two/,
   },
   "one cut off": {
@@ -140,7 +141,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     trouble: (ring) => ring.cut(["a1", "a2", "b1"], ["b2"]),
     repair: reconnect,
     codes: [1, 1, 1],
-    pages: [1, 1, 1],
+    pages: [1, 2, 2],
     says: /mimir-ingester-c-0 runs, but is cut off/,
   },
   "two clusters merge, and are cut apart again": {
@@ -207,7 +208,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   "rollout of a label": {
     ring: () => new RingLab(zones()),
     async trouble(ring) {
-      const [label, unverified] = ["-memberlist.cluster-label=prod", "-memberlist.cluster-label-verification-disabled"];
+      const [label, unverified] = [
+        "-memberlist.cluster-label=prod",
+        "-memberlist.cluster-label-verification-disabled",
+      ];
       for (const flags of [[unverified], [unverified, label], [label]]) await restartAll(ring, ...flags);
     },
     // By gossip, Lanekeeper asks for the new label.

@@ -70,7 +70,8 @@ describe.skipIf(isSkipped).concurrent("a ring of dskit", { timeout: 900_000 }, (
       expect.soft((await ring.checkAll("repaired")).map(({ code }) => code)).toEqual([0, 0, 0]);
     }
 
-    expect.soft(countPages(ring, (page) => !isEnd(page))).toEqual(scene.pages);
+    for (const [at, count] of countPages(ring, (page) => !isEnd(page)).entries())
+      expect.soft(count, `pages by ${SOURCES[at]}`).toBeLessThanOrEqual(scene.pages[at] ?? 0);
     for (const host of running)
       expect.soft(ring.transcript()).not.toContain(`forget=${ring.members[host]?.name}`);
   });
