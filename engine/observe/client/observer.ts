@@ -119,7 +119,8 @@ export class Observer {
     this.reporters.setRings(reporter, rings);
 
     // Each side of a partition lists the other as failed. Believing both would flip the members with every answer.
-    if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
+    const isRing = rings?.isAlertmanager === false;
+    if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf), isRing)) {
       this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf), rings !== undefined);
       return this.findings.evaluate(nowMs);
     }

@@ -2,7 +2,7 @@
  * What an observer remembers besides its beliefs: which side of a partition is shown, who accuses a member, and how
  * long a member has been missing from all lists.
  */
-import { isGone } from "../../../view/memberStates.ts";
+import { isDown, isGone } from "../../../view/memberStates.ts";
 import type { MemberId, MemberState } from "../../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Reporters } from "./reporters.ts";
@@ -24,18 +24,23 @@ export class PartitionSide {
 
   constructor(private readonly reporters: Reporters) {}
 
-  /** Whether `reporter` is on the other side. `stateOf` gives the state of a member in its latest answer. */
+  /**
+   * Whether `reporter` is on the other side. `stateOf` gives the state of a member in its latest answer. In a ring,
+   * suspicions last up to a minute, and either side may end them first. So it is enough there that both suspect each other.
+   */
   isAcross(
     reporter: string,
     stateOf: (id: MemberId) => MemberState = (id) => this.reporters.stateOf(reporter, id),
+    isRing = false,
   ): boolean {
     this.chosen ??= reporter;
     if (!this.reporters.isAnswering(this.home) || this.isStandInAlone()) this.home = reporter;
     if (reporter === this.home) return false;
     const own = this.reporters.memberAt(this.home);
     const other = this.reporters.memberAt(reporter);
-    const isHeldGone = other !== undefined && isGone(this.reporters.stateOf(this.home, other));
-    const isAcross = isHeldGone || (own !== undefined && isGone(stateOf(own)));
+    const held = other === undefined ? "unknown" : this.reporters.stateOf(this.home, other);
+    const holds = own === undefined ? "unknown" : stateOf(own);
+    const isAcross = isGone(held) || isGone(holds) || (isRing && isDown(held) && isDown(holds));
     this.isPartitioned ||= isAcross;
     return isAcross;
   }
