@@ -161,7 +161,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     },
     // One look can't tell these clusters apart. The watchers page the merge, and then the dead instances.
     codes: [0, 0, 0],
-    pages: [2, 2, 2],
+    pages: [2, 2, 3],
     incidents: 2,
     says: /but you named only 2/,
   },
