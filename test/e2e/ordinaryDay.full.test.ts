@@ -131,4 +131,36 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
     await sheet().getByText(`allow from ${LOOPBACK}.2.1/32 to any port 8302 proto udp`).first().waitFor();
     await lookAndClose("open-ports");
   });
+
+  it("offers a member in trouble the rules that open, and a healthy one none", async () => {
+    await page.getByRole("tab", { name: "Members" }).click();
+    const rulesIn = async (name: string): Promise<string[]> => {
+      const items = workbench.page.locator(".context-view .action-label");
+      await page.getByRole("row").getByText(name, { exact: true }).click({ button: "right" });
+      await items.first().waitFor();
+      const labels = await items.allInnerTexts();
+      await workbench.page.keyboard.press("Escape");
+      await items.first().waitFor({ state: "detached" });
+      return labels.filter((label) => /Ports|Block/.test(label));
+    };
+    expect(await rulesIn("ams-srv")).toEqual(["Open Ports…"]);
+    expect(await rulesIn("fra-web")).toEqual([]);
+    await page.getByRole("tab", { name: "Overview" }).click();
+  });
+
+  it("offers none across rules that were copied to block the link", async () => {
+    await page.locator(".link-state").click();
+    await page.getByTitle("More actions for this link").click();
+    await page.getByRole("button", { name: "Block Traffic on" }).click();
+    page = await workbench.webview(".rules pre");
+    await page
+      .locator(".rules")
+      .getByRole("button", { name: /^Copy / })
+      .click();
+    await page.getByRole("tab", { name: "Overview" }).click();
+
+    page = await workbench.webview(".next-step:has-text('You have saved rules that block this traffic')");
+    expect(await page.getByRole("button", { name: "Open Ports…" }).count()).toBe(0);
+    await workbench.screenshot("ordinary-blocked-on-purpose");
+  });
 });
