@@ -158,7 +158,7 @@ it.each([
   ["federation", "possible", "unknown"],
   ["quorumLost", "certain", "trouble"],
   ["nameConflict", "possible", "unknown"],
-  ["thisMachine", "certain", "unknown"],
+  ["thisMachine", "likely", "unknown"],
 ] as const)("a finding of the kind %s that is %s gives %s, and no all-clear", (kind, certainty, outcome) => {
   const shown = report({}, [{ kind, certainty }]);
   expect(outcomeOf(shown)).toBe(outcome);
