@@ -23,6 +23,7 @@ import {
   type PostedPush,
   type PostedView,
   type Push,
+  type Receipt,
   type RequestMessage,
   type RequestName,
 } from "./protocol.ts";
@@ -48,6 +49,11 @@ export async function answerRequest(handlers: Handlers, message: unknown): Promi
   } catch (cause) {
     return { kind: "error", id, message: cause instanceof Error ? cause.message : String(cause) };
   }
+}
+
+/** Extension side: whether a page's message confirms an update. */
+export function isReceipt(message: unknown): message is Receipt {
+  return v.is(v.strictObject({ received: v.number() }), message);
 }
 
 /** Release 0.1.0 had these requests for `writeRules`, and programs beside a page may still send them. */
@@ -115,7 +121,7 @@ export class PageChannel {
   >();
 
   constructor(
-    private readonly post: (message: RequestMessage) => void,
+    private readonly post: (message: RequestMessage | Receipt) => void,
     private readonly onPush: (push: PostedPush) => void,
     private readonly onDamaged: () => void,
   ) {}
@@ -135,13 +141,22 @@ export class PageChannel {
     // A message that a script of the page dispatches has no origin.
     if (origin !== "" && origin !== ownOrigin) return;
     const message = data as FromExtension;
-    if (message.kind === "push") {
-      const { push, checksum } = message;
-      return checksum === undefined || checksum === checksumOf(push) ? this.onPush(push) : this.onDamaged();
-    }
+    if (message.kind === "push") return this.onPush(message.push);
+    if (message.kind === "update") return this.takeUpdate(message);
+
     const asked = this.waiting.get(message.id);
     this.waiting.delete(message.id);
     if (message.kind === "reply") asked?.resolve(message.result);
     else asked?.reject(new Error(message.message));
+  }
+
+  /** Confirms it whatever happens, because no other update comes until then. */
+  private takeUpdate({ number, pushes, checksum }: Extract<FromExtension, { kind: "update" }>): void {
+    try {
+      if (checksum === checksumOf(pushes)) for (const push of pushes) this.onPush(push);
+      else this.onDamaged();
+    } finally {
+      this.post({ received: number });
+    }
   }
 }

@@ -64,10 +64,18 @@ export interface ShownResult extends CheckResult {
   readonly of: "health" | "isolation";
 }
 
+export type PoolChange = Exclude<PoolUpdate, { kind: "view" }>;
+
+/** Another pool of the page's cluster: all of it, or what is new since the last push. */
+export type RelatedPool = { readonly id: string; readonly samples: readonly RoundTripSample[] } & (
+  | { readonly view: PostedView; readonly log: EventLog }
+  | { readonly changes: readonly PoolChange[] }
+);
+
 /** What the extension sends to the page without a request. */
 export type Push =
   | ({ readonly kind: "snapshot"; readonly view: PoolView } & WithSnapshot)
-  | Exclude<PoolUpdate, { kind: "view" }>
+  | PoolChange
   /** For a recording: the moment that is shown. */
   | { readonly kind: "playback"; readonly playback: Playback }
   /** The pool is no longer watched. `isKeyWanted`: a gossip key would help. */
@@ -85,14 +93,10 @@ export type Push =
    * The status of each observed pool, the worst first, so that every page can show trouble in another pool.
    */
   | { readonly kind: "pools"; readonly pools: readonly PoolStatus[] }
-  /** The other observed pools of its cluster and federation, and those of their views and events that changed. */
-  | {
-      readonly kind: "federation";
-      readonly ids: readonly string[];
-      readonly changed: readonly PostedView[];
-      readonly logs?: readonly (readonly [poolId: string, log: EventLog])[];
-      readonly samples?: readonly (readonly [poolId: string, samples: readonly RoundTripSample[]])[];
-    }
+  /** For each of those statuses, the fields that have changed. */
+  | { readonly kind: "poolChanges"; readonly changes: readonly Partial<PoolStatus>[] }
+  /** The other observed pools of its cluster and federation, and those of them that changed. */
+  | { readonly kind: "federation"; readonly ids: readonly string[]; readonly changed: readonly RelatedPool[] }
   | { readonly kind: "result"; readonly result: ShownResult }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
   /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
@@ -396,9 +400,21 @@ export interface RequestMessage {
   readonly params: unknown;
 }
 
-/** To the page: a push, or the answer to a numbered request. */
+/** From the page: it has handled the update with this number. */
+export interface Receipt {
+  readonly received: number;
+}
+
+/** To the page: pushes, or the answer to a numbered request. */
 export type FromExtension =
-  /** `checksum` covers the typed arrays in `push`, if they are sent separately from its JSON, as in VS Code. */
-  | { readonly kind: "push"; readonly push: PostedPush; readonly checksum?: number }
+  /** From VS Code, which waits for a `Receipt`. `checksum` covers the typed arrays, which travel apart from the JSON. */
+  | {
+      readonly kind: "update";
+      readonly number: number;
+      readonly pushes: readonly PostedPush[];
+      readonly checksum: number;
+    }
+  /** From `lanekeeper dashboard`, which sends the same to all its pages. */
+  | { readonly kind: "push"; readonly push: PostedPush }
   | { readonly kind: "reply"; readonly id: number; readonly result: unknown }
   | { readonly kind: "error"; readonly id: number; readonly message: string };

@@ -11,9 +11,10 @@ import type {
   RecordingCommand,
 } from "../../engine/index.ts";
 import { tabTitle } from "../../engine/view/poolStatus.ts";
-import { answerRequest, checksumOf, encodePush } from "../../webview/channel.ts";
-import { FederationFeed } from "../../webview/federationFeed.ts";
+import { answerRequest, checksumOf, encodePush, isReceipt } from "../../webview/channel.ts";
+import { FederationFeed } from "../../webview/feeds/federationFeed.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
+import { PoolFeed } from "../../webview/feeds/poolFeed.ts";
 import {
   ALL_POOLS,
   type FromExtension,
@@ -23,6 +24,7 @@ import {
   type SheetSubject,
   type ShownResult,
 } from "../../webview/protocol.ts";
+import { StatusFeed } from "../../webview/feeds/statusFeed.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
@@ -31,6 +33,7 @@ import { readSettings } from "../settings.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
 import { inOneBuffer } from "./oneBuffer.ts";
+import { Outbox } from "./outbox.ts";
 
 /** What to show when a panel is opened: a page, or a selected member. */
 export interface DashboardTarget extends Omit<PageTarget, "page"> {
@@ -51,12 +54,19 @@ export class DashboardPanel {
   private target: DashboardTarget = {};
   /** The result of the last check. Kept here because the page loses its state while hidden. */
   private result: ShownResult | undefined;
-  private sentRemediation = "";
-  private sentPools = "";
+  private readonly outbox = new Outbox((number, made) => {
+    const pushes = made.map(encodePush);
+    void this.post({ kind: "update", number, pushes, checksum: checksumOf(pushes) });
+  });
+  /** By kind, the last of those pushes that are sent only if they differ. */
+  private readonly sentTexts = new Map<Push["kind"], string>();
   private sentSession: PoolSession | undefined;
+  /** Undefined while the page needs a snapshot; `noView` once it was told why there is none. */
+  private feed: PoolFeed | "noView" | undefined;
   private federation = new FederationFeed();
-  /** A live pool's deltas wait for its next status, so that the page changes together with the side bar and the status bar. */
-  private heldDeltas: Push[] = [];
+  private statuses = new StatusFeed();
+  /** Why the pool's updates have stopped, until the page is told. */
+  private lack: Push | undefined;
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
   private pastMs: number | undefined;
 
@@ -86,6 +96,8 @@ export class DashboardPanel {
     const all = dashboardHandlers(this, services);
     const handlers = this.recording === undefined ? all : readOnlyHandlers(all);
     webview.onDidReceiveMessage(async (message: unknown) => {
+      if (isReceipt(message)) return this.outbox.confirm(message.received);
+
       const reply = await answerRequest(handlers, message);
       if (reply.kind === "error") log.warn(`dashboard: ${reply.message}`);
       await this.post(reply);
@@ -94,6 +106,7 @@ export class DashboardPanel {
     this.noteFocus();
     panel.onDidDispose(() => {
       this.state = "closed";
+      this.outbox.clear();
       this.noteFocus(false);
       // Later, because VS Code throws if an update reaches a panel that it has disposed of.
       queueMicrotask(() => this.closeResult());
@@ -101,7 +114,9 @@ export class DashboardPanel {
     panel.onDidChangeViewState(() => {
       this.noteFocus();
       // VS Code discards a hidden page. When it is shown again, it loads again and asks for its snapshot.
-      if (!panel.visible) this.state = "loading";
+      if (panel.visible) return;
+      this.state = "loading";
+      this.outbox.clear();
     });
 
     const language = vscode.l10n.bundle === undefined ? "en" : vscode.env.language;
@@ -151,19 +166,19 @@ export class DashboardPanel {
   sendFirstSnapshot(): void {
     if (this.state === "closed") return;
     this.state = "ready";
-    this.heldDeltas = [];
+    this.outbox.clear();
+    this.sentTexts.clear();
 
     // The rest of the cluster comes first, or the page would judge this pool alone for a moment.
-    this.sentPools = "";
-    this.sendRelated(new FederationFeed());
-    this.sendPools();
+    this.statuses = new StatusFeed();
+    this.sendRelatedAnew();
+    this.sendStatuses();
 
     const playback = this.recording?.playback;
     if (playback !== undefined) this.push({ kind: "playback", playback });
     this.sendSnapshot();
     this.push({ kind: "selection", members: this.session?.selection ?? [] });
 
-    this.sentRemediation = "";
     this.sendRemediation();
     this.sendCluster();
     this.aim();
@@ -175,13 +190,11 @@ export class DashboardPanel {
     this.target = {};
     if (this.result !== undefined) this.push({ kind: "result", result: this.result });
     if (page !== undefined)
-      this.push({
-        kind: "page",
-        page,
-        ...(runbook === undefined ? {} : { runbook }),
-        ...(rules && { rules }),
-      });
-    else if (member !== undefined) this.push({ kind: "select", pool: of, members: [member] });
+      this.push(
+        { kind: "page", page, ...(runbook === undefined ? {} : { runbook }), ...(rules && { rules }) },
+        "target",
+      );
+    else if (member !== undefined) this.push({ kind: "select", pool: of, members: [member] }, "target");
     if (sheet !== undefined) this.push({ kind: "sheet", sheet });
   }
 
@@ -194,61 +207,56 @@ export class DashboardPanel {
     if (this.recording !== undefined) return this.controlRecording({ kind: "moveTo", atMs });
     this.pastMs = atMs;
     this.sendSnapshot();
-    this.sendRelated(new FederationFeed());
+    this.sendRelatedAnew();
   }
 
   goLive(): void {
     this.pastMs = undefined;
     this.sendSnapshot();
-    this.sendRelated(new FederationFeed());
+    this.sendRelatedAnew();
   }
 
   handle(update: RecordingUpdate): void {
-    const isPast = this.pastMs !== undefined;
-    if (isPast && (update.kind === "delta" || update.kind === "view")) return;
+    if (update.kind === "playback") return this.push(update);
+    if (update.kind === "problem") return this.sendLack(problemPush(update.problem));
+    if (update.kind === "ended")
+      return this.sendLack({ kind: "detached", reason: update.reason ?? t`You detached from this pool.` });
 
-    if (update.kind === "problem" || update.kind === "ended") this.sendHeldDeltas();
-
-    if (update.kind === "delta" && this.recording === undefined) this.heldDeltas.push(update);
-    else if (update.kind === "view") this.sendSnapshot();
-    else if (update.kind === "problem") this.pushProblem(update.problem);
-    else if (update.kind === "ended")
-      this.push({ kind: "detached", reason: update.reason ?? t`You detached from this pool.` });
-    else this.push(update);
+    if (update.kind === "view" && this.pastMs === undefined) this.sendSnapshot();
+    // A live pool's changes wait for its next status, so that the page changes together with the side bar and the status bar.
+    else if (this.recording !== undefined) this.sendPool();
   }
 
-  private sendHeldDeltas(): void {
-    for (const delta of this.heldDeltas.splice(0)) this.push(delta);
-  }
-
-  /** Sends the status of all pools and the views of related ones to the page, and updates the tab's title. */
+  /** Sends what has changed in the cluster, and the status of all pools. Also updates the tab's title. */
   sendPools(): void {
     // A recording's tab keeps its file name, and shows no other pools.
     if (this.recording !== undefined) return;
-    this.sendHeldDeltas();
 
-    const pools = this.services.statuses.list();
-    this.showTitle(pools.find(({ id }) => id === this.poolId));
-    if (this.state !== "ready") return;
-    if (this.pastMs === undefined) this.sendRelated(this.federation);
-    const text = JSON.stringify(pools);
-    if (text === this.sentPools) return;
-    this.sentPools = text;
-    this.push({ kind: "pools", pools });
+    this.showTitle(this.services.statuses.get(this.poolId));
+    this.sendPool();
+    if (this.pastMs === undefined) this.sendRelated();
+    this.sendStatuses();
   }
 
-  /** Sends the changed views of the cluster's other pools. Pass a new feed to resend all of them. */
-  private sendRelated(feed: FederationFeed): void {
-    this.federation = feed;
-    const cluster = this.services.statuses.clusterOf(this.poolId);
-    const pools = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
-    const related = pools.filter(({ pool }) => pool.id !== this.poolId);
-    const push = feed.next(
-      related.flatMap((session) => this.viewOf(session) ?? []),
-      Date.now(),
-      (id) => this.services.sessions.get(id)?.mirror,
-    );
-    if (push !== undefined) this.push(push);
+  private sendStatuses(): void {
+    if (this.recording === undefined)
+      this.send("statuses", () => this.statuses.next(this.services.statuses.list()));
+  }
+
+  private sendRelatedAnew(): void {
+    this.federation = new FederationFeed();
+    this.sendRelated();
+  }
+
+  private sendRelated(): void {
+    const { statuses, sessions } = this.services;
+    this.send("related", () => {
+      const cluster = statuses.clusterOf(this.poolId);
+      const pools = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
+      const related = pools.filter(({ pool }) => pool.id !== this.poolId);
+      const views = related.flatMap((session) => this.viewOf(session) ?? []);
+      return this.federation.next(views, Date.now(), (id) => sessions.get(id)?.mirror);
+    });
   }
 
   private showTitle(status: PoolStatus | undefined): void {
@@ -260,26 +268,48 @@ export class DashboardPanel {
 
   /** Sends the whole view, or why there is none. */
   sendSnapshot(): void {
-    if (this.poolId === ALL_POOLS) return;
-    this.heldDeltas = [];
+    this.feed = undefined;
+    this.lack = undefined;
+    this.sendPool();
+  }
 
+  private sendLack(lack: Push): void {
+    this.lack = lack;
+    this.sendPool();
+  }
+
+  private sendPool(): void {
+    if (this.poolId === ALL_POOLS) return;
+    this.send("pool", () => {
+      const { lack } = this;
+      this.lack = undefined;
+      return [...(this.changes() ?? [this.snapshot()]), ...(lack === undefined ? [] : [lack])];
+    });
+  }
+
+  /** Undefined if the page needs a snapshot. A page that shows the past gets only the events. */
+  private changes(): Push[] | undefined {
+    const { feed, session } = this;
+    if (feed === undefined) return undefined;
+    if (feed === "noView" || session === undefined || session !== this.sentSession) return [];
+    return feed.next(session.mirror.events.log(), this.pastMs === undefined ? session.view : undefined);
+  }
+
+  private snapshot(): Push {
     const { session } = this;
     const view = this.viewOf(session);
-    if (session !== undefined && view !== undefined) {
-      const { events, vitals } = session.mirror;
-      const { dashboard: settings } = readSettings();
-      const past = this.pastMs === undefined ? {} : { pastMs: Math.max(view.atMs, this.pastMs) };
-      const hasNewIds = session !== (this.sentSession ?? session);
-      this.sentSession = session;
-      this.push({ kind: "snapshot", view, log: events.log(), vitals, settings, hasNewIds, ...past });
-    } else if (session === undefined) {
-      const reason = t`This pool isn't being observed. Observe it again from the Pools view.`;
-      this.push({ kind: "detached", reason });
-    } else if (session.problem !== undefined) {
-      this.pushProblem(session.problem);
-    } else {
-      this.push({ kind: "waiting", waitsFor: t`an answer from ${seedText(session.pool)}` });
+    if (session === undefined || view === undefined) {
+      this.feed = "noView";
+      return whyNoView(session);
     }
+
+    const { events, vitals } = session.mirror;
+    const log = events.log();
+    const past = this.pastMs === undefined ? {} : { pastMs: Math.max(view.atMs, this.pastMs) };
+    const hasNewIds = session !== (this.sentSession ?? session);
+    this.sentSession = session;
+    this.feed = new PoolFeed(view, log);
+    return { kind: "snapshot", view, log, vitals, settings: readSettings().dashboard, hasNewIds, ...past };
   }
 
   /** The latest view, or the one at the past moment that the page shows. */
@@ -306,44 +336,55 @@ export class DashboardPanel {
   }
 
   sendCluster(): void {
-    const cluster = this.services.clusters.ofPool(this.poolId)?.shown;
-    if (this.state === "ready") this.push({ kind: "cluster", cluster });
+    this.pushIfNew({ kind: "cluster", cluster: this.services.clusters.ofPool(this.poolId)?.shown });
   }
 
   sendSettings(): void {
     this.push({ kind: "settings", settings: readSettings().dashboard });
   }
 
-  /** Sends the remediation only if it changed: runbooks are checked every few seconds. */
   sendRemediation(): void {
     if (this.state === "ready" && this.recording === undefined) void this.sendNewRemediation();
   }
 
   private async sendNewRemediation(): Promise<void> {
-    const remediation = await this.services.remediations.of(this.poolId);
-    const text = JSON.stringify(remediation);
-    if (text === this.sentRemediation) return;
-    this.sentRemediation = text;
-    this.push({ kind: "remediation", remediation });
+    this.pushIfNew({ kind: "remediation", remediation: await this.services.remediations.of(this.poolId) });
   }
 
-  private pushProblem({ kind, message, advice, mayNeedVia }: PoolProblem): void {
-    const isKeyWanted = kind === "wrongKey" || kind === "keyNeeded";
-    this.push({
-      kind: "detached",
-      reason: t`${message} ${advice}`,
-      isKeyWanted,
-      mayNeedVia: mayNeedVia === true,
+  /** For what is renewed every few seconds, but seldom changes. */
+  private pushIfNew(push: Push): void {
+    this.send(push.kind, () => {
+      const text = JSON.stringify(push);
+      if (text === this.sentTexts.get(push.kind)) return undefined;
+      this.sentTexts.set(push.kind, text);
+      return push;
     });
   }
 
-  private push(push: Push): void {
-    if (this.state === "closed" || !this.panel.visible) return;
-    const posted = encodePush(push);
-    void this.post({ kind: "push", push: posted, checksum: checksumOf(posted) });
+  private push(push: Push, topic: string = push.kind): void {
+    this.send(topic, () => push);
+  }
+
+  private send(topic: string, make: () => Push | readonly Push[] | undefined): void {
+    if (this.state === "ready") this.outbox.add(topic, () => [make() ?? []].flat());
   }
 
   private async post(message: FromExtension): Promise<void> {
     if (this.state !== "closed") await this.panel.webview.postMessage(inOneBuffer(message));
   }
+}
+
+function whyNoView(session: PoolSession | undefined): Push {
+  if (session === undefined)
+    return {
+      kind: "detached",
+      reason: t`This pool isn't being observed. Observe it again from the Pools view.`,
+    };
+  if (session.problem !== undefined) return problemPush(session.problem);
+  return { kind: "waiting", waitsFor: t`an answer from ${seedText(session.pool)}` };
+}
+
+function problemPush({ kind, message, advice, mayNeedVia }: PoolProblem): Push {
+  const isKeyWanted = kind === "wrongKey" || kind === "keyNeeded";
+  return { kind: "detached", reason: t`${message} ${advice}`, isKeyWanted, mayNeedVia: mayNeedVia === true };
 }

@@ -69,7 +69,7 @@ export class PoolStatuses implements vscode.Disposable {
       refresh,
       this.changes,
       this.incidents,
-      sessions.onUpdate(({ update }) => update.kind !== "events" && refresh.soon()),
+      sessions.onUpdate(() => refresh.soon()),
       sessions.onListChange(() => this.renew()),
     );
   }

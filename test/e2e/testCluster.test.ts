@@ -153,7 +153,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   it("shows an error and no members after a damaged message, until it is loaded again", async () => {
     const dashboard = await workbench.webview(".foot");
     await dashboard.evaluate(() => {
-      const data = { kind: "push", push: { kind: "federation", ids: [], changed: [] }, checksum: 1 };
+      const data = { kind: "update", number: 0, pushes: [], checksum: 1 };
       window.dispatchEvent(new MessageEvent("message", { data }));
     });
     await dashboard.getByRole("alert").getByText("damaged data").waitFor();

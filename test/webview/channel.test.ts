@@ -7,6 +7,7 @@ import {
   decodeView,
   encodePush,
   encodeView,
+  isReceipt,
   PageChannel,
 } from "../../webview/channel.ts";
 import {
@@ -78,7 +79,7 @@ it("sends a handler's failure back as a sentence", async () => {
 it("ties each answer on the page to its question", async () => {
   const posted: RequestMessage[] = [];
   const channel = new PageChannel(
-    (message) => posted.push(message),
+    (message) => "id" in message && posted.push(message),
     () => undefined,
     expect.unreachable,
   );
@@ -134,18 +135,30 @@ it.each<[string, (states: Uint8Array) => unknown]>([
   ["as zeros", (states) => new Uint8Array(states.length)],
   ["with one changed", (states) => states.map((code, id) => (id === 3 ? code + 1 : code))],
   ["as plain JSON", (states): unknown => JSON.parse(JSON.stringify(states))],
-])("reports a push as damaged if its members' states arrive %s", (_, damage) => {
+])("reports an update as damaged, and still confirms it, if its members' states arrive %s", (_, damage) => {
   const heard: string[] = [];
   const channel = new PageChannel(
-    () => undefined,
+    (message) => heard.push(isReceipt(message) ? "receipt" : "request"),
     ({ kind }) => heard.push(kind),
     () => heard.push("damaged"),
   );
   const view = encodeView(samplePool(10));
   const checksum = checksumOf(view);
   for (const state of [view.columns.state, damage(view.columns.state)]) {
-    const changed = [{ ...view, columns: { ...view.columns, state } }];
-    deliver(channel, { kind: "push", push: { kind: "federation", ids: [], changed }, checksum });
+    const pushes = [{ kind: "snapshot", view: { ...view, columns: { ...view.columns, state } } }];
+    deliver(channel, { kind: "update", number: 1, pushes, checksum });
   }
-  expect(heard).toEqual(["federation", "damaged"]);
+  expect(heard).toEqual(["snapshot", "receipt", "damaged", "receipt"]);
+});
+
+it("confirms an update that the page fails on, so that the next one comes", () => {
+  const posted: unknown[] = [];
+  const channel = new PageChannel(
+    (message) => posted.push(message),
+    () => expect.unreachable("a fault of the page"),
+    expect.unreachable,
+  );
+  const update = { kind: "update", number: 7, pushes: [{ kind: "page", page: "members" }], checksum: 0 };
+  expect(() => deliver(channel, update)).toThrow("a fault of the page");
+  expect(posted).toEqual([{ received: 7 }]);
 });

@@ -228,6 +228,11 @@ class Dashboard {
     if (before.view.count > before.own.count) selection.move((id) => whole.rowOf(before.placeOf(id)));
   }
 
+  private takePools(pools: readonly PoolStatus[]): void {
+    this.pools = pools;
+    this.poolsAtMs = Date.now();
+  }
+
   private apply(push: PostedPush): void {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
@@ -254,10 +259,10 @@ class Dashboard {
     else if (push.kind === "page") {
       if (push.runbook !== undefined) remedy.choose(push.runbook);
       this.goTo(push.page, push.rules);
-    } else if (push.kind === "pools") {
-      this.pools = push.pools;
-      this.poolsAtMs = Date.now();
-    } else if (push.kind === "federation") this.federation.handle(push);
+    } else if (push.kind === "pools") this.takePools(push.pools);
+    else if (push.kind === "poolChanges")
+      this.takePools(this.pools.map((status, at) => ({ ...status, ...push.changes[at] })));
+    else if (push.kind === "federation") this.federation.handle(push);
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
     else if (push.kind === "sheet") this.showSheet(push.sheet);

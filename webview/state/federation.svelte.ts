@@ -1,20 +1,38 @@
 /** The other observed pools of this pool's cluster. */
 import type { EventLog } from "../../engine/view/event.ts";
+import { PoolMirror } from "../../engine/view/poolMirror.ts";
 import type { PoolView } from "../../engine/view/view.ts";
-import type { RoundTripSample } from "../../engine/view/vitals.ts";
+import { SAMPLES_MAX, type RoundTripSample } from "../../engine/view/vitals.ts";
 import { decodeView } from "../channel.ts";
-import type { PostedPush } from "../protocol.ts";
+import type { PostedPush, RelatedPool } from "../protocol.ts";
 
 export class FederationState {
   views = $state.raw<readonly PoolView[]>([]);
   /** By pool id. */
   logs = $state.raw<Readonly<Record<string, EventLog>>>({});
   samples = $state.raw<Readonly<Record<string, readonly RoundTripSample[]>>>({});
+  private mirrors = new Map<string, PoolMirror>();
 
-  handle({ ids, changed, logs = [], samples = [] }: Extract<PostedPush, { kind: "federation" }>): void {
-    const known = [...changed.map(decodeView), ...this.views];
-    this.views = ids.flatMap((id) => known.find(({ info }) => info.id === id) ?? []);
-    this.logs = { ...this.logs, ...Object.fromEntries(logs) };
-    this.samples = { ...this.samples, ...Object.fromEntries(samples) };
+  handle({ ids, changed }: Extract<PostedPush, { kind: "federation" }>): void {
+    this.mirrors = new Map(ids.map((id) => [id, this.mirrors.get(id) ?? new PoolMirror()]));
+    for (const pool of changed) this.apply(pool);
+    this.views = [...this.mirrors.values()].flatMap(({ view }) => view ?? []);
+  }
+
+  private apply(pool: RelatedPool): void {
+    const { id } = pool;
+    const mirror = this.mirrors.get(id);
+    if (mirror === undefined) return;
+
+    const isWhole = "view" in pool;
+    if (isWhole) mirror.resume(decodeView(pool.view), pool.log, []);
+    else for (const change of pool.changes) mirror.handle(change);
+
+    if (isWhole || pool.changes.some(({ kind }) => kind === "events"))
+      this.logs = { ...this.logs, [id]: mirror.events.log() };
+    if (isWhole || pool.samples.length > 0) {
+      const earlier = isWhole ? [] : (this.samples[id] ?? []);
+      this.samples = { ...this.samples, [id]: [...earlier, ...pool.samples].slice(-SAMPLES_MAX) };
+    }
   }
 }

@@ -128,7 +128,10 @@ export class Editor {
       onDidReceiveMessage: (listener: Editor["page"]) => (this.page = listener),
       postMessage: (message: FromExtension) => {
         if (message.kind === "error") this.errors.set(message.id, message.message);
-        if (message.kind === "push") this.pushed.push(message.push);
+        if (message.kind === "update") {
+          this.pushed.push(...message.pushes);
+          queueMicrotask(() => void this.page({ received: message.number }));
+        }
         return Promise.resolve(true);
       },
     };

@@ -175,8 +175,9 @@ export class Workbench {
     }
   }
 
-  async reload(): Promise<void> {
-    await this.page.reload();
+  /** `url` may lead to the same server by another way. */
+  async reload(url?: string): Promise<void> {
+    await (url === undefined ? this.page.reload() : this.page.goto(url));
     await this.loaded();
   }
 

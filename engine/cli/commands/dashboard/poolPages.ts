@@ -11,7 +11,8 @@ import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { poolStatus, type PoolStatus } from "../../../view/poolStatus.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
 import { answerRequest, encodePush } from "../../../../webview/channel.ts";
-import { FederationFeed } from "../../../../webview/federationFeed.ts";
+import { FederationFeed } from "../../../../webview/feeds/federationFeed.ts";
+import { StatusFeed } from "../../../../webview/feeds/statusFeed.ts";
 import type { Push } from "../../../../webview/protocol.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
@@ -28,6 +29,7 @@ export class PoolPages {
   private readonly mirror = new PoolMirror();
   private readonly info: PoolInfo;
   private federation = new FederationFeed();
+  private statusFeed = new StatusFeed();
   private story: Story;
   private server: PageServer | undefined;
   private timer: NodeJS.Timeout | undefined;
@@ -104,6 +106,7 @@ export class PoolPages {
     this.push({ kind: "snapshot", view, log: events.log(), vitals, settings: SETTINGS });
 
     this.federation = new FederationFeed();
+    this.statusFeed = new StatusFeed();
     this.sendCluster();
   }
 
@@ -113,8 +116,7 @@ export class PoolPages {
     const views = parts.flatMap(({ id }) => this.sessionOf(id)?.view ?? []);
 
     const changes = this.federation.next(views, Date.now(), (id) => this.sessionOf(id)?.mirror);
-    if (changes !== undefined) this.push(changes);
-    this.push({ kind: "pools", pools });
+    for (const push of [changes, this.statusFeed.next(pools)]) if (push !== undefined) this.push(push);
   }
 
   private statuses(): PoolStatus[] {

@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
-import { PoolMirror } from "../../engine/view/poolMirror.ts";
-import { FederationFeed } from "../../webview/federationFeed.ts";
-import { poolOf } from "./overview/scenes.ts";
-import { samplePool } from "./samplePool.ts";
+import { PoolMirror } from "../../../engine/view/poolMirror.ts";
+import { FederationFeed } from "../../../webview/feeds/federationFeed.ts";
+import { poolOf } from "../overview/scenes.ts";
+import { samplePool } from "../samplePool.ts";
 
 it("sends a pool when it is new, with the next status when it changes, and says when it is gone", () => {
   const feed = new FederationFeed();
   const wan = poolOf("wan", { east: "east-s1" });
   const changed = { ...wan, revision: 2 };
   expect(feed.next([], 0)).toBeUndefined();
-  expect(feed.next([wan], 0)).toMatchObject({ ids: ["east WAN"], changed: [{ revision: 1 }] });
-  expect(feed.next([changed], 250)).toMatchObject({ changed: [{ revision: 2 }] });
+  expect(feed.next([wan], 0)).toMatchObject({ ids: ["east WAN"], changed: [{ view: { revision: 1 } }] });
+  expect(feed.next([changed], 250)).toMatchObject({ changed: [{ changes: [{ kind: "delta" }] }] });
   expect(feed.next([changed], 9_000)).toBeUndefined();
   expect(feed.next([], 9_000)).toMatchObject({ ids: [], changed: [] });
 });
@@ -29,8 +29,9 @@ it("sends a pool's log and round trips once, even if nothing has happened in it"
   mirror.handle({ kind: "view", view });
 
   expect(feed.next([view], 0, () => mirror)).toMatchObject({
-    logs: [["east WAN", { fromMs: view.atMs }]],
-    samples: [["east WAN", [{ atMs: view.atMs }]]],
+    changed: [{ id: "east WAN", log: { fromMs: view.atMs }, samples: [{ atMs: view.atMs }] }],
   });
-  expect(feed.next([{ ...view }], 1_000, () => mirror)).toMatchObject({ logs: [], samples: [] });
+  expect(feed.next([{ ...view }], 1_000, () => mirror)).toMatchObject({
+    changed: [{ changes: [{ kind: "delta" }], samples: [] }],
+  });
 });
