@@ -102,7 +102,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row(/nyc is cut off from \w+ and/).click();
     const dashboard = await workbench.webview(".drawing");
     await dashboard.locator(".link-label.kind-broken").first().waitFor();
-    await dashboard.locator(".last-minutes", { hasText: "nyc unreachable; ongoing" }).waitFor();
+    await dashboard.locator(".last-minutes", { hasText: "nyc unreachable (ongoing)" }).waitFor();
     await workbench.page.mouse.move(0, 0);
     await workbench.screenshot("readme-federation");
   });

@@ -77,10 +77,10 @@ it("goes on with the story of before, and ends its open incident", () => {
   for (let seconds = 1_200; seconds < 1_320; seconds += 5) stories.follow(POOL, [], healthy, seconds * 1_000);
 
   expect(stories.entriesOf(POOL).map((entry) => textOf(entryText(entry)))).toEqual([
-    "Quorum lost in dc1; recovered after 3 min",
+    "Quorum lost in dc1 (recovered after 3 min)",
     "dc1-s3 became the leader of dc1",
     "Not watched for 10 min",
-    "Server down: dc1-s2; recovered within 4 min",
+    "Server down: dc1-s2 (recovered within 4 min)",
     "Not watched for 3 min",
   ]);
 });

@@ -10,7 +10,6 @@
  *
  * `shownReport.ts` applies it.
  */
-import { msg } from "../../base/message.ts";
 import { hasNature, isKind, isLeftovers, PROBLEMS } from "../problemKinds.ts";
 import { problemKindOf } from "../publicNames.ts";
 import { linkMark } from "../report/linkMarks.ts";
@@ -150,7 +149,7 @@ function remembered({ symptoms, label }: Incident, { seen }: Report): Problem | 
     status: isPossible ? "warning" : "error",
     tone: isOutage(symptom) ? "outage" : "trouble",
     label,
-    sentence: msg`${label}.`,
+    sentence: label,
   };
 }
 

@@ -25,7 +25,7 @@ export function shownReport(report: Report, incidents: readonly Incident[], nowM
 
 function shownProblem({ state, problem }: Lead, report: Report, isLead: boolean): Problem {
   if (state === "unread")
-    return { ...problem, sentence: msg`${problem.label}; can't tell whether it is over` };
+    return { ...problem, sentence: msg`${problem.label} (can't tell whether it is over)` };
 
   // Between two suspicions, unsteady gossip keeps their colour.
   if (state === "lasting") return problem.kind === "unsteady" ? { ...problem, tone: "trouble" } : problem;

@@ -304,6 +304,7 @@ export function isOpen(entry: StoryEntry): boolean {
   return entry.kind === "incident" && entry.state !== "over";
 }
 
+/** The state is in brackets, because a label may end with a question mark. */
 export function entryText(entry: StoryEntry): Message {
   if (entry.kind === "leader") return entry.label;
 
@@ -312,16 +313,16 @@ export function entryText(entry: StoryEntry): Message {
 
   const { label, state, isEndUnseen } = entry;
   if (entry.isAccepted === true && (state === "recovering" || state === "over"))
-    return msg`${label}; accepted`;
+    return msg`${label} (accepted)`;
   if (entry.isUnlisted === true && (state === "recovering" || state === "over"))
-    return msg`${label}; no longer listed`;
+    return msg`${label} (no longer listed)`;
   return {
-    lasting: msg`${label}; ongoing`,
-    unread: msg`${label}; can't tell whether it is over`,
-    recovering: msg`${label}; recovering`,
+    lasting: msg`${label} (ongoing)`,
+    unread: msg`${label} (can't tell whether it is over)`,
+    recovering: msg`${label} (recovering)`,
     over: isEndUnseen
-      ? msg`${label}; recovered within ${duration}`
-      : msg`${label}; recovered after ${duration}`,
+      ? msg`${label} (recovered within ${duration})`
+      : msg`${label} (recovered after ${duration})`,
   }[state];
 }
 

@@ -39,7 +39,7 @@ it("has what lasts first, and nothing that ended before its time", () => {
   expect(
     lanes.map(({ title, bars }) => [title, ...bars.map(({ kind, toMs }) => `${kind} until ${toMs}`)]),
   ).toEqual([
-    ["No leader; recovering", "broken until 180", "recovering until 200"],
+    ["No leader (recovering)", "broken until 180", "recovering until 200"],
     ["web-1", "broken until 200"],
     ["web-2", "broken until 170"],
   ]);

@@ -138,7 +138,7 @@ it("nothing says recovering while the outage goes on under another name", () => 
 
 it("what is no longer read isn't recovering", () => {
   expect(after(CUT).see(reportOn(FRA, { view: WAN, isFailing: true }), 200)).toEqual([
-    "outage: nyc unreachable; can't tell whether it is over",
+    "outage: nyc unreachable (can't tell whether it is over)",
   ]);
 });
 
@@ -160,7 +160,7 @@ it("a slow member recovers once it is no longer suspected, and then hides no oth
   expect(page.see(slow(50_000, 900), 5)).toEqual(["trouble: Slow member in fra: fra-c1"]);
   expect(page.see(slow(50_000, 1), 300)).toEqual(["recovering: fra is recovering"]);
   expect(page.story.entries.map((entry) => textOf(entryText(entry)))).toEqual([
-    "Slow member: fra-c1; recovering",
+    "Slow member: fra-c1 (recovering)",
   ]);
   expect(page.see(slow(50_000, 1, "failed"), 5)).toEqual(["trouble: fra-c2 has failed."]);
 });

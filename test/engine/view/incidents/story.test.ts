@@ -58,10 +58,10 @@ class Window {
 it("tells an outage with its own duration, the dead server before it, and the new leader", () => {
   const window = new Window();
   window.see(withFinding(ledBy("fra-s1"), "serversDown", /s2/), 600);
-  expect(window.see(LOST, 180).at(-1)).toBe("Quorum lost in fra; ongoing");
+  expect(window.see(LOST, 180).at(-1)).toBe("Quorum lost in fra (ongoing)");
   expect(window.see(ledBy("fra-s3"), 60)).toEqual([
-    "Server down: fra-s2; recovered after 13 min",
-    "Quorum lost in fra; recovered after 3 min",
+    "Server down: fra-s2 (recovered after 13 min)",
+    "Quorum lost in fra (recovered after 3 min)",
     "fra-s3 became the leader of fra",
   ]);
 });
@@ -84,7 +84,7 @@ it("tells a cut that is only possible", () => {
   const window = new Window();
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
   window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 180);
-  expect(window.see(WAN, 60)).toEqual(["Link from ams to nyc broken?; recovered after 3 min"]);
+  expect(window.see(WAN, 60)).toEqual(["Link from ams to nyc broken? (recovered after 3 min)"]);
 });
 
 it("tells a dead datacenter once: from its first sign, and by its cause", () => {
@@ -105,7 +105,7 @@ it("tells an outage once, also if failed requests were its first sign", () => {
   window.see(ledBy("fra-s1", { failure: "It timed out." }), 60);
   const subject = { kind: "link", between: ["ams", "fra"] } as const;
   expect(window.see(withFinding(FRA, "forwardingFails", /none/, { subject }), 60)).toEqual([
-    "fra unreachable from ams; ongoing",
+    "fra unreachable from ams (ongoing)",
   ]);
 });
 
@@ -120,9 +120,9 @@ it("survives a reload, marks that time, and doesn't claim to know when the outag
   const window = new Window();
   window.see(LOST, 60);
   window.reloadAfter(600);
-  expect(window.see(LOST, 60)).toEqual(["Quorum lost in fra; ongoing", "Not watched for 10 min"]);
+  expect(window.see(LOST, 60)).toEqual(["Quorum lost in fra (ongoing)", "Not watched for 10 min"]);
   window.reloadAfter(7_200);
-  expect(window.see(FRA, 100)[0]).toBe("Quorum lost in fra; recovered within 2 h");
+  expect(window.see(FRA, 100)[0]).toBe("Quorum lost in fra (recovered within 2 h)");
 });
 
 it("takes being away for time that wasn't watched, and for no incident", () => {
@@ -172,6 +172,6 @@ it("is saved with the report, and redacted with the agents' error texts", () => 
     expect(hidden).not.toContain(planted);
   }
   expect(hidden).toMatch(
-    /Can't tell whether ‹dc 1› is healthy.*Leader not reached in ‹dc 1›; ongoing.*dial tcp.*‹server \d›: failed/s,
+    /Can't tell whether ‹dc 1› is healthy.*Leader not reached in ‹dc 1› \(ongoing\).*dial tcp.*‹server \d›: failed/s,
   );
 });
