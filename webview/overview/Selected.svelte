@@ -7,6 +7,7 @@
   import { suspectedMerge } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
+  import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import MemberDetails from "../members/MemberDetails.svelte";
   import ForceLeave from "../remediation/ForceLeave.svelte";
@@ -45,7 +46,13 @@
   });
 </script>
 
-{#snippet part({ facts, accounts, problems }: PartDetails, { view }: Group, action: Snippet)}
+{#snippet part({ reasons = [], facts, accounts, problems }: PartDetails, { view }: Group, action: Snippet)}
+  {#if reasons.length > 0}
+    <h3>{t`Why Lanekeeper thinks so`}</h3>
+    <ul>
+      {#each reasons as text, at (at)}<li><Sentence {text} /></li>{/each}
+    </ul>
+  {/if}
   <dl class="part-facts">
     {#each facts.filter(([, value]) => value !== "") as [name, value] (name)}
       <dt>{name}</dt>

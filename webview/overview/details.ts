@@ -3,7 +3,7 @@ import { datacenterTexts } from "../../engine/view/datacenters.ts";
 import { listed, momentText } from "../../engine/view/formatting.ts";
 import type { Problem } from "../../engine/view/report/report.ts";
 import { shownName, stateOf, tagRecord, type Reporter } from "../../engine/view/view.ts";
-import { t } from "../l10n.ts";
+import { t, type Message } from "../l10n.ts";
 import type { Group } from "./groups.ts";
 import type { Link } from "./links.ts";
 import { countsText, type Card } from "./picture.ts";
@@ -12,10 +12,13 @@ import { roundTripWords } from "./roundTrips.ts";
 type Fact = readonly [name: string, value: string];
 
 export interface PartDetails {
+  /** Why a link is thought to be broken. The lists below may well say that all are alive, because gossip goes around it. */
+  readonly reasons?: readonly Message[];
   /** Those without a value aren't shown. */
   readonly facts: readonly Fact[];
   /** What the asked members say. */
   readonly accounts: readonly string[];
+  /** Their evidence is folded away. */
   readonly problems: readonly Problem[];
 }
 
@@ -52,6 +55,7 @@ export function linkDetails({
   };
   const isFederated = to.view.info.poolType === "wan" && !problems.some(({ check }) => check === "merges");
   return {
+    reasons: problems.flatMap(reasonsFor),
     facts: [
       [t`State`, label],
       [t`Seen to pass`, proofs.map((proof) => PROOFS[proof]).join(", ")],
@@ -60,8 +64,14 @@ export function linkDetails({
       ...(isFederated && from.datacenter !== to.datacenter ? portsBetween(from, to) : []),
     ],
     accounts: from.view === to.view ? [...saidBy(from, to), ...saidBy(to, from)] : [],
-    problems,
+    problems: [],
   };
+}
+
+/** The sentence of an earlier check says when that was. */
+function reasonsFor({ live, finding, sentence }: Problem): readonly Message[] {
+  const evidence = finding?.evidence ?? [];
+  return live !== undefined && evidence.length > 0 ? evidence : [sentence, ...evidence];
 }
 
 function lastChangeIn({ view, ids }: Group): string {
