@@ -97,12 +97,22 @@ export function datacenterLine(group: MemberGroup): string {
 
 /** The parts of `datacenterLine`, for screens that have no room for all. Unknown parts are "". */
 export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" | "spare", string> {
+  const { size, noLeader, clients, leader, spare } = datacenterParts(group);
+  return { counts: [size, noLeader, clients].filter((text) => text !== "").join(" · "), leader, spare };
+}
+
+/** For a screen that has an order of its own. `size` counts the servers, or all members if there is none. */
+export function datacenterParts(
+  group: MemberGroup,
+): Record<"size" | "noLeader" | "clients" | "leader" | "spare", string> {
   const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
   const haveAllLeft = ids.every((id) => hasLeft(stateOf(states[id])) && !isMissed(view, id));
   if (servers.length === 0 || haveAllLeft)
     return {
-      counts: withMarks(t`${wholeText(ids.length)} ${ids.length}{member|members}`, group),
+      size: withMarks(t`${wholeText(ids.length)} ${ids.length}{member|members}`, group),
+      noLeader: "",
+      clients: "",
       leader: "",
       spare: "",
     };
@@ -113,17 +123,24 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
   const unknown = servers.filter((id) => stateOf(states[id]) === "unknown").length;
-  const counts = [
-    unknown > 0
-      ? t`${size}{1 server|# servers}, ${unknown} unknown`
-      : t`${running} of ${size}{1 server|# servers}`,
-  ];
-  if (leader === "") counts.push(summary?.mayHaveLeader ? t`no leader seen` : t`no leader`);
-  if (view.info.isForwarded) counts.push(failedClientsText(clients.length));
-  else if (clients.length > 0)
-    counts.push(withMarks(clientsText(group, clients.length), { ...group, ids: clients }));
-  else if (view.info.poolType === "wan") counts.push(t`only servers seen`);
-  return { counts: counts.join(" · "), leader: leader ? t`leader ${leader}` : "", spare: spareText(mayFail) };
+  const noLeader = summary?.mayHaveLeader ? t`no leader seen` : t`no leader`;
+  return {
+    size:
+      unknown > 0
+        ? t`${size}{1 server|# servers}, ${unknown} unknown`
+        : t`${running} of ${size}{1 server|# servers}`,
+    noLeader: leader === "" ? noLeader : "",
+    clients: clientsPart(group, clients),
+    leader: leader ? t`leader ${leader}` : "",
+    spare: spareText(mayFail),
+  };
+}
+
+function clientsPart(group: MemberGroup, clients: readonly MemberId[]): string {
+  const { isForwarded, poolType } = group.view.info;
+  if (isForwarded) return failedClientsText(clients.length);
+  if (clients.length > 0) return withMarks(clientsText(group, clients.length), { ...group, ids: clients });
+  return poolType === "wan" ? t`only servers seen` : "";
 }
 
 /** The catalog is asked only for those that have failed. */

@@ -41,6 +41,11 @@ export interface PoolEvent {
   readonly by: string;
   /** Set if `by` is the member that suspected it or declared it failed, and not one that passed this on. */
   readonly isAccusation?: true;
+  /**
+   * With the event that ends a suspicion: who was heard to suspect the member. A list often tells of a suspicion before
+   * gossip names an accuser. A recording leaves it out.
+   */
+  readonly suspectedBy?: string;
   readonly incarnation: number;
   /** Further details, for people to read. */
   readonly detail: Message;

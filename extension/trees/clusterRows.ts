@@ -23,7 +23,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
   const contextValue = `cluster.${state}.${status?.runs ?? "sockets"}`;
 
   if (!isRunning) {
-    const description = failure === undefined ? t`test cluster · stopped` : t`test cluster · failed`;
+    const description = failure === undefined ? t`stopped · test cluster` : t`failed · test cluster`;
     const click = [COMMANDS.observePool, { poolId: `${name}/` }] as const;
     return {
       ...row,
@@ -33,7 +33,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
       tooltip: `${failure ?? description}\n${t`Click to start it again.`}`,
     };
   }
-  if (status === undefined) return { ...row, contextValue, description: t`test cluster · starting …` };
+  if (status === undefined) return { ...row, contextValue, description: t`starting … · test cluster` };
 
   const childRow = (key: string, label: string, description: string, icon: RowIcon): TreeRow => ({
     ...row,

@@ -16,12 +16,19 @@ import {
   type WholeCluster,
 } from "../../engine/index.ts";
 import { datacentersOf, type Datacenter } from "../../engine/view/clusterDatacenters.ts";
-import { clientsText, datacenterTexts, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
+import {
+  clientsText,
+  datacenterParts,
+  datacenterTexts,
+  isServer,
+  ownDatacenter,
+} from "../../engine/view/datacenters.ts";
 import { titleOf } from "../../engine/view/findingKinds.ts";
 import { isRaftOnly } from "../../engine/view/poolFacts.ts";
 import { isKind } from "../../engine/view/problemKinds.ts";
+import type { RecentSuspicion } from "../../engine/view/recentSuspicions.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
-import { markCounts, marksAt, memberMarks } from "../../engine/view/report/memberMarks.ts";
+import { markCounts, marksAt, memberMarks, type MemberMark } from "../../engine/view/report/memberMarks.ts";
 import { isCompared, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
 import {
   hasProblem,
@@ -37,6 +44,7 @@ import { COMMANDS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { inTrouble, isAboutMerge, memberRows, missingRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
+import { suspicionRows } from "./suspicionRows.ts";
 import { openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
@@ -58,6 +66,7 @@ export interface PoolFacts {
 export interface MainFacts extends PoolFacts {
   readonly whole: WholeCluster | undefined;
   readonly parts: readonly PoolFacts[];
+  readonly suspicions?: readonly RecentSuspicion[] | undefined;
 }
 
 /** The row of an unobserved pool. It has its own id, or VS Code would keep it collapsed once the pool is observed. */
@@ -142,6 +151,8 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
     ...pools.flatMap(({ pool, recording }) => (recording === undefined ? [] : runningRow(pool, recording))),
   ];
 
+  const suspicions = suspicionRows(whole, facts.suspicions ?? []);
+
   // A test cluster always gets datacenter rows, because its own row has no room for the commands of its pool.
   const hasDatacenterRows =
     all.length > 1 || isTest(whole.own) || rows.some((row) => isServer(whole.view, row));
@@ -150,10 +161,13 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
       ...merges,
       ...reading,
       ...missingRows(whole, report),
+      ...suspicions,
       ...memberRows(whole, report, rows, `${facts.pool.id}/members`),
     ];
   const datacenters = all.map((each) => datacenterRow(whole, report, each, pools, all.length === 1));
-  return [...merges, ...linkRows(whole, report), ...datacenters, ...reading].sort(outagesFirst);
+  return [...merges, ...linkRows(whole, report), ...datacenters, ...suspicions, ...reading].sort(
+    outagesFirst,
+  );
 }
 
 /** A link has a row only while a problem is about it. */
@@ -181,17 +195,6 @@ function datacenterRow(
   const problems = problemsAt(report, name, view);
   const news = problems.filter(({ tone }) => tone !== "known");
   const isOpen = isOnly || news.some(isWorthOpening);
-  const isForeign = foreignDatacenters(view).has(name);
-
-  const countMarks = (ids: readonly number[]): string[] =>
-    countsAt(
-      whole,
-      report,
-      ids.flatMap((id) => whole.rowOf({ view, id }) ?? []),
-    );
-  const text = whole.isOld
-    ? t`last known: ${datacenterTexts(datacenter).counts}`
-    : datacenterTexts({ ...datacenter, countMarks }).counts;
 
   // VS Code opens a row by itself only if its id is new.
   const key = `dc/${encodeURIComponent(name)}/${isOpen ? "open" : "closed"}`;
@@ -200,7 +203,7 @@ function datacenterRow(
     key,
     TONE_ICONS[toneOf(problems)],
     datacenterText(name),
-    joined(text, isForeign ? t`other datacenter` : ""),
+    datacenterSummary(whole, report, datacenter, news),
   );
   return {
     ...row,
@@ -210,7 +213,35 @@ function datacenterRow(
   };
 }
 
-/** A suspicion passes too soon for that, and a merge has a row of its own. */
+/** `no leader · 2 failed · 1 of 3 servers · 4 clients`: the news comes first, because a narrow view cuts off the end. */
+function datacenterSummary(
+  whole: WholeCluster,
+  report: Report,
+  datacenter: Datacenter,
+  news: readonly Problem[],
+): string {
+  const { name, view } = datacenter;
+  const foreign = foreignDatacenters(view).has(name) ? t`other datacenter` : "";
+  if (whole.isOld) return joined(t`last known: ${datacenterTexts(datacenter).counts}`, foreign);
+
+  const { members } = memberMarks(whole, report);
+  const marksOf = (ids: readonly number[]): MemberMark[] =>
+    marksAt(
+      members,
+      ids.flatMap((id) => whole.rowOf({ view, id }) ?? []),
+    );
+  const isNews = ({ look }: MemberMark): boolean => look !== "known" && look !== "left";
+  const countMarks = (ids: readonly number[]): string[] =>
+    markCounts(marksOf(ids).filter((mark) => !isNews(mark)));
+  const { size, noLeader, clients } = datacenterParts({ ...datacenter, countMarks });
+
+  // What no member's mark shows, such as a broken link, is told in the report's words.
+  const marked = joined(foreign, noLeader, markCounts(marksOf(datacenter.ids).filter(isNews)).join(", "));
+  const [worst] = news;
+  return joined(marked === "" && worst !== undefined ? textOf(worst.label) : marked, size, clients);
+}
+
+/** A suspicion and a merge have rows of their own. */
 function isWorthOpening(problem: Problem): boolean {
   if (problem.status === "error") return problem.check !== "merges";
   return isKind(problem, "failed", "serverCrashed", "serverLeft", "offWan", "peerMissing");

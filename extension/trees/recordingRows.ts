@@ -62,6 +62,6 @@ function openText(playback: Playback | undefined, part: number): string {
     speed > 0 ? t`playing ${clockText(atMs)}` : t`at ${clockText(atMs)}`,
   ];
   if (isRedacted) parts.push(t`redacted`);
-  if (report !== "") parts.push(t`incomplete`);
+  if (report !== "") parts.unshift(t`incomplete`);
   return parts.join(" · ");
 }

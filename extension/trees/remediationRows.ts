@@ -23,8 +23,8 @@ export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): Tr
       ? t`done`
       : [
           ...(alarm === "" ? [] : [t`stop`]),
-          t`${at} of ${steps.length}: ${current.title}`,
           ...(isAttached ? [] : [t`pool not observed`]),
+          t`${at} of ${steps.length}: ${current.title}`,
         ].join(" · ");
 
   return {
@@ -71,7 +71,7 @@ export function ruleSetRow(set: RuleSetRecord, nowMs: number): TreeRow {
     ...row,
     id: `set/${id}`,
     label: t`Rules ${names.a} | ${names.b}`,
-    description: `${firewallFormat} · ${stateText(set, nowMs)}`,
+    description: `${stateText(set, nowMs)} · ${firewallFormat}`,
     icon: (set.isolation?.open ?? 0) > 0 ? "problem" : "rules",
     contextValue: files.some(({ name }) => name === "undo.sh") ? "ruleSet.undo" : "ruleSet",
     expansion: "collapsed",

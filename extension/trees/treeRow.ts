@@ -48,6 +48,7 @@ export type RowIcon =
   | "problem"
   | "silent"
   | "unsure"
+  | "suspicion"
   | "merge"
   | "note"
   | "cluster"

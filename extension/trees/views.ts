@@ -1,6 +1,7 @@
 /** The side bar's views. Their rows are made in the files beside this one. */
 import * as vscode from "vscode";
 import { compareNames, isTest, testClusterOf } from "../../engine/index.ts";
+import { recentSuspicions } from "../../engine/view/recentSuspicions.ts";
 import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
@@ -100,7 +101,7 @@ function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function observedRow({ statuses, recordings }: Services, cluster: ObservedCluster): TreeRow {
+function observedRow({ sessions, statuses, recordings }: Services, cluster: ObservedCluster): TreeRow {
   const { main, parts, whole } = cluster;
   const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,
@@ -110,7 +111,11 @@ function observedRow({ statuses, recordings }: Services, cluster: ObservedCluste
     recording: recordings.running.get(pool.id),
     status: statuses.get(pool.id),
   });
-  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) }, statuses.shownReportOf(cluster));
+  const suspicions = whole && recentSuspicions(whole, (id) => sessions.get(id)?.mirror.events.log());
+  return poolRow(
+    { ...factsOf(main), whole, parts: parts.map(factsOf), suspicions },
+    statuses.shownReportOf(cluster),
+  );
 }
 
 /** The lanes that the workspace's configs describe. */
@@ -146,6 +151,7 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   problem: ["warning", COLOURS.suspect],
   silent: ["warning"],
   unsure: ["question"],
+  suspicion: ["history", COLOURS.suspect],
   merge: ["git-merge", COLOURS.foreign],
   note: ["info"],
   cluster: ["beaker"],

@@ -236,7 +236,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       .first()
       .waitFor({ state: "attached" });
     await workbench
-      .row(/^east-c1.*failed/)
+      .row(/^east-c1failed/)
       .first()
       .click({ button: "right" });
     await clickMenu("Force-Leave");

@@ -194,7 +194,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   it("shows a frozen client of another datacenter quietly, and its force-leave command in one click", async () => {
     agents.get("ams-web-2")?.signal("SIGSTOP");
     await headline("ams-web-2 of ams has failed");
-    await workbench.row(/^ams1 of 1 server.*2 clients, 1 failed/).waitFor();
+    await workbench.row(/^ams1 failed · 1 of 1 server.*2 clients/).waitFor();
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);
 

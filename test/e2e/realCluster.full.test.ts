@@ -119,9 +119,9 @@ describe.skipIf(isSkipped)("a custom cluster of built-in members", () => {
 
 it.skipIf(isSkipped)("starts either kind again with one click after a reload", async () => {
   await workbench.reload();
-  await workbench.row("loopbacktest cluster · stopped").click();
+  await workbench.row("loopbackstopped · test cluster").click();
   await workbench.row("loopback18 alive").waitFor();
-  await workbench.row(/consul.*test cluster · stopped/).click();
+  await workbench.row(/consul.*stopped · test cluster/).click();
   await workbench.row(/8 alive.*with real Consul/).waitFor();
   await workbench.screenshot("real-reloaded");
   expect(workbench.violations).toEqual([]);

@@ -101,7 +101,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await dashboard.getByRole("button", { name: "Merge the Pools" }).click();
     await workbench.page.locator(".statusbar-item", { hasText: "merged: cache+dc1" }).waitFor();
     await workbench.run("Lanekeeper: Stop Test Cluster");
-    await workbench.row("loopbacktest cluster · stopped").waitFor();
+    await workbench.row("loopbackstopped · test cluster").waitFor();
     expect(await workbench.page.locator(".sidebar .codicon-pass-filled").count()).toBe(0);
     await dashboard.getByRole("button", { name: "Observe Again" }).click();
     await workbench.row("loopback33 alive").waitFor();

@@ -136,7 +136,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
 
 describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
   it("previews the rules with both sides filled in, asks nothing, and opens them", async () => {
-    const row = workbench.row(/^dc22 members/).first();
+    const row = workbench.row(/^dc2other datacenter.*2 members/).first();
     await row.hover();
     await row.locator(".action-label[aria-label^='Block Traffic']").click();
     await (await workbench.webview(".rules pre")).getByText("Open rules.sh").click();
@@ -153,7 +153,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
   });
 
   it("writes no force-leave commands while the members are still alive, and says why", async () => {
-    const row = workbench.row(/^dc22 members/).first();
+    const row = workbench.row(/^dc2other datacenter.*2 members/).first();
     await row.click({ button: "right" });
     const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
     // A menu ignores clicks just after it has opened, because it may have opened under the pointer.
@@ -326,7 +326,7 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
 
   it("offers one line to copy for a member that has failed", async () => {
     await agents.pop()?.stop();
-    const row = workbench.row(/^dc2-web-2.*failed/).first();
+    const row = workbench.row(/^dc2-web-2failed/).first();
     await row.click({ button: "right" });
     const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
     await eventually("the menu to take the click", async () => {

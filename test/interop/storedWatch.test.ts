@@ -37,6 +37,6 @@ it.skipIf(isSkipped)(
     await expect.poll(rows, { timeout: 120_000, interval: 500 }).toContain("east-3: accepted");
     expect(await rows()).toMatch(/^west-1:/m);
     expect(await rows()).not.toMatch(/merged/i);
-    expect(await rows()).toContain("loopback: test cluster · stopped");
+    expect(await rows()).toContain("loopback: stopped · test cluster");
   },
 );

@@ -39,11 +39,15 @@
   {#if dots.length > 0}
     <div class="dots {role}">
       {#each dots as dot (dot.key)}
-        {@const { view, id, name, look, word, isServer, wan, leader } = dot}
+        {@const { view, id, name, look, word, isServer, wan, leader, suspicion } = dot}
         {@const text = `${name}: ${dotText(dot, nowMs)}`}
         <button
           type="button"
-          class={["dot", `is-${look}`, { "is-hidden": !filter.matches(view, id) }]}
+          class={[
+            "dot",
+            `is-${look}`,
+            { "is-hidden": !filter.matches(view, id), "was-suspected": suspicion !== "" },
+          ]}
           tabindex={dot === card.dots[0] ? 0 : -1}
           title={text}
           data-dot={dot.key}
@@ -58,6 +62,7 @@
           {#if !["alive", "known", "unknown"].includes(look)}
             <span class="dot-note state-{look}" aria-hidden="true">{word}</span>
           {/if}
+          {#if suspicion !== ""}<span class="dot-suspicion" aria-hidden="true">{suspicion}</span>{/if}
         </button>
       {/each}
     </div>

@@ -22,7 +22,7 @@
       </th>
       <td>{countsText(card)}</td>
       <td>
-        {#each card.dots.filter((dot) => dot.isServer || dot.look !== "alive") as dot (dot.key)}
+        {#each card.dots.filter((dot) => dot.isServer || dot.look !== "alive" || dot.suspicion !== "") as dot (dot.key)}
           <p>
             <Button label={dot.name} look="link" onclick={() => selectMember(dot)} />:
             {dotText(dot, nowMs)}

@@ -3,6 +3,7 @@ import { suspectingIds } from "../../engine/view/beliefs.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isActive } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
+import { suspicionText, type RecentSuspicion } from "../../engine/view/recentSuspicions.ts";
 import { isOffWan, TROUBLED, type MemberMark } from "../../engine/view/report/memberMarks.ts";
 import type { Tone } from "../../engine/view/report/report.ts";
 import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
@@ -21,6 +22,8 @@ import type { Group } from "./groups.ts";
 export interface MarkedGroup extends Group {
   readonly marks: ReadonlyMap<MemberId, MemberMark>;
   readonly wan: ReadonlyMap<MemberId, Tone>;
+  /** The suspicions that are told beside their dots. */
+  readonly recent: ReadonlyMap<MemberId, RecentSuspicion>;
 }
 
 export const ALIVE_MARK: MemberMark = { look: "alive", word: t`alive` };
@@ -37,6 +40,8 @@ export interface Dot extends MemberMark {
   readonly wan: Tone | undefined;
   /** The members that are known to suspect it. */
   readonly accusers: readonly MemberId[];
+  /** Its suspicion of the last minute, in words; "" if there was none. */
+  readonly suspicion: string;
   /** When its state began, ms since 1970; 0 if unknown. */
   readonly sinceMs: number;
 }
@@ -60,15 +65,16 @@ function shortName(view: PoolView, id: MemberId): string {
 
 /**
  * The named dots: servers first, then by name. A large group, or the row of a matrix, names only its servers, the members in
- * trouble, and their accusers.
+ * trouble or lately suspected, and their accusers.
  */
 export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
-  const { view, ids, marks, wan } = group;
+  const { view, ids, marks, wan, recent } = group;
   const shown = ids.length <= ALL_NAMED_MAX && !isRow ? ids : notable(group);
   return shown
     .map((id): Dot => {
       const mark = marks.get(id) ?? ALIVE_MARK;
       const isRunning = isActive(stateOf(group.states[id])) && mark.look !== "unknown";
+      const suspicion = recent.get(id);
       return {
         ...mark,
         key: dotKey(view, id),
@@ -79,6 +85,7 @@ export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
         wan: wan.get(id),
         leader: isRunning ? leaderOf(view, id) : undefined,
         accusers: isRunning ? accusersOf(view, id) : [],
+        suspicion: suspicion === undefined ? "" : suspicionText(suspicion),
         sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
       };
     })
@@ -110,7 +117,7 @@ function notable(group: MarkedGroup): MemberId[] {
   );
   const accusers = shown.flatMap((id) => accusersOf(view, id).slice(0, 1)).filter((id) => ids.includes(id));
   const servers = group.servers.slice(0, SERVERS_NAMED_MAX);
-  return [...new Set([...servers, ...shown, ...accusers])];
+  return [...new Set([...servers, ...shown, ...group.recent.keys(), ...accusers])];
 }
 
 /** The members that suspect `id`. Falls back to member lists only in a test cluster, where they are fresh enough. */
@@ -145,7 +152,7 @@ export function dotText(dot: Dot, nowMs: number): string {
   return [
     roleWords(dot),
     stateText(dot, nowMs),
-    accusers.length === 0 ? "" : t`suspected by ${accusers.join(", ")}`,
+    accusers.length === 0 ? dot.suspicion : t`suspected by ${accusers.join(", ")}`,
     dot.wan === "well" ? "" : wanText(dot.wan),
   ]
     .filter((part) => part !== "")

@@ -2,6 +2,7 @@
 import { datacenterTexts } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { isByGossip } from "../../engine/view/poolFacts.ts";
+import { areMany, type RecentSuspicion } from "../../engine/view/recentSuspicions.ts";
 import {
   forgottenPeers,
   markCounts,
@@ -56,10 +57,18 @@ const CARDS_MAX = 40;
 /** More arrows would hide the members. The earliest accusers take priority. */
 const ARROWS_MAX = 5;
 
-export function pictureOf(whole: WholeCluster, report: Report, roundTrips = new RoundTrips()): Picture {
+export function pictureOf(
+  whole: WholeCluster,
+  report: Report,
+  roundTrips = new RoundTrips(),
+  recent: readonly RecentSuspicion[] = [],
+): Picture {
   const pools = whole.pools.map((pool) => divide(pool, report));
   const all = withForwarded(chooseGroups(pools), whole, report);
-  const cards = all.slice(0, CARDS_MAX).map((group) => cardOf(group, whole, report, all.length > BOXES_MAX));
+  const told = new Map(areMany(recent) ? [] : recent.map((each) => [each.row, each]));
+  const cards = all
+    .slice(0, CARDS_MAX)
+    .map((group) => cardOf(withMarks(group, whole, report, told), whole, report, all.length > BOXES_MAX));
 
   const links = chooseLinks(pools, cards, report).map((link) =>
     link.kind === "well" ? { ...link, roundTripMs: roundTrips.of(link) } : link,
@@ -68,8 +77,7 @@ export function pictureOf(whole: WholeCluster, report: Report, roundTrips = new 
   return { whole, pools, cards, hidden: all.length - cards.length, links, suspicions: suspicionsOf(cards) };
 }
 
-function cardOf(plain: Group, whole: WholeCluster, report: Report, isRow: boolean): Card {
-  const group = withMarks(plain, whole, report);
+function cardOf(group: MarkedGroup, whole: WholeCluster, report: Report, isRow: boolean): Card {
   const dots = dotsOf(group, isRow);
   const problems = problemsAt(report, group.datacenter, group.view);
   return {
@@ -84,7 +92,12 @@ function cardOf(plain: Group, whole: WholeCluster, report: Report, isRow: boolea
   };
 }
 
-function withMarks(group: Group, whole: WholeCluster, report: Report): MarkedGroup {
+function withMarks(
+  group: Group,
+  whole: WholeCluster,
+  report: Report,
+  told: ReadonlyMap<MemberId, RecentSuspicion>,
+): MarkedGroup {
   const { view, ids, servers } = group;
   const { members, wan } = memberMarks(whole, report);
   const byId = <Mark>(byRow: ReadonlyMap<MemberId, Mark>, some: readonly MemberId[]): Map<MemberId, Mark> => {
@@ -98,7 +111,13 @@ function withMarks(group: Group, whole: WholeCluster, report: Report): MarkedGro
 
   // Each half of a split counts its members as it sees them itself.
   const states = group.by === "split" ? group.states : whole.statesIn(view);
-  return { ...group, states, marks: byId(members, ids), wan: byId(wan, servers) };
+  return {
+    ...group,
+    states,
+    marks: byId(members, ids),
+    wan: byId(wan, servers),
+    recent: byId(told, told.size === 0 ? [] : ids),
+  };
 }
 
 /** Each link between the boxes once, from the first pool that has it. */

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** The Overview page: the report, the picture, and the last minutes. */
+  import { areMany, manyTexts } from "../../engine/view/recentSuspicions.ts";
   import { offersRules } from "../../engine/view/remediation.ts";
   import { otherFindings } from "../../engine/view/report/places.ts";
   import type { PoolView } from "../../engine/view/view.ts";
@@ -33,8 +34,10 @@
 
   const { pool } = dashboard;
   const whole = $derived(dashboard.whole ?? new WholeCluster({ view }));
-  const { report } = $derived(dashboard);
-  const picture = $derived(pictureOf(whole, report, pool.isLive ? dashboard.roundTrips : undefined));
+  const { report, suspicions } = $derived(dashboard);
+  const picture = $derived(
+    pictureOf(whole, report, pool.isLive ? dashboard.roundTrips : undefined, suspicions),
+  );
   const result = $derived(pool.isLive && dashboard.result?.of === "health" ? dashboard.result : undefined);
   const findings = $derived(otherFindings(report));
   const nowMs = $derived(
@@ -78,6 +81,10 @@
             <Drawing {picture} {nowMs} {onrules} />
           {/if}
         </Later>
+        {#if areMany(suspicions)}
+          {@const { total, outcomes } = manyTexts(suspicions)}
+          <p class="many-suspicions">{t`${total} in the last minute: ${outcomes}`}</p>
+        {/if}
         <div class="picture-foot">
           <Later>
             {#if !dashboard.picture.isTable}<Legend {picture} />{/if}

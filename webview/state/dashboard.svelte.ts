@@ -7,6 +7,7 @@ import { leadOf } from "../../engine/view/incidents/lead.ts";
 import { shownReport } from "../../engine/view/incidents/shownReport.ts";
 import { startOf } from "../../engine/view/incidents/story.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+import { recentSuspicions } from "../../engine/view/recentSuspicions.ts";
 import { memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { liveAmong } from "../../engine/view/report/places.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
@@ -119,6 +120,12 @@ class Dashboard {
       this.whole?.pools.map(({ view }) => view) ?? [],
     ),
   );
+  readonly suspicions = $derived.by(() => {
+    const { whole, pool, federation } = this;
+    return whole
+      ? recentSuspicions(whole, (id) => (id === whole.own.info.id ? pool.log : federation.logs[id]))
+      : [];
+  });
   readonly story = $derived(this.ownStatus?.story ?? []);
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(

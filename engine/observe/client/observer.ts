@@ -253,11 +253,12 @@ export class Observer {
   private apply(nowMs: number, id: MemberId, by: string, report: MemberReport): void {
     for (const { belief, event } of transition(this.viewBuilder.belief(id, nowMs), report)) {
       const before = this.viewBuilder.state(id);
+      const suspectedBy = before === "suspect" ? this.accusations.firstAccuser(id) : undefined;
       this.setBelief(nowMs, id, belief);
       if (event === undefined) continue;
 
       // An event without a new state is about a higher incarnation.
-      const shown = this.notify(nowMs, id, by, event);
+      const shown = this.notify(nowMs, id, by, event, suspectedBy);
       if (belief.state === before) this.findings.signals.recordRise(nowMs, shown.member);
       else this.findings.signals.recordEvent(shown, before);
       if (event.kind === "memberSuspected") this.onSuspicion(shown.member);
@@ -279,12 +280,19 @@ export class Observer {
     if (!isPresent({ state: held }) || !isPresent({ state })) this.findings.touch();
   }
 
-  private notify(nowMs: number, id: MemberId, by: string, { kind, detail, accuser }: MemberEvent): PoolEvent {
+  private notify(
+    nowMs: number,
+    id: MemberId,
+    by: string,
+    { kind, detail, accuser }: MemberEvent,
+    suspectedBy?: string,
+  ): PoolEvent {
     const event: PoolEvent = {
       atMs: nowMs,
       kind,
       member: this.viewBuilder.table.name(id),
       ...(accuser === undefined ? { by } : { by: accuser, isAccusation: true }),
+      ...(suspectedBy !== undefined && { suspectedBy }),
       incarnation: this.viewBuilder.incarnation(id),
       detail,
     };

@@ -61,7 +61,7 @@ it.each([
 it("shows no members of a stopped cluster, starts it on a click, and says why one didn't start", () => {
   const stopped = clusterRow({ ...running, isRunning: false }, undefined);
   expect(stopped).toMatchObject({
-    description: "test cluster · stopped",
+    description: "stopped · test cluster",
     click: ["lanekeeper.pool.observe", { poolId: "loopback/" }],
   });
   expect(stopped.children).toBeUndefined();
@@ -69,7 +69,7 @@ it("shows no members of a stopped cluster, starts it on a click, and says why on
     { name: "a", status: undefined, failure: "address in use", isRunning: false },
     undefined,
   );
-  expect(failed.description).toBe("test cluster · failed");
+  expect(failed.description).toBe("failed · test cluster");
   expect(failed.tooltip).toContain("address in use");
 });
 

@@ -5,6 +5,7 @@ import { attentionCount, memberFacts, MEMBERS_MAX } from "../../../extension/tre
 import { detachedRow, poolRow } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { reportOn, wholeOf } from "../../engine/view/judged.ts";
+import { refutedIn } from "../../engine/view/toldEvents.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 import { factsOf, idleSession, KNOWN_POOL as pool, rowFor } from "../samplePool.ts";
@@ -43,7 +44,7 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
   const top = topOf(ams, withFinding(fra, "quorumLost", /s[13]/), wan);
   expect(drawn(top)).toEqual([
     "[outage] ams LAN: Quorum lost in fra",
-    "  [outage] fra: 1 of 3 servers · 2 clients, 1 failed",
+    "  [outage] fra: 2 failed · 1 of 3 servers · 2 clients",
     "    [failed] fra-s1: failed",
     "    [left] fra-s3: left",
     "    [alive] fra-s2:",
@@ -60,7 +61,7 @@ it("shows a failed client without a click, folds what is healthy, and gives the 
   const [top, ...rows] = drawn(topOf(poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1 a-c2:failed a-c3" })));
   expect(top).toMatch(/^\[problem\] a LAN: a-c2 failed/);
   expect(rows).toEqual([
-    "  [problem] a: 3 of 3 servers · 3 clients, 1 failed",
+    "  [problem] a: 1 failed · 3 of 3 servers · 3 clients",
     "    [group] 3 servers:",
     "    [failed] a-c2: failed",
     "    [group] 2 more:",
@@ -86,6 +87,35 @@ it("keeps a datacenter's row short, and has only members below it", () => {
   expect(rows.at(-1)).toBe("    [group] 1 client:");
 });
 
+it("begins a datacenter's row with its news, and ends it with its leftovers", () => {
+  const servers = [{ cluster: "a", size: 3, running: 1, leader: "", mayFail: 0, areFollowersRead: true }];
+  const view = { ...poolOf("lan", { a: "a-s1 a-s2:failed a-s3:failed a-c1 a-c2:failed" }), servers };
+  view.columns.stateSinceMs[4] = 0;
+  expect(below(topOf(view))[0]?.description).toBe(
+    "no leader · 2 failed · 1 of 3 servers · 2 clients, 1 leftover",
+  );
+});
+
+it("begins with the report's words if no member of the datacenter is marked", () => {
+  const subject = { kind: "datacenter", name: "b" } as const;
+  const wan = withFinding(poolOf("wan", { a: "a-s1", b: "b-s1" }), "wanUnreachable", /b-s1/, { subject });
+  const row = below(topOf(poolOf("lan", { a: "a-s1" }), wan)).find(({ label }) => label === "b");
+  expect(row?.description).toBe("b unreachable · 1 of 1 server · only servers seen");
+});
+
+it("adds a row for each suspicion of the last minute, or one for many, and changes no other", () => {
+  const view = poolOf("lan", { a: "a-s1 a-c1 a-c2 a-c3 a-c4" });
+  const rowsAfter = (members: string): string[] =>
+    drawn(rowFor({ ...factsOf([view]), suspicions: refutedIn(wholeOf(view), members, "a-s1") }));
+
+  const usual = drawn(topOf(view));
+  expect(rowsAfter("a-c1")).toEqual([...usual, "  [suspicion] a-c1 refuted a suspicion: suspected by a-s1"]);
+  expect(rowsAfter("a-c1 a-c2 a-c3 a-c4")).toEqual([
+    ...usual,
+    "  [suspicion] 4 members suspected: 4 refuted · all suspected by a-s1",
+  ]);
+});
+
 it("lists the members of a pool without datacenters directly, and moves none for a suspicion", () => {
   expect(drawn(topOf(poolOf("lan", { "": "a b:suspect c:failed" }))).slice(1)).toEqual([
     "  [failed] c: failed",
@@ -101,7 +131,7 @@ it("shows a merge with its sides, but offers no firewall rules while Raft may be
     /^\[merge\] .*: likely merged with dc2 · .* failed · .* suspect · \d+ alive$/,
   );
   expect(menus(view)).toEqual(["merge", "dc", "dc.foreign"]);
-  expect(below(topOf(view))[2]?.description).toBe("4 members · other datacenter");
+  expect(below(topOf(view))[2]?.description).toBe("other datacenter · 4 members");
   const findings = view.findings.map((finding) => ({ ...finding, kind: "raft" }));
   expect(menus({ ...view, findings })).toEqual(["merge.noRules", "dc", "dc"]);
 });
@@ -241,7 +271,7 @@ it("shows a joined observer in its datacenter, and its suspicions although an AP
   };
 
   expect(drawn(topOf(member, api)).slice(1)).toEqual([
-    "  [problem] fra: 1 of 1 server · 1 client, 1 suspect",
+    "  [problem] fra: 1 suspect · 1 of 1 server · 1 client",
     "    [group] 1 server:",
     "    [suspect] fra-c1: suspect",
     "    [alive] observer:",

@@ -22,7 +22,7 @@ it("says that the pool isn't observed", () => {
   const said = recordStatement(sampleJournal(), { step: "freeze", what: "done" }, later);
   const journal = observe(said, NOTHING_SEEN, later);
   const row = runbookRow({ journal, status: runbookStatus(journal, NOTHING_SEEN, later), isAttached: false });
-  expect(row.description).toBe("2 of 9: Read every agent · pool not observed");
+  expect(row.description).toBe("pool not observed · 2 of 9: Read every agent");
 });
 
 it("puts an alarm before everything else", () => {
@@ -77,7 +77,7 @@ it.each([
   ["doesn't count yet, 118 of 120 blocked", { isolation: { ...isolation, isConfirmed: false } }, "rules"],
 ])("is %s, and never has a green check", (standing, changed, icon) => {
   expect(rowOf(changed)).toMatchObject({
-    description: `nftables · ${standing}`,
+    description: `${standing} · nftables`,
     icon,
     label: "Rules dc1 | dc2",
   });

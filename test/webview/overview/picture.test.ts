@@ -16,6 +16,7 @@ import { startCluster } from "../../outputs/testCluster.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
 import { wholeOf } from "../../engine/view/judged.ts";
+import { refutedIn } from "../../engine/view/toldEvents.ts";
 
 /** The picture as lines of text. */
 function read(...pools: Parameters<typeof wholeOf>) {
@@ -36,6 +37,20 @@ function read(...pools: Parameters<typeof wholeOf>) {
 
 const EAST = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
+
+it("names a member of a crowd while its suspicion is told, unless there are many", () => {
+  const cluster = wholeOf(poolOf("lan", { east: `east-s1 ${numbered("east-c", 40)}` }));
+  const dotsAfter = (members: string): string[] =>
+    pictureOf(cluster, makeReport({ cluster }), undefined, refutedIn(cluster, members, "east-s1"))
+      .cards.flatMap(({ dots }) => dots)
+      .map((dot) => `${dot.name}: ${dotText(dot, SAMPLE_MS)}`);
+
+  expect(dotsAfter("east-c7")).toEqual([
+    "east-s1: server, alive",
+    expect.stringMatching(/^east-c7: alive, suspected by east-s1 at [\d:]+, refuted 2 s later$/),
+  ]);
+  expect(dotsAfter(numbered("east-c", 4))).toEqual(["east-s1: server, alive"]);
+});
 
 it("draws pools that never joined as two boxes", () => {
   const datacenters = [{ name: "east", servers: 3, clients: 2 }];
@@ -99,6 +114,17 @@ describe("a federation", () => {
       expect.stringContaining("east-s1.east: 1 of 2 alive in west"),
       "Lanekeeper has no current member list from west.",
     ]);
+  });
+
+  it("begins a broken link's details with the evidence, or else with the problem", () => {
+    const subject = { kind: "link", between: ["east", "west"] } as const;
+    const reasonsFor = (evidence: readonly string[]) =>
+      read(EAST, withFinding(WAN, "wanUnreachable", /west/, { subject, evidence })).picture.links.flatMap(
+        (link) => linkDetails(link).reasons?.map((each) => textOf(each)),
+      );
+    expect(reasonsFor(["6 pings got no answer."])).toEqual(["6 pings got no answer."]);
+    expect(reasonsFor([])).toEqual(["A finding of the kind wanUnreachable."]);
+    expect(read(EAST, WAN).picture.links.flatMap((link) => linkDetails(link).reasons)).toEqual([]);
   });
 
   it("shows an outage within a datacenter on its box, not on its link, and only once", () => {

@@ -99,6 +99,12 @@ export class Accusations {
     this.viewBuilder.set("accusations", [...open, { accused, accuser, sinceMs: nowMs, incarnation }]);
   }
 
+  /** The name of the first member that was heard to suspect this one. */
+  firstAccuser(accused: MemberId): string | undefined {
+    const first = this.viewBuilder.get("accusations").find((each) => each.accused === accused);
+    return first && this.viewBuilder.table.name(first.accuser);
+  }
+
   /** Ends all accusations of a member that is no longer suspect. */
   drop(accused: MemberId): void {
     const open = this.viewBuilder.get("accusations");

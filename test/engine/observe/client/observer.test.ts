@@ -54,6 +54,21 @@ it("reports no second leave of a reaped member when another pool still remembers
   expect(news(observer, 3_000, { a: "alive", web: "left" })).toEqual([]);
 });
 
+it("names the first accuser in the event that ends a suspicion, and in no later one", () => {
+  const observer = new Observer(INFO);
+  news(observer, 1_000, { a: "alive", db: "alive", web: "alive" });
+  for (const from of ["db", "a"])
+    observer.handleGossip(2_000, "a", { kind: "suspect", node: "web", from, incarnation: 1 });
+  observer.handleGossip(6_000, "a", { kind: "dead", node: "web", from: "a", incarnation: 1 });
+  observer.handleLeave(7_000, "a", { node: "web", prune: false });
+
+  expect(observer.viewBuilder.takeEvents().map(({ kind, suspectedBy }) => [kind, suspectedBy])).toEqual([
+    ["memberSuspected", undefined],
+    ["memberFailed", "db"],
+    ["memberLeft", undefined],
+  ]);
+});
+
 describe("members that only Serf remembers", () => {
   const A = "10.1.0.1:7946";
 
