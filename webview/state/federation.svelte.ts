@@ -11,17 +11,17 @@ export class FederationState {
   /** By pool id. */
   logs = $state.raw<Readonly<Record<string, EventLog>>>({});
   samples = $state.raw<Readonly<Record<string, readonly RoundTripSample[]>>>({});
-  private mirrors = new Map<string, PoolMirror>();
+  private mirrors: Readonly<Record<string, PoolMirror>> = {};
 
   handle({ ids, changed }: Extract<PostedPush, { kind: "federation" }>): void {
-    this.mirrors = new Map(ids.map((id) => [id, this.mirrors.get(id) ?? new PoolMirror()]));
+    this.mirrors = Object.fromEntries(ids.map((id) => [id, this.mirrors[id] ?? new PoolMirror()]));
     for (const pool of changed) this.apply(pool);
-    this.views = [...this.mirrors.values()].flatMap(({ view }) => view ?? []);
+    this.views = ids.flatMap((id) => this.mirrors[id]?.view ?? []);
   }
 
   private apply(pool: RelatedPool): void {
     const { id } = pool;
-    const mirror = this.mirrors.get(id);
+    const mirror = this.mirrors[id];
     if (mirror === undefined) return;
 
     const isWhole = "view" in pool;
