@@ -44,11 +44,23 @@ function countFailures({ dots, footer, boxes, datacenterRows }: Outputs): string
   const unlike = datacenterRows.flatMap(({ datacenter, mark, text }) => {
     const [box, side] = boxes.filter((each) => each.datacenter === datacenter);
     if (box === undefined || side !== undefined) return [];
-    return text.startsWith(box.text) && colorOf(box) === colorOf({ mark })
+    const own = dots.filter((dot) => dot.datacenter === datacenter);
+    return hasCounts(text, box.text, own) && colorOf(box) === colorOf({ mark })
       ? []
       : `box: ${box.mark} "${box.text}", but row ${mark} "${text}"`;
   });
   return [...miscounted.map((word) => `footer: "${footer}" miscounts ${word}`), ...unlike];
+}
+
+/** A row has all that its box says. Its news comes first, and counts the servers' marks too. */
+function hasCounts(row: string, box: string, dots: Outputs["dots"]): boolean {
+  if (box.startsWith("last known")) return row.startsWith(box);
+
+  const partsOf = (text: string): string[] => text.split(/ · |, /);
+  const words = dots.filter(({ mark }) => !["alive", "known", "left"].includes(mark)).map(({ word }) => word);
+  const news = words.map((word) => `${words.filter((each) => each === word).length} ${word}`);
+  const rest = partsOf(box).filter((part) => !words.includes(part.replace(/^\d+ /, "")));
+  return [...news, ...rest].every((part) => partsOf(row).includes(part));
 }
 
 function linkFailures({ links, boxes, page }: Outputs, { victims, isCut, shows }: Truth): string[] {
