@@ -29,7 +29,8 @@ afterAll(async () => {
 
 const button = (name: string | RegExp) => page.getByRole("button", { name, exact: true });
 const dot = (name: string) => page.locator("button.dot", { hasText: name });
-const row = (name: string) => workbench.row(new RegExp(`^${name}(?! (is|and) )`));
+/** Not the row of a fault or a suspicion, whose label goes on after the name. */
+const row = (name: string) => workbench.row(new RegExp(`^${name}(?![ -])`));
 const headline = (hasText: RegExp) => page.locator(".headline", { hasText }).waitFor();
 const startLink = () => workbench.page.getByText("start a test cluster");
 const menuItems = () => workbench.page.getByRole("menuitem").locator(".action-label");
@@ -83,7 +84,7 @@ describe.skipIf(isSkipped)("without a working consul", () => {
     await workbench.choice("Real Consul").click();
     await workbench.notice("didn't start: no license").waitFor();
     await startLink().waitFor();
-    expect(await workbench.row("test cluster ·").count()).toBe(0);
+    expect(await workbench.row("· test cluster").count()).toBe(0);
   });
 
   it("offers to choose the program, and starts with the chosen one", async () => {
@@ -95,7 +96,7 @@ describe.skipIf(isSkipped)("without a working consul", () => {
     const message = workbench.notice("stand-in doesn't exist");
     await message.waitFor();
     await workbench.screenshot("mouse-missing");
-    expect(await workbench.row("test cluster ·").count()).toBe(0);
+    expect(await workbench.row("· test cluster").count()).toBe(0);
 
     await message.getByRole("button", { name: "Choose the Program…" }).click();
     await workbench.quickInput.getByText("Choose the consul program").waitFor();
