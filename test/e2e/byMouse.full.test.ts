@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 const button = (name: string | RegExp) => page.getByRole("button", { name, exact: true });
-const dot = (name: string) => page.locator("button.dot", { hasText: name });
+const dot = (name: string) => page.locator(`button.dot[title^="${name}"]`);
 /** Not the row of a fault or a suspicion, whose label goes on after the name. */
 const row = (name: string) => workbench.row(new RegExp(`^${name}(?![ -])`));
 const headline = (hasText: RegExp) => page.locator(".headline", { hasText }).waitFor();
