@@ -1,4 +1,4 @@
-/** Who may import whom. `extension/docs/architecture.md` has the picture. */
+/** Who may import whom. `ARCHITECTURE.md` has the picture. */
 
 /** The optional parts of the engine: their folders, and the files of `io` that only they need. */
 const OPTIONAL_PARTS = {

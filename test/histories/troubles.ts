@@ -15,17 +15,17 @@ interface Row {
   readonly waitS?: number;
 }
 
-/** A watch reports what is down only after this long, so that restarts raise no alarm (reference.md). */
+/** A watch reports what is down only after this long, so that restarts raise no alarm (alerts.md). */
 export const RESTART_S = 20;
-/** An error pages up to 25 s after it is found (reference.md). */
+/** An error pages up to 25 s after it is found (alerts.md). */
 const USUAL_S = RESTART_S + 25;
 /** For one server that was seen to leave (rolling-restart.md). */
 const LEAVE_S = 300;
-/** Just after an outage, some errors wait this much longer (reference.md). */
+/** Just after an outage, some errors wait this much longer (alerts.md). */
 export const AFTER_OUTAGE_S = 90;
-/** An incident ends after 30 s of good readings, and a merge after 60 s (reference.md). A silent agent is asked each minute. */
+/** An incident ends after 30 s of good readings, and a merge after 60 s (alerts.md). A silent agent is asked each minute. */
 export const ENDS_WITHIN_S = 120;
-/** This many elections in a row may page, however short each is (reference.md). */
+/** This many elections in a row may page, however short each is (alerts.md). */
 export const ELECTIONS_IN_A_ROW = 4;
 /** An accepted absence lapses when its subject has been back for this long (known-conditions.md). */
 export const LAPSES_AFTER_S = 600;
