@@ -1,5 +1,5 @@
 /**
- * The schemas of a recording's lines; `extension/docs/recording-format.md` explains each field. Recordings
+ * The schemas of a recording's lines; `FORMAT.md` explains each field. Recordings
  * are untrusted input, so every line is validated, and the types are derived from the schemas.
  */
 import * as v from "valibot";
