@@ -102,7 +102,10 @@ describe.skipIf(isSkipped)("two Nomad clusters that both kept the region `global
       const text = await one.command("operator", "raft", "list-peers", "-stale");
       return text.trim().split("\n").length === 5 && text;
     });
-    const members = await one.command("server", "members", "-verbose");
+    // While the leaders contend, this prints its table, and then fails to ask who leads.
+    const members = await one
+      .command("server", "members", "-verbose")
+      .catch((error: unknown) => (error as { stdout: string }).stdout);
     const [finding] = diagnose([{ name: "a1", text: `${members}\n${peers}` }]).findings;
     // Until a newcomer leads or votes, one list looks the same as with two Rafts that TLS keeps apart.
     const takesPart = (peers.match(/\btrue\b/g) ?? []).length > 2 || /leader +false/.test(peers);
