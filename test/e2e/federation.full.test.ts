@@ -353,7 +353,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("refuses to check a join without an address", async () => {
     await workbench.run("Lanekeeper: Check Join…");
     await workbench.quickInput.getByText("would join").waitFor();
-    await workbench.page.keyboard.press("Enter");
+    await workbench.answer();
     await workbench.quickInput.getByText("Enter an address.").waitFor();
     await workbench.answer("Escape");
   });

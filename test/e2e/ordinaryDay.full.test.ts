@@ -67,7 +67,8 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
     await workbench.choice("fra-srv").click();
     page = await workbench.webview(".check-strip:has-text('Check Pool Health')");
     await page.getByRole("button", { name: `Contact Members in ${LOOPBACK}.2.0/24` }).click();
-    await page.locator(".foot", { hasText: "3 leftovers" }).waitFor();
+    // The catalog has the leftovers of ams at once, but only its own pool has the living client.
+    await page.locator(".foot", { hasText: "4 alive · 3 leftovers" }).waitFor();
   }, 300_000);
 
   afterAll(async () => {
