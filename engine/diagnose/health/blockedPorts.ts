@@ -98,8 +98,12 @@ function onlyFromHere(tally: Tally, members: readonly string[], evidence: Messag
 }
 
 function isMissedByAnyPeer(tally: Tally, member: string): boolean {
-  const asked = sendersOf([...tally.peerProbes(member, "udp"), ...relayedTo(tally, member)]);
-  return asked.length > reachedBy(tally, member).length;
+  return pingedBy(tally, member).length > reachedBy(tally, member).length;
+}
+
+/** The peers that pinged a member over UDP, on their own or for us, answered or not. */
+function pingedBy(tally: Tally, member: string): string[] {
+  return sendersOf([...tally.peerProbes(member, "udp"), ...relayedTo(tally, member)]);
 }
 
 /** Without UDP there are no indirect pings, so a block at the members looks the same as one at this machine. */
@@ -121,8 +125,7 @@ function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
 function noUdpFromHere(tally: Tally, members: readonly string[]): Found {
   const missed = members.reduce((sum, member) => sum + missedHere(tally, member, "udp"), 0);
   const here = msg`This machine got answers over TCP, but none to its last ${missed} pings over UDP.`;
-  const peersOf = (member: string): string[] =>
-    sendersOf([...tally.peerProbes(member, "udp"), ...relayedTo(tally, member)]);
+  const peersOf = (member: string): string[] => pingedBy(tally, member);
 
   if (members.every((member) => peersOf(member).length >= 2)) {
     const peers = tally.names([...new Set(members.flatMap(peersOf))].sort());

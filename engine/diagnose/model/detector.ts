@@ -28,6 +28,7 @@ export interface Found extends Omit<Detection, "id" | "members" | "affected" | "
   readonly members: readonly string[];
   /** Another cause that fits the signals too, and what would tell the two apart. */
   readonly toBeCertain?: Message;
+  /** Members that aren't at fault, but whose signals this finding explains. */
   readonly affected?: readonly string[];
   /** Distinguishes findings of the same kind where their members don't. */
   readonly about?: string;
