@@ -20,9 +20,15 @@ import type { ApiAgent } from "./apiPool.ts";
 import { HTTP_LIMITS, HttpClient, type AgentClient } from "./http.ts";
 import type { Tunnel } from "./tunnel.ts";
 
+/** A member that starts, or is restarted in another role, serves a ring's page only later. */
+const RETRY_EVERY_READS = 12;
+
 export class RingAgent implements ApiAgent {
-  /** The pages of rings that this member doesn't have. */
+  /** The pages of rings that this member didn't have lately. */
   private readonly absent = new Set<string>();
+  /** The roles of the rings that it has shown. */
+  private readonly shown = new Set<string>();
+  private reads = 0;
   /** Undefined until its metrics were read. Only a distributor's have `replicas`. */
   private factor: { readonly replicas: number | undefined } | undefined;
 
@@ -78,12 +84,20 @@ export class RingAgent implements ApiAgent {
     const { stores = [], members = [], problems } = reading;
     const keys = stores.flatMap((store) => store.keys);
 
+    this.reads += 1;
+    if (this.reads % RETRY_EVERY_READS === 0) this.absent.clear();
+
     const pages: RingPageRead[] = [];
     for (const { role, pages: paths } of ringsOfKeys(["ring", ...keys])) {
       const page = await this.readRing(role, paths, keys);
-      if (page?.ok === true) pages.push(page.value);
+      if (page === undefined) continue;
+
+      if (page.ok) {
+        pages.push(page.value);
+        this.shown.add(role);
+      }
       // Where other rings aren't in use, their pages say so in words.
-      else if (page !== undefined && role === "ingester")
+      else if (role === "ingester" || this.shown.has(role))
         return { ...reading, problems: [...problems, page.error] };
     }
 

@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { attachPool } from "../../../../engine/io/network/attach.ts";
 import { attachRequest } from "../../../../engine/io/network/clusterAccess.ts";
+import { RingAgent } from "../../../../engine/io/network/ringAgent.ts";
 import { isIncomplete } from "../../../../engine/view/poolFacts.ts";
 
 const page = (name: string): string =>
@@ -58,4 +59,36 @@ describe("a ring that is read by its page", () => {
   ])("is refused if the server has %o", async (pages) => {
     expect((await observe(pages)).problem).toBe("notAgent");
   });
+});
+
+it("reads a ring whose page appears later, and says when that page fails", async () => {
+  const members = page("own-memberlist.json").replace("collectors/ring", "collectors/compactor");
+  let status = 404;
+  const server = createServer(({ url }, response) => {
+    if (url === "/memberlist") response.end(members);
+    else response.writeHead(url === "/compactor/ring" ? status : 404).end('{"shards":[]}');
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const agent = RingAgent.at({ kind: "ringPage", url, tls: {} });
+  onTestFinished(() => {
+    agent.end();
+    server.close();
+  });
+  const read = async () => {
+    const reading = await agent.read();
+    if (!reading.ok) throw new Error(reading.error.kind);
+    const { ringCopy, problems } = reading.value;
+    return { rings: ringCopy?.rings.map(({ role }) => role), problems: problems.map(({ kind }) => kind) };
+  };
+
+  expect(await read()).toEqual({ rings: undefined, problems: [] });
+
+  status = 200;
+  for (let times = 0; times < 12; times += 1) await read();
+  expect(await read()).toEqual({ rings: ["compactor"], problems: [] });
+
+  status = 500;
+  expect(await read()).toEqual({ rings: undefined, problems: ["partial"] });
 });
