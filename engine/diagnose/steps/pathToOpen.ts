@@ -31,7 +31,9 @@ export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | 
   const { kind, subject, members, affected = [], program } = candidate;
   const concerned = members.length > 0 ? members : affected;
   const traffic = trafficOf(candidate, step);
-  if (traffic === undefined) return undefined;
+
+  // A peer that refuses our label or key has got our packets.
+  if (traffic === undefined || candidate.refuses !== undefined) return undefined;
 
   if (subject.kind === "link") return { traffic, at: [subject.between[1]], to: [subject.between[0]] };
   if (subject.kind === "datacenter") return { traffic, at: [subject.name], to: [] };
