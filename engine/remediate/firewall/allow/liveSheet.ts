@@ -71,10 +71,14 @@ export async function liveSheet(
   return ok({ ...sheet.value, notes: [...(isAdmitted ? [aboutOwn] : []), ...sheet.value.notes], ownAddress });
 }
 
-function endsToOpen(path: ClosedPath, { whole, report, blocks = [] }: LiveCluster): Result<Ends, string> {
+function whyDivided(report: Report): string | undefined {
   const division = forbidsOpening(report);
-  if (division !== undefined)
-    return fail(t`No ports are opened, because that could merge two pools. ${division.sentence}`);
+  return division && t`No ports are opened, because that could merge two pools. ${division.sentence}`;
+}
+
+function endsToOpen(path: ClosedPath, { whole, report, blocks = [] }: LiveCluster): Result<Ends, string> {
+  const division = whyDivided(report);
+  if (division !== undefined) return fail(division);
   if (path.traffic === "wan" && !path.to.includes(HERE) && hasMeshGateways(whole))
     return fail(throughGateways([]));
 
@@ -88,15 +92,19 @@ function ownAddressIn({ datacenters }: Layout, { addressTowards }: LiveCluster):
   return addressTowards({ ip, port: 1 }).catch(() => "");
 }
 
+/** Rules for all would undo a separation. The command line has released them during a split, and knows no blocks. */
+function whyNotForAll({ whole, report, blocks = [] }: LiveCluster): string | undefined {
+  const everyone = { near: [...Array(whole.view.count).keys()], far: [] };
+  return crossesBlock(everyone, blocks, whole) ? textOf(BLOCKED_ON_PURPOSE) : whyDivided(report);
+}
+
 /** For a dashboard, which shows a refusal in the same place. */
 export async function portsSheet(
   cluster: LiveCluster,
   { members, only, format }: PortsRequest & { readonly format: AllowFormat },
 ): Promise<PortsSheet> {
-  const { whole, blocks = [] } = cluster;
-  const everyone = [...Array(whole.view.count).keys()];
-  if (only === undefined && crossesBlock({ near: everyone, far: [] }, blocks, whole))
-    return { ...refusedSheet(textOf(BLOCKED_ON_PURPOSE)), format };
+  const obstacle = only === undefined ? whyNotForAll(cluster) : undefined;
+  if (obstacle !== undefined) return { ...refusedSheet(obstacle), format };
 
   const sheet = await liveSheet(cluster, {
     sources: { ranges: new Map(), members, watchers: [] },
@@ -106,6 +114,6 @@ export async function portsSheet(
   if (!sheet.ok) return { ...refusedSheet(sheet.error.text), format };
 
   // An API is read on a port that these rules don't cover.
-  const sendsGossip = whole.pools.some(({ view }) => isByGossip(view));
+  const sendsGossip = cluster.whole.pools.some(({ view }) => isByGossip(view));
   return { ...sheet.value, format, ownAddress: sendsGossip ? sheet.value.ownAddress : "" };
 }

@@ -138,15 +138,15 @@ describe.each([undefined, "gossip:east-c1"])("with the path %s, nothing is opene
     });
   });
 
+  it("in a pool that has split", async () => {
+    expect((await sheetOf([withSplit(EAST)], asked)).text).toBe("");
+  });
+
   it("across a saved block", async () => {
     const blocks: SavedBlock[] = [[[{ ip: "10.1.0.0" }], [{ ip: "10.1.0.1" }]]];
     const { summary, text } = await sheetOf([EAST], { ...asked, blocks });
     expect([summary, text]).toEqual([expect.stringContaining("rules that block this traffic"), ""]);
   });
-});
-
-it("opens no path in a pool that has split", async () => {
-  expect((await sheetOf([withSplit(EAST)], { only: "gossip:east-c2" })).text).toBe("");
 });
 
 it("opens a link that a saved block doesn't concern", async () => {
