@@ -9,7 +9,13 @@ import { isListedFailed } from "../view/problemKinds.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { asAlternative, type Step } from "../view/report/parts.ts";
 import { rowsNamedBy } from "../view/report/places.ts";
-import { forbidsOpening, type Problem, type Report } from "../view/report/report.ts";
+import {
+  forbidsOpening,
+  hasProblem,
+  isOnlyMissedHere,
+  type Problem,
+  type Report,
+} from "../view/report/report.ts";
 import type { Seen } from "../view/seen.ts";
 import { fullName } from "../view/subject.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
@@ -84,10 +90,10 @@ function whyNoRules(
   return crossesBlock(ends.value, blocks, cluster) ? BLOCKED_ON_PURPOSE : undefined;
 }
 
-/** The members reach one that this machine doesn't. */
-export function thisMachineLine(notes: readonly Problem[], { openPorts }: Hints): Message {
-  const note = notes.find(({ kind }) => kind === "thisMachine");
-  if (note === undefined) return "";
+/** The members reach one that this machine doesn't. Once none of them answers, nothing shows that any more. */
+export function thisMachineLine(rated: Omit<Rated, "explained">, { openPorts }: Hints): Message {
+  const note = rated.notes.find(isOnlyMissedHere);
+  if (note === undefined || hasProblem(rated, "silent")) return "";
   if (note.closed === undefined || !openPorts) return note.sentence;
   return msg`${note.sentence} To admit this machine, run \`${openCommand(openPorts, note.closed)}\`.`;
 }

@@ -158,7 +158,7 @@ function compose(
     backgroundLines: {
       retired: retiredLine(retired, problems, seen),
       federated: federatedNews(seen),
-      thisMachine: thisMachineLine(notes, hints),
+      thisMachine: thisMachineLine({ problems, notes }, hints),
       leftovers: leftoversLine(problems, seen, isListRead, hints),
       accepted: acceptedLine(accepted),
     },

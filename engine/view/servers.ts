@@ -188,6 +188,15 @@ export function isLeaderRead({ leader }: Leadership): boolean {
   return leader !== undefined;
 }
 
+/** Whether the servers themselves, or Autopilot, have said who follows the leader. */
+export function areFollowersKnown({
+  leader,
+  areFollowersRead,
+  isAutopilotRead = false,
+}: Leadership): boolean {
+  return Boolean(leader) && (areFollowersRead || isAutopilotRead);
+}
+
 /** One sentence for each cluster whose servers have said who leads. */
 export function leaderSentences(servers: readonly Leadership[] = []): Message[] {
   return servers.flatMap(({ cluster, leader, mayHaveLeader }) => {

@@ -5,7 +5,7 @@ import type { Check } from "../report/parts.ts";
 import { placesOf } from "../report/places.ts";
 import { hasProblem, type Problem, type Report } from "../report/report.ts";
 import { leadershipOf, type Seen } from "../seen.ts";
-import { isLeaderRead, type Leadership } from "../servers.ts";
+import { areFollowersKnown, isLeaderRead, type Leadership } from "../servers.ts";
 import { stateOf } from "../view.ts";
 import { fateOf, unlistedDatacenters, type Headcount } from "./missing.ts";
 import {
@@ -158,10 +158,10 @@ function readingsIn(seen: Seen): Reading[] {
 }
 
 function ofServers(servers: Leadership): Reading[] {
-  const { cluster, leader, areFollowersRead, isAutopilotRead = false, proof } = servers;
+  const { cluster, proof } = servers;
   return readAt(cluster, {
     leader: isLeaderRead(servers),
-    followers: Boolean(leader) && (areFollowersRead || isAutopilotRead),
+    followers: areFollowersKnown(servers),
     requests: proof === "reached" || proof === "broken",
   });
 }

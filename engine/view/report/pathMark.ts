@@ -1,14 +1,17 @@
-/** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a current list. */
+/** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a sign that this traffic passes. */
 import { listed, t } from "../../base/message.ts";
 import { HERE, type ClosedPath } from "../closedPath.ts";
-import { endsOf } from "../pathEnds.ts";
+import { endsOf, type Ends } from "../pathEnds.ts";
+import { isByGossip } from "../poolFacts.ts";
 import { isLeftovers } from "../problemKinds.ts";
-import { shownDatacenter } from "../datacenters.ts";
+import { isServer, shownDatacenter } from "../datacenters.ts";
+import { leadershipOf } from "../seen.ts";
+import { areFollowersKnown } from "../servers.ts";
 import { shownName, stateOf, type MemberId } from "../view.ts";
 import type { WholeCluster } from "../wholeCluster.ts";
 import { linkMark } from "./linkMarks.ts";
 import { placesOf, rowsNamedBy } from "./places.ts";
-import type { Problem, Report } from "./report.ts";
+import { isOnlyMissedHere, type Problem, type Report } from "./report.ts";
 
 export interface PathMark {
   /** `recovering`: it is read as open, but hasn't been for long. */
@@ -21,7 +24,7 @@ export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report):
   const ends = endsOf(path, whole);
   if (!ends.ok || whole.isOld) return { state: "unknown", text: t`Can't tell whether it has worked` };
 
-  const { near, far } = ends.value;
+  const { near } = ends.value;
   const datacenters = [...new Set(near.map((row) => shownDatacenter(whole.view, row)))];
   const isOfDatacenter = path.at.some((name) => datacenters.includes(name));
   const whom = isOfDatacenter ? listed(path.at) : listed(near.map((row) => shownName(whole.view, row)));
@@ -31,7 +34,6 @@ export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report):
     concerns(problem, path, near, datacenters, whole),
   );
   const areAlive = near.every((row) => stateOf(whole.view.columns.state[row]) === "alive");
-  const isCrossed = path.traffic !== "wan" || isToHere || areLinksGood(datacenters, far, whole, report);
 
   const others = path.traffic === "wan" ? t`the other servers reach` : t`the members reach`;
   const who = isToHere ? t`this machine reaches` : others;
@@ -39,7 +41,7 @@ export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report):
     return { state: "closed", text: t`Waiting until ${who} ${whom}` };
   if (problems.length > 0)
     return { state: "recovering", text: t`Now ${who} ${whom}. Watching whether that lasts` };
-  return isCrossed
+  return isCrossed(path, ends.value, whole, report)
     ? { state: "open", text: t`It has worked: ${who} ${whom} again` }
     : { state: "unknown", text: t`Can't tell yet whether ${who} ${whom}` };
 }
@@ -64,14 +66,42 @@ function isPassing(problem: Problem): boolean {
   return problem.tone === "recovering" || problem.kind === "returned";
 }
 
-function areLinksGood(
-  datacenters: readonly string[],
-  far: readonly MemberId[],
-  { view }: WholeCluster,
-  report: Report,
-): boolean {
-  const others = new Set(far.map((row) => shownDatacenter(view, row)));
-  return datacenters.every((name) =>
-    [...others].every((other) => other === name || linkMark(report, [name, other]).tone === "well"),
+/** A list alone doesn't show it: a member stays alive without UDP, without RPC, and while others ping it for its peer. */
+function isCrossed(path: ClosedPath, ends: Ends, whole: WholeCluster, report: Report): boolean {
+  const { traffic, to } = path;
+  const arePinged = ends.near.every((row) => answersOurPings(row, whole));
+
+  if (to.includes(HERE) || traffic === "tcp") return arePinged;
+  if (traffic === "wan") return areLinksGood(ends, whole, report);
+  if (traffic === "rpc") return ends.near.every((row) => reachesLeader(row, whole, report));
+  if (traffic === "gossip" && to.length === 0) return true;
+  return arePinged || arePingedByMembers(path, report);
+}
+
+function answersOurPings(row: MemberId, whole: WholeCluster): boolean {
+  return whole
+    .placesOf(row)
+    .some(
+      ({ view, id }) =>
+        isByGossip(view) && !whole.isOutdated(view) && Number.isFinite(view.columns.rttMs[id]),
+    );
+}
+
+function arePingedByMembers({ at }: ClosedPath, { notes }: Report): boolean {
+  const reached = notes.filter(isOnlyMissedHere).flatMap(({ closed }) => closed?.at ?? []);
+  return at.length > 0 && at.every((name) => reached.includes(name));
+}
+
+function reachesLeader(row: MemberId, { view }: WholeCluster, { seen }: Report): boolean {
+  const servers = leadershipOf(shownDatacenter(view, row), seen);
+  return isServer(view, row) ? areFollowersKnown(servers) : servers.proof === "reached";
+}
+
+function areLinksGood({ near, far }: Ends, { view }: WholeCluster, report: Report): boolean {
+  const datacentersOf = (rows: readonly MemberId[]): string[] => [
+    ...new Set(rows.map((row) => shownDatacenter(view, row))),
+  ];
+  return datacentersOf(near).every((name) =>
+    datacentersOf(far).every((other) => other === name || linkMark(report, [name, other]).tone === "well"),
   );
 }

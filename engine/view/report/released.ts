@@ -7,7 +7,15 @@ import { isOnlyInformation } from "../findingKinds.ts";
 import { isListedDown } from "../problemKinds.ts";
 import { releasedKind, releasedName } from "../publicNames.ts";
 import { RELEASED_KINDS, type ReleasedKind } from "./parts.ts";
-import { hasMerge, hasProblem, mergesIn, type CheckRow, type Problem, type Report } from "./report.ts";
+import {
+  hasMerge,
+  hasProblem,
+  isOnlyMissedHere,
+  mergesIn,
+  type CheckRow,
+  type Problem,
+  type Report,
+} from "./report.ts";
 import { uncheckedBy } from "./unchecked.ts";
 
 /** The worst first. `unknown` is "can't tell". */
@@ -23,9 +31,7 @@ export function outcomeOf(report: Report): Outcome {
   );
   if (isTrouble || report.status === "error") return "trouble";
 
-  // That only this machine misses a member leaves nothing open about the cluster.
-  const isOpen = ({ kind, status }: Problem): boolean => kind !== "thisMachine" || status !== "ok";
-  return reasonsOf(report).some(isOpen) ? "unknown" : "well";
+  return reasonsOf(report).every(isOnlyMissedHere) ? "well" : "unknown";
 }
 
 /** The last line of `check-pool` and `observe --once` in a pipe, where scripts read it. */

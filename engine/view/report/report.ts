@@ -162,6 +162,11 @@ export function hasProblem(
   return problems.some(({ kind }) => kinds.includes(kind));
 }
 
+/** The members reach one that this machine doesn't, so it is no trouble of the pool. */
+export function isOnlyMissedHere({ kind, status }: Problem): boolean {
+  return kind === "thisMachine" && status === "ok";
+}
+
 /** Whether pools are merged right now. */
 export function hasMerge({ problems }: { readonly problems: readonly Pick<Problem, "kind">[] }): boolean {
   return problems.some((problem) => hasNature(problem, "merge"));
