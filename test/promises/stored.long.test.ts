@@ -1,5 +1,5 @@
 /**
- * What users stored with release 0.1.0 opens whole in this build; what a newer release stored says so in one sentence and
+ * What users stored with an earlier release opens whole in this build; what a newer release stored says so in one sentence and
  * stays as it is.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -7,6 +7,7 @@ import { createServer } from "node:net";
 import { userInfo } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { parseEarlierAlerts } from "../../engine/cli/commands/observe/earlierAlerts.ts";
 import { parseJournal } from "../../engine/io/files/runbookFolder.ts";
 import { listening, STORED, User } from "./user.ts";
 import { toStoredJournal } from "../../engine/remediate/runbook/journal.ts";
@@ -39,6 +40,27 @@ describe("opens whole", () => {
     const text = stored("runbook/journal.json");
     const read = parseJournal(text);
     expect(read.ok && toStoredJournal(read.value)).toEqual(JSON.parse(text));
+  });
+
+  it("a recording with a member that was pruned", async () => {
+    const wanted = ["finally state:alive = 3", "events memberFailed = 2", "events memberReaped = 1"];
+    const { code, err } = await user.run(
+      `lanekeeper replay outage.lkrec ${wanted.map((each) => `--assert "${each}"`).join(" ")}`,
+    );
+    expect([code, err.match(/holds: /g)?.length], err).toEqual([0, 3]);
+  });
+
+  it("a runbook whose addresses are assigned to its sides", () => {
+    const text = stored("runbook-assigned/journal.json");
+    const read = parseJournal(text);
+    expect(read.ok && toStoredJournal(read.value)).toEqual(JSON.parse(text));
+  });
+
+  it("an open alert, with the number of servers that should run", () => {
+    const alerts = parseEarlierAlerts(JSON.parse(stored("countedAlerts.json")));
+    expect(alerts.map(({ incident }) => incident.symptoms)).toMatchObject([
+      [{ names: ["srv-3"], servers: 3 }],
+    ]);
   });
 
   it("lanekeeper.yaml, with every key that it may have", async () => {

@@ -10,7 +10,7 @@ import { Stories } from "../../extension/pools/stories.ts";
 import { StoredState, TITLES } from "../../extension/storedState.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { Editor, Memento, Secrets } from "../support/vscode/editor.ts";
-import { poolOf } from "../webview/overview/scenes.ts";
+import { numbered, poolOf } from "../webview/overview/scenes.ts";
 import { listening, STORED, User } from "./user.ts";
 
 const POOL = "lan/127.93.1.1:7946";
@@ -83,6 +83,29 @@ it("goes on with the story of before, and ends its open incident", () => {
     "Server down: dc1-s2 (recovered within 4 min)",
     "Not watched for 3 min",
   ]);
+});
+
+it("keeps a stored outage open until as many servers run as before", () => {
+  const stories = new Stories(new Memento(storedIn("vscode-outage.json")));
+  const id = "api/lan/http://127.93.1.1:8500";
+  let nowMs = Date.parse("2027-01-04T12:00:00Z");
+  const watch = (count: number): number => {
+    const servers = [
+      {
+        cluster: "dc1",
+        size: count,
+        running: count,
+        leader: "dc1-s1",
+        mayFail: count - 2,
+        areFollowersRead: true,
+      },
+    ];
+    const report = reportOn({ ...poolOf("lan", { dc1: numbered("dc1-s", count) }), servers });
+    for (let times = 0; times < 60; times += 1) stories.follow(id, [], report, (nowMs += 5_000));
+    return stories.incidentsOf(id).length;
+  };
+
+  expect([watch(2), watch(3)]).toEqual([1, 0]);
 });
 
 it("remembers which pools were observed last", async () => {
