@@ -223,6 +223,15 @@ it.each(offered("environment"))("reads %s", async (name) => {
     return;
   }
 
+  if (name === "NOMAD_REGION") {
+    const place = await resolveApiTarget(
+      { http: true },
+      { NOMAD_ADDR: "http://10.1.0.4:4646", [name]: "eu" },
+    );
+    expect(place).toMatchObject({ ok: true, value: { api: { region: "eu" } } });
+    return;
+  }
+
   const [line = "", shown = /^$/] = SHOWN_BY[name] ?? [];
   heard = "";
   const { out, err } = await user.run(line, variables);
