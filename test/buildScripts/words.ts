@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "svelte/compiler";
 import { isSentence } from "../../engine/base/message.ts";
-import { sentenceOf } from "../../engine/diagnose/steps/fillIn.ts";
+import { sentenceOf } from "../../engine/diagnose/steps/placeholders.ts";
 import { CATALOG } from "../../engine/diagnose/catalog/catalog.ts";
 import { USUAL_CAUSES } from "../../engine/diagnose/catalog/usualCauses.ts";
 import { CAUSES } from "../../engine/diagnose/catalog/causes.ts";

@@ -74,7 +74,7 @@ interface Explanation {
   /**
    * The pattern's named groups replace `{name}` here and in `todo`. A name that begins with `url` is an
    * address out of a URL. `{from|A program}` has words for a line without that name. What differs by
-   * product, such as `{rpcPort}` or `{copyRaft}`, is in `steps/fillIn.ts`.
+   * product, such as `{rpcPort}` or `{copyRaft}`, is in `steps/placeholders.ts`.
    */
   readonly means: string;
   /** The usual causes of a line that names none, with only a product's placeholders. See also `usualCauses.ts`. */

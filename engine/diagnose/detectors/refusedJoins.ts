@@ -11,7 +11,7 @@ import { aboutNames } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
 import { grouped } from "../model/pools.ts";
-import { sentenceOf } from "../steps/fillIn.ts";
+import { sentenceOf } from "../steps/placeholders.ts";
 
 /** memberlist says this of every connection that isn't encrypted, HTTP too. Source: net.go, readStream. */
 const ANY_CONNECTION = /remote state is not encrypted/i;

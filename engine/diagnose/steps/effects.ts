@@ -11,7 +11,7 @@ import { factsOf } from "../evidence/memberEvents.ts";
 import { peerName } from "../evidence/raft.ts";
 import { senderIn } from "../input/endpoints.ts";
 import { failuresByCase, type FailureCase } from "../model/failureCases.ts";
-import { usuallyOfError } from "./fillIn.ts";
+import { usuallyOfError } from "./placeholders.ts";
 import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "../model/finding.ts";
 import { checkOfGossip, checkOfRequests } from "./liveCheck.ts";
 import { byCluster, type Pools } from "../model/pools.ts";

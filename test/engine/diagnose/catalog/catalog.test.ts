@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { CAUSES } from "../../../../engine/diagnose/catalog/causes.ts";
 import { findEntry, findFrequentEntry, literalPrefixes } from "../../../../engine/diagnose/catalog/lookup.ts";
-import { OF_PRODUCT } from "../../../../engine/diagnose/steps/fillIn.ts";
+import { OF_PRODUCT } from "../../../../engine/diagnose/steps/placeholders.ts";
 
 const PLACEHOLDER = /\{(\w+)[|}]/g;
 

@@ -1,0 +1,104 @@
+/** The placeholders in the catalog's texts, and what each product calls them. It loads no catalog, so a live check needn't either. */
+import { msg, type Message, type Sentence } from "../../base/message.ts";
+import {
+  CONSUL,
+  hasRaft,
+  NOMAD,
+  poolKindOf,
+  PRODUCTS,
+  raftProductOf,
+  type ProductId,
+  type RaftProduct,
+} from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { ringPageIn } from "../../view/ring.ts";
+import { USUAL_CAUSES } from "../catalog/usualCauses.ts";
+import type { FailureError } from "../evidence/failure.ts";
+import { listPeers } from "../model/checks.ts";
+import { stepForMergedRaft } from "./firstStep.ts";
+import { replaceKey } from "./healthSteps.ts";
+import { ingestersPage, ownAddress, ringAddress, setting } from "./layerSteps.ts";
+import { copyIfSo } from "./steps.ts";
+
+/** `{from}`, `{from|A program}`, or `{member}{old}` for whichever the message has. */
+const PLACEHOLDER = /(?:\{\w+(?:\|[\w ]+)?\})+/g;
+
+/** A text of the catalog as a sentence; `valueOf` gives what a message has under a name. */
+export function sentenceOf(text: string, valueOf: (name: string) => Message = () => ""): Sentence {
+  const args: Message[] = [];
+  const pattern = text.replace(PLACEHOLDER, (placeholder) => {
+    const [names = "", otherwise] = placeholder.slice(1, -1).split("|");
+    const found = names
+      .split("}{")
+      .map(valueOf)
+      .find((value) => value !== "");
+    args.push(
+      found ?? (otherwise === undefined ? msg`(not in this line)` : { pattern: otherwise, args: [] }),
+    );
+    return `{${args.length - 1}}`;
+  });
+  return { pattern, args };
+}
+
+export function usuallyOfError(error: FailureError | undefined, kind: ProductId): Message {
+  const text = error && USUAL_CAUSES[error];
+  return text === undefined ? "" : inWordsOf(kind, text);
+}
+
+export function inWordsOf(kind: ProductId, text: string): Message {
+  return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "") ?? "");
+}
+
+/** A line that doesn't show whether Consul or Nomad wrote it gets the words of both. */
+function ofRaft(words: (product: RaftProduct) => string | number): (kind: ProductId) => Message {
+  return (kind) =>
+    hasRaft(kind) ? String(words(raftProductOf(kind))) : msg`${words(CONSUL)} (Nomad: ${words(NOMAD)})`;
+}
+
+/** The placeholders that differ by product. */
+export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line: string) => Message>>> = {
+  /** The first safe step where two clusters share a Raft. `copyRaft` is its beginning, after a condition. */
+  saveRaft: stepForMergedRaft,
+  copyRaft: copyIfSo,
+  letPingsPass: (kind) =>
+    PRODUCTS[kind].isTcpOnly
+      ? msg`Pings use TCP here, and each answer needs a connection back. Check this member's advertised address, the load of both, and any proxy between them.`
+      : msg`Open UDP on the gossip port in both directions between the two.`,
+  whyPingsFail: (kind) =>
+    PRODUCTS[kind].isTcpOnly
+      ? msg`Usually this member advertises an address that the other can't reach, one is overloaded, or a proxy is between them.`
+      : msg`Usually a firewall, a security group, or Docker opens the gossip port only for TCP, or one of the two advertises a wrong address. If it rarely happens, packets were lost or late.`,
+  whyAlone: (kind) =>
+    kind === "nomad"
+      ? msg`neither ${setting(kind, "join")} nor Consul's catalog leads to a running server, or a port is closed: ${String(NOMAD.raft.port)} for clients, ${String(NOMAD.gossipPort)} for servers`
+      : msg`no address in ${setting(kind, "join")} leads to a running cluster, or the gossip port is closed`,
+  whyDenied: (kind) =>
+    kind === "nomad"
+      ? msg`A user's request needs an ACL token. A client's own requests use its node's secret, which may fail once during a start or between versions.`
+      : msg`Its ACL token doesn't allow this. Without a token, the anonymous token applies.`,
+  pings: (kind) => (PRODUCTS[kind].isTcpOnly ? msg`Pings` : msg`UDP pings`),
+  transports: (kind) => (PRODUCTS[kind].isTcpOnly ? "TCP" : msg`UDP or TCP`),
+  replaceData: (kind) =>
+    msg`Only if \`${listPeers(kind)}\` shows that the other servers have a leader while this one is stopped, move its data directory aside and start it. Let it become a voter before you touch the next.`,
+  ownAddress: (kind) => ownAddress(kind),
+  replaceKey,
+  planRing: () => CLI.planRing,
+  listPeers,
+  removePeer: (kind) => raftProductOf(kind).raft.removePeer,
+  rpcPort: ofRaft(({ raft }) => raft.port),
+  httpPort: ofRaft(({ api }) => api.ports.http),
+  httpsPort: ofRaft(({ api }) => api.ports.https),
+  joinSetting: (kind) => setting(kind, "join"),
+  bindSetting: (kind) => setting(kind, "bind"),
+  addressSetting: (kind) => setting(kind, poolKindOf(kind) === "ring" ? "advertise" : "bind"),
+  ringAddress,
+  ringPage: (kind, line) => ringPageIn(line) ?? ingestersPage(kind),
+  dropName: (kind) =>
+    poolKindOf(kind) === "ring"
+      ? msg`the line ends when the pool drops the old name`
+      : msg`force-leave the old name once it is failed`,
+  gossipPort: (kind) =>
+    kind === "memberlist"
+      ? msg`8301 for Consul, 4648 for Nomad, 9094 for Alertmanager, 7946 for others`
+      : `${PRODUCTS[kind].gossipPort}`,
+};
