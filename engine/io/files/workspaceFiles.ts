@@ -111,10 +111,12 @@ class Walk {
     private readonly depthMax: number,
   ) {}
 
-  visit(file: string, depth: number, isNamed: boolean, isKnownFolder = false): void {
+  /** `realFolder` is the real path of a folder that is known to be no link. */
+  visit(file: string, depth: number, isNamed: boolean, realFolder?: string): void {
     try {
-      const stats = isKnownFolder ? undefined : statSync(file);
-      if (stats === undefined || stats.isDirectory()) this.visitFolder(file, depth);
+      const stats = realFolder === undefined ? statSync(file) : undefined;
+      if (stats === undefined || stats.isDirectory())
+        this.visitFolder(file, depth, realFolder ?? realpathSync.native(file));
       else if (stats.isFile()) this.visitFile(file, stats.size, isNamed);
       else if (isNamed || (stats.isFIFO() && mayMatter(this.relative(file))))
         this.unreadable.push({
@@ -131,11 +133,10 @@ class Walk {
   /** Links come last, so that a folder that is reached both ways is read once, under its own name. */
   followLinks(): void {
     this.isFollowingLinks = true;
-    for (const { link, depth } of this.folderLinks) this.visit(link, depth, false, true);
+    for (const { link, depth } of this.folderLinks) this.visit(link, depth, false);
   }
 
-  private visitFolder(folder: string, depth: number): void {
-    const real = realpathSync.native(folder);
+  private visitFolder(folder: string, depth: number, real: string): void {
     if (this.isFollowingLinks) {
       if (this.visited.has(real)) return;
       // Following a link to a parent folder could read the whole disk.
@@ -161,7 +162,7 @@ class Walk {
       if (!isWanted) continue;
 
       if (isFolderLink) this.folderLinks.push({ link: file, depth: depth + 1 });
-      else this.visit(file, depth + 1, false, entry.isDirectory());
+      else this.visit(file, depth + 1, false, entry.isDirectory() ? path.join(real, entry.name) : undefined);
     }
   }
 

@@ -7,7 +7,7 @@ import { writeFiles } from "../../../io/files/writeFiles.ts";
 import path from "node:path";
 import { BaseCommit } from "../../../io/files/baseCommit.ts";
 import { ChangedValues } from "../../../lint/changes/changedValues.ts";
-import { hideSecrets, hideSecretsOf } from "../../../base/hideSecrets.ts";
+import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
@@ -29,15 +29,12 @@ import {
   type UncheckedFile,
   type UncheckedPlace,
 } from "../../../lint/report/verdict.ts";
-import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { uncheckedFiles } from "../../../lint/startAndJoin.ts";
 import type { Streams } from "../../terminal.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
-import type { FixedWorkspace } from "./fixes.ts";
 import { render, pathFormatter } from "./render.ts";
-import { writeFixes } from "./writeFixes.ts";
 import { ALL_RULES } from "../../../io/files/rulePages.ts";
 import { verbatim } from "../../secretGuard.ts";
 
@@ -52,7 +49,7 @@ export async function runLint(args: LintArguments, streams: Streams = process): 
   const unfixed = { ...prepared.value, options: { ...prepared.value.options, shownPath } };
   try {
     const { run, hasFailed } = args.fix
-      ? await applyFixes(unfixed, args, streams)
+      ? await (await import("./applyFixes.ts")).applyFixes(unfixed, args, streams)
       : { run: unfixed, hasFailed: false };
     const live = await compareWithLivePool(run, args);
     if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
@@ -97,41 +94,6 @@ async function compareWithLivePool(
 function reportMisuse({ stderr }: Pick<Streams, "stderr">, message: string): 2 {
   stderr.write(`${message}\n`);
   return 2;
-}
-
-/** Applies all fixes that need no choice, writes them to disk, and returns the run with the new texts. */
-async function applyFixes(
-  run: LintRun,
-  { dryRun, format }: LintArguments,
-  { stdout, stderr }: Streams,
-): Promise<{ readonly run: LintRun; readonly hasFailed: boolean }> {
-  const { workspace } = run;
-  const { fixAll } = await import("./fixes.ts");
-  const fixes = fixAll(run);
-
-  if (dryRun === true) {
-    // A machine-readable report must be alone on standard output.
-    (format === "stylish" ? stdout : stderr).write(verbatim(fixDiff(fixes, workspace.texts)));
-    return { run, hasFailed: false };
-  }
-
-  const { texts, lines, hasFailed } = await writeFixes(fixes, workspace.root, workspace.texts);
-  stderr.write(`${lines.map(escapeControlChars).join("\n")}\n`);
-  return {
-    run: { ...run, workspace: { ...workspace, texts: new Map([...workspace.texts, ...texts]) } },
-    hasFailed,
-  };
-}
-
-function fixDiff({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>): string {
-  return [...texts]
-    .map(([name, text]) => {
-      const old = before.get(name) ?? "";
-      const hide = hideSecretsOf([old, text]);
-      const show = (line: string): string => hide(line).replace(/[^\t\r\n]+/g, escapeControlChars);
-      return unifiedDiff(escapeControlChars(name), old, text, show);
-    })
-    .join("");
 }
 
 async function report(
