@@ -1,18 +1,15 @@
-/**
- * `check-pool URL` against the three commands of Consul that it stands for, on an idle and healthy cluster.
- * With BENCH_BEFORE, the `dist` folder of an earlier build, it fails if this build takes over a tenth longer.
- */
+/** `check-pool URL` against the three commands of Consul that it stands for, on an idle and healthy cluster. */
 import { execFile, spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { findAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
+import { compareWithEarlierBuild } from "./earlierBuild.ts";
 import { report } from "./rows.ts";
+import { median } from "./statistics.ts";
 
 const PAIRS = 15;
-const BUILD_PAIRS = 41;
-const RATIO_MAX = 1.1;
 const CONSUL = findAgent("consul") ?? "consul";
 const ipOf = (agent: number): string => `${LOOPBACK}.1.${agent}`;
 const url = `http://${ipOf(1)}:8500`;
@@ -24,31 +21,8 @@ async function millisecondsOf(program: string, words: readonly string[]): Promis
   return performance.now() - startedAt;
 }
 
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? NaN;
-}
-
 function checkWith(dist: string): Promise<number> {
   return millisecondsOf(process.execPath, [`${dist}/lanekeeper.mjs`, "check-pool", url]);
-}
-
-/** The builds take turns in going first. */
-async function compareWith(dist: string): Promise<void> {
-  const builds = [
-    { dist: "dist", times: [] as number[] },
-    { dist, times: [] as number[] },
-  ];
-  for (let pair = 0; pair < BUILD_PAIRS; pair += 1)
-    for (const build of pair % 2 === 0 ? builds : [...builds].reverse())
-      build.times.push(await checkWith(build.dist));
-
-  const [now = NaN, before = NaN] = builds.map(({ times }) => median(times));
-  report({
-    what: "the same, in turns with an earlier build",
-    measured: `${now.toFixed(0)} ms`,
-    beside: `${(now / before).toFixed(2)} × the build before (${before.toFixed(0)} ms); at most ${RATIO_MAX}`,
-  });
-  if (now > RATIO_MAX * before) process.exitCode = 1;
 }
 
 const version = /v([\d.]+)/.exec(spawnSync(CONSUL, ["version"], { encoding: "utf8" }).stdout)?.[1] ?? "";
@@ -90,8 +64,7 @@ try {
     beside: `${(ours / theirs).toFixed(2)} × three commands of Consul ${version} (${theirs.toFixed(0)} ms)`,
   });
 
-  const before = process.env["BENCH_BEFORE"];
-  if (before !== undefined) await compareWith(before);
+  await compareWithEarlierBuild("the same", checkWith);
 } finally {
   await Promise.all(agents.map((agent) => agent.stop()));
 }

@@ -22,6 +22,7 @@ import { parseJsonConfig } from "../../engine/lint/parse/json.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
 import { FleetSession, createSession } from "../../engine/lint/session.ts";
 import { findAgent } from "../support/agents/agents.ts";
+import { compareWithEarlierBuild } from "./earlierBuild.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
@@ -190,7 +191,7 @@ throughput();
 tenfold();
 keystrokeRows();
 changedValue();
-coldWorkspace();
+await coldWorkspace();
 
 function throughput(): void {
   const files = Array.from({ length: 400 }, (_, i) => [`dc${i % 5}/server-${i}.hcl`, hclOf(40, i)] as const);
@@ -315,7 +316,7 @@ function keystrokes(files: Iterable<readonly [string, string]>, text: string, wa
 }
 
 /** Whole processes in turn: the command line on 1,000 files, and `consul validate` on one of them. Needs a fresh `dist/`. */
-function coldWorkspace(): void {
+async function coldWorkspace(): Promise<void> {
   const consul = findAgent("consul");
   if (consul === undefined) return;
   const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-bench-"));
@@ -340,6 +341,9 @@ function coldWorkspace(): void {
       measured: `${(median(runs.map(({ ownMs }) => ownMs)) / 1_000).toFixed(2)} s`,
       beside: `${times.toFixed(0)} times as fast a file as \`consul validate\``,
     });
+    await compareWithEarlierBuild("the same", (dist) =>
+      timeOf(process.execPath, `${dist}/lanekeeper.cjs`, "lint", folder),
+    );
   } finally {
     rmSync(folder, { recursive: true });
   }

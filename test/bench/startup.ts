@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { findAgent } from "../support/agents/agents.ts";
 import { OTHER_NODE, otherNode } from "../support/agents/otherNode.ts";
+import { compareWithEarlierBuild } from "./earlierBuild.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
@@ -31,6 +32,9 @@ if (consul !== undefined)
     "validate",
     CONFIG,
   ]);
+await compareWithEarlierBuild("lint one file", (dist) =>
+  timeOf([process.execPath, `${dist}/lanekeeper.cjs`, "lint", CONFIG]),
+);
 
 /** The two take turns, so that other load on the machine slows both. */
 function compare(what: string, own: readonly string[], peerName: string, peer: readonly string[]): void {
