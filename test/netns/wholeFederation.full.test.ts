@@ -3,7 +3,7 @@ import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, skip } from "../support/agents/agents.ts";
+import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { startCluster } from "../support/agents/cluster.ts";
 import type { AgentOptions } from "../support/agents/options.ts";
 import { Security } from "../support/agents/secured.ts";
@@ -131,6 +131,9 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     await untilCheck(/lab wasn't checked, because its service mesh is another one/);
 
     expect((await check("--accept", "leftovers=2", "--fail-on", "error")).code).toBe(0);
+
+    // Debian's Consul doesn't log the requests that it serves.
+    if (!isConsulFrom(1, 13)) return;
     const calls = lab.log(STRANGER);
     expect(calls).toContain("ConnectCA.Roots");
     expect(calls).not.toMatch(/Operator\.ServerHealth|Health\.ChecksInState/);
