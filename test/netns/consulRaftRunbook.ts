@@ -139,12 +139,14 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
     it(`is two Rafts, each with its own leader, peers and keys, and two WAN pools (${id})`, async () => {
       await drive.run(until);
       const { survivor = "", wasTakenOver = false } = drive.journal;
+      const sinceIsolation = drive.ran.slice(drive.ran.indexOf("isolate: saveAgain"));
+      const wasResetLate = sinceIsolation.some((each) => each.includes("resetServer"));
       // The others depend on which log each server has.
       expect(drive.ran.filter((each) => !/forceLeave|recoverPeers|guardRpc|resetServer/.test(each))).toEqual([
         "backup: saveSnapshots",
         "isolate: saveAgain",
         "isolate: cut gossip",
-        ...(wasTakenOver ? ["isolate: saveAgain", "isolate: cut gossip"] : []),
+        ...(wasTakenOver || wasResetLate ? ["isolate: saveAgain", "isolate: cut gossip"] : []),
         "cutRpc: cut gossipAndRpc",
         `restore: restoreSnapshot ${loser()}`,
         ...(wasTakenOver ? [`restore: restoreSnapshot ${survivor}`] : []),

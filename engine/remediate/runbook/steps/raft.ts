@@ -39,7 +39,7 @@ import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";
 import { evidence, freeze, freshOf, lanes } from "./prepare.ts";
 import { hasRuleScripts, pauseText, readRaftText } from "./productText.ts";
-import { leadChangedSides, survivor } from "./survivor.ts";
+import { leadChangedSides, survivor, tookOtherLog } from "./survivor.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leave.ts";
 
@@ -308,8 +308,8 @@ function freshSince({ journal, nowMs }: Context): number {
 }
 
 /**
- * Problems on the side that keeps its Raft: it lost the lead or the quorum, or servers of the other side are its peers
- * again.
+ * Problems on the side that keeps its Raft: it lost the lead or the quorum, one of its servers has the other side's log, or
+ * servers of the other side are its peers again.
  */
 function raftRelapse(context: Context): Relapse | undefined {
   const { survivor: side, verified } = context.journal;
@@ -317,7 +317,9 @@ function raftRelapse(context: Context): Relapse | undefined {
 
   const sinceMs = Math.max(verified.survivor, context.nowMs - freshOf(context));
   const isRpcOpen = offeredAt(context.journal, actionKey(BLOCK_GOSSIP_AND_RPC)) === undefined;
-  const changed = isRpcOpen ? leadChangedSides(context, side, sinceMs) : undefined;
+  const changed = isRpcOpen
+    ? (leadChangedSides(context, side, sinceMs) ?? tookOtherLog(context, side, sinceMs))
+    : undefined;
   if (changed !== undefined) return changed;
 
   const read = raftSince(context, sinceMs);

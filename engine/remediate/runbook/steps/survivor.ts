@@ -87,6 +87,21 @@ export function leadChangedSides(context: Context, side: SideKey, sinceMs: numbe
   };
 }
 
+/** The problem that a server of `side` has taken the other side's log after this step, or only shows that now. */
+export function tookOtherLog(context: Context, side: SideKey, sinceMs: number): Relapse | undefined {
+  const leader = agreedLeader(context, sinceMs, side);
+  if (leader?.side !== side || !areAllServersRead(context, sinceMs)) return undefined;
+
+  const stalled = stalledServers(context, leader, side, sinceMs);
+  return stalled.length === 0
+    ? undefined
+    : {
+        backTo: "survivor",
+        mayPass: true,
+        reason: msg`The log of the other side is on ${memberNames(stalled)}.`,
+      };
+}
+
 interface LeadingSide {
   readonly side: SideKey;
   /** Whether RPC rules are still needed: once out of contact, the other side would elect a leader for both sides. */

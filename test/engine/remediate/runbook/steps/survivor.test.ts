@@ -135,6 +135,17 @@ describe("if side A was to keep Raft", () => {
     expect(restoresOf(now)).toMatchObject([{ on: "a" }, { on: "b" }]);
   });
 
+  it("goes back to reset a server of the leading side that shows the other log only now", () => {
+    const keptByB = { ...isolated, survivor: "b" } as const;
+    const { raft } = having({ ...ONLY_B, a1: "A1 A2 A3", a2: "A1 A2 A3", a3: "A1 A2 A3", b3: OLD }).seen;
+    expect(currentStep(after(keptByB, raft))?.id).toBe("waitFailed");
+
+    const now = after(keptByB, raft, raft);
+    const atMs = NOW + 45_000;
+    const seen = { ...NOTHING_SEEN, raft: raft.map((each) => ({ ...each, atMs })) };
+    expect(runbookStatus(now, seen, atMs).actions).toEqual([{ kind: "resetServer", member: 5 }]);
+  });
+
   it("takes no election for a takeover", () => {
     expect(after(isolated, TAKEN_OVER, TWO_LEADERS)).toMatchObject({ verified, doubt: undefined });
     const afterSlowElection = after(isolated, TAKEN_OVER, TAKEN_OVER, TWO_LEADERS);
