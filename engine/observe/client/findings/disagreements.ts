@@ -21,9 +21,15 @@ const REFUTED_WITHIN_MS = 5_000;
 /** Shorter than `SETTLED_MS`, after which a server that is cut off would be called down. */
 const EXCLUDED_AFTER_MS = 15_000;
 
+/** Since when most other members have listed a reporter as gone, and when it first answered after that. */
+interface Absence {
+  readonly sinceMs: number;
+  readonly answeredAtMs: number | undefined;
+}
+
 export class Disagreements {
-  /** By address: since when most other members have listed it as gone. */
-  private goneSinceMs: ReadonlyMap<string, number> = new Map();
+  /** By address. */
+  private absences: ReadonlyMap<string, Absence> = new Map();
   /** Since when the pods of an installation have listed different members. */
   private differSinceMs: number | undefined;
   /** Since when two members of a test cluster's pool have not known each other. */
@@ -108,15 +114,24 @@ export class Disagreements {
       return 2 * others.filter((other) => listsAsGone(other, one)).length > others.length;
     };
     const doubted = reporters.filter((one) => !listsAsGone(one, one) && isGoneForMost(one, 0));
-    this.goneSinceMs = new Map(
-      doubted.map(({ address }) => [address, this.goneSinceMs.get(address) ?? nowMs]),
-    );
+    this.absences = new Map(doubted.map((one) => [one.address, this.absenceOf(one, nowMs)]));
+
     return doubted.flatMap((one): Signal[] => {
-      // A member that has restarted answers before it has joined again.
-      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + EXCLUDED_AFTER_MS;
-      const isLasting = one.answeredAtMs >= lastingAtMs && isGoneForMost(one, lastingAtMs);
+      // A member that has restarted answers before it has joined again. Lists from while it was down prove nothing.
+      const { sinceMs, answeredAtMs = Infinity } = this.absenceOf(one, nowMs);
+      const lastingAtMs = sinceMs + EXCLUDED_AFTER_MS;
+      const listedSinceMs = Math.max(lastingAtMs, answeredAtMs + REFUTED_WITHIN_MS);
+      const isLasting = one.answeredAtMs >= lastingAtMs && isGoneForMost(one, listedSinceMs);
       return isLasting ? [{ kind: "excluded", member: this.viewBuilder.table.name(one.member ?? 0) }] : [];
     });
+  }
+
+  private absenceOf(one: Reporter, nowMs: number): Absence {
+    const { sinceMs = nowMs, answeredAtMs } = this.absences.get(one.address) ?? {};
+    return {
+      sinceMs,
+      answeredAtMs: answeredAtMs ?? (one.answeredAtMs >= sinceMs ? one.answeredAtMs : undefined),
+    };
   }
 
   private listOf({ member, address, states }: Reporter): Listing {

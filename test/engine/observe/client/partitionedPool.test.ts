@@ -175,3 +175,11 @@ it("names the member whose side is shown, if it alone sees nothing wrong", () =>
   };
   expect([findingsAfter(5), findingsAfter(5)]).toEqual([[], ["cutOff:a1"]]);
 });
+
+it("takes no list from while a member was down as a sign that it is cut off", () => {
+  const pool = new Pool().answers("a1", []).answers("b2", []);
+  for (let round = 0; round < 10; round += 1)
+    pool.answers("a1", ["b2"], "left").answers("a2", ["b2"], "left");
+  for (let times = 0; times < 10; times += 1) pool.answers("b2", []);
+  expect(pool.observer.viewBuilder.get("findings").map(({ id }) => id)).toEqual([]);
+});
