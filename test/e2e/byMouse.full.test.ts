@@ -100,11 +100,12 @@ describe.skipIf(isSkipped)("without a working consul", () => {
 
     await message.getByRole("button", { name: "Choose the Program…" }).click();
     await workbench.quickInput.getByText("Choose the consul program").waitFor();
-    await workbench.quickInput
-      .locator("input.input")
-      .first()
-      .fill(`${path.dirname(consul ?? "")}/`);
-    await workbench.quickInput.getByText("consul", { exact: true }).click();
+    // Until the dialog has read its first folder, it may overwrite what is typed.
+    const program = workbench.quickInput.getByText("consul", { exact: true });
+    const input = workbench.quickInput.locator("input.input").first();
+    const isListed = () => input.fill(`${path.dirname(consul ?? "")}/`).then(() => program.isVisible());
+    await expect.poll(isListed, { timeout: PATIENCE_MS, interval: 2_000 }).toBe(true);
+    await program.click();
     await workbench.row(/8 alive.*with real Consul/).waitFor();
 
     await workbench.row("with real Consul").click({ button: "right" });

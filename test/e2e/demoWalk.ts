@@ -14,7 +14,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   {
     says: "Watch east-client-2",
     shows: "east-client-2 of east is suspected",
-    row: /^east3.*1 suspect/,
+    row: /^east1 suspect.*3 of 3/,
     name: "suspected",
   },
   { says: "Watch the arrows go", row: /^demo15 alive/, name: "refuting" },
@@ -28,7 +28,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   {
     says: "the underlined address",
     shows: noneDown(14),
-    row: /^west3.*1 has left/,
+    row: /^west.*1 has left/,
     name: "config",
   },
   { says: "has merged two pools", shows: "serf-cache.json:7", row: /^Merged pools/, name: "merged" },
