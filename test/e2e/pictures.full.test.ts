@@ -1,6 +1,6 @@
 /**
  * Takes the manual's pictures in the real editor and saves them in .vscode-test/screenshots as `readme-*.png`. Look at them,
- * then put them into extension/media with `pngquant --quality 80-95`.
+ * then put them into extension/media with `pngquant --nofs 96`.
  */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -103,6 +103,8 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     const dashboard = await workbench.webview(".drawing");
     await dashboard.locator(".link-label.kind-broken").first().waitFor();
     await dashboard.locator(".last-minutes", { hasText: "nyc unreachable (ongoing)" }).waitFor();
+    // At first, the two ends of a cut suspect each other.
+    await dashboard.getByText("still suspect").waitFor({ state: "hidden" });
     await workbench.page.mouse.move(0, 0);
     await workbench.screenshot("readme-federation");
   });
