@@ -1,6 +1,6 @@
 /**
  * Takes the manual's pictures in the real editor and saves them in .vscode-test/screenshots as `readme-*.png`. Look at them,
- * then put them into extension/media with `pngquant --nofs 96`.
+ * then put them into extension/media with `pngquant --speed 1 --nofs 64`.
  */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
