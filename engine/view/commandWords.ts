@@ -40,7 +40,7 @@ export const CLI = {
   verbose: term(" with --verbose"),
   wholeFinding: term("`--verbose`"),
   onePool: term(" with --one-pool"),
-  accept: term("To accept them, add `--accept {0}`."),
+  accept: term("To accept that, add `--accept {0}`."),
   acceptOne: term("add `--accept {0}`"),
   via: term(" Behind a bastion, use `--via ssh://BASTION`."),
   cidr: term("--cidr"),

@@ -19,7 +19,7 @@ function checkOf(failed: number, ...accepted: string[]): Report {
 
 it("a single check suggests accepting a few failed clients by name", () => {
   expect(textOf(checkOf(2).backgroundLines.leftovers)).toBe(
-    "A single check can't tell when these 2 clients failed. To remove those that are gone for good, run `remove-all`. To accept them, add `--accept web-1 --accept web-2`.",
+    "A single check can't tell when these 2 clients failed. To remove those that are gone for good, run `remove-all`. To accept that, add `--accept web-1 --accept web-2`.",
   );
 });
 

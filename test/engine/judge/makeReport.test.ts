@@ -65,7 +65,7 @@ it("takes a few failed clients for a warning", () => {
       [ OK ] Merges   none seen
       [ ?? ] Network  not checked: give \`lanekeeper check-pool\` a gossip address and --cidr
 
-    Leftovers: 2 clients failed at an unknown time, or over ten minutes ago. To accept them, add \`--accept leftovers=2\`.
+    Leftovers: 2 clients failed at an unknown time, or over ten minutes ago. To accept that, add \`--accept leftovers=2\`.
 
     Start their agents again, or read their logs. For each that is gone for good, run this in fra:
         consul force-leave web-0
