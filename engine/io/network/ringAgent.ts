@@ -88,26 +88,28 @@ export class RingAgent implements ApiAgent {
     if (this.reads % RETRY_EVERY_READS === 0) this.absent.clear();
 
     const pages: RingPageRead[] = [];
+    const failures: PoolProblem[] = [];
     for (const { role, pages: paths } of ringsOfKeys(["ring", ...keys])) {
       const page = await this.readRing(role, paths, keys);
       if (page === undefined) continue;
+      if (!page.ok && role === "ingester") return { ...reading, problems: [...problems, page.error] };
 
       if (page.ok) {
         pages.push(page.value);
         this.shown.add(role);
       }
       // Where other rings aren't in use, their pages say so in words.
-      else if (role === "ingester" || this.shown.has(role))
-        return { ...reading, problems: [...problems, page.error] };
+      else if (this.shown.has(role)) failures.push(page.error);
     }
 
+    const read = { ...reading, problems: [...problems, ...failures] };
     const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
-    if (ingesters === undefined) return withRings(reading, pages, undefined);
+    if (ingesters === undefined) return withRings(read, pages, undefined);
 
     const isInDoubt = needsReplicas(ingesters, ({ ip }) => members.some((each) => each.ip === ip));
     if (isInDoubt || this.factor === undefined)
       this.factor = { replicas: readReplicas(await this.readMetrics()) ?? this.factor?.replicas };
-    return withRings(reading, pages, this.factor.replicas);
+    return withRings(read, pages, this.factor.replicas);
   }
 
   /** Undefined if it has none of these pages. */

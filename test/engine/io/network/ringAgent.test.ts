@@ -64,8 +64,10 @@ describe("a ring that is read by its page", () => {
 it("reads a ring whose page appears later, and says when that page fails", async () => {
   const members = page("own-memberlist.json").replace("collectors/ring", "collectors/compactor");
   let status = 404;
+  let hasIngesters = false;
   const server = createServer(({ url }, response) => {
     if (url === "/memberlist") response.end(members);
+    else if (url === "/ring" && hasIngesters) response.end('{"shards":[]}');
     else response.writeHead(url === "/compactor/ring" ? status : 404).end('{"shards":[]}');
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -91,4 +93,7 @@ it("reads a ring whose page appears later, and says when that page fails", async
 
   status = 500;
   expect(await read()).toEqual({ rings: undefined, problems: ["partial"] });
+
+  hasIngesters = true;
+  expect(await read()).toEqual({ rings: ["ingester"], problems: ["partial"] });
 });
