@@ -1,4 +1,4 @@
-/** The placeholders in the catalog's texts, and what each product calls them. It loads no catalog, so a live check needn't either. */
+/** The placeholders in the catalog's texts, and what each product calls them. Live checks use it, so it must not import the catalog's entries. */
 import { msg, type Message, type Sentence } from "../../base/message.ts";
 import {
   CONSUL,

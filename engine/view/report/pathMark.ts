@@ -1,4 +1,4 @@
-/** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a sign that this traffic passes. */
+/** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a source that would show the trouble. */
 import { listed, t } from "../../base/message.ts";
 import { HERE, type ClosedPath } from "../closedPath.ts";
 import { endsOf, type Ends } from "../pathEnds.ts";
@@ -41,7 +41,7 @@ export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report):
     return { state: "closed", text: t`Waiting until ${who} ${whom}` };
   if (problems.length > 0)
     return { state: "recovering", text: t`Now ${who} ${whom}. Watching whether that lasts` };
-  return isCrossed(path, ends.value, whole, report)
+  return isWatched(path, ends.value, whole, report)
     ? { state: "open", text: t`It has worked: ${who} ${whom} again` }
     : { state: "unknown", text: t`Can't tell yet whether ${who} ${whom}` };
 }
@@ -66,10 +66,13 @@ function isPassing(problem: Problem): boolean {
   return problem.tone === "recovering" || problem.kind === "returned";
 }
 
-/** A list alone doesn't show it: a member stays alive without UDP, without RPC, and while others ping it for its peer. */
-function isCrossed(path: ClosedPath, ends: Ends, whole: WholeCluster, report: Report): boolean {
+/**
+ * Whether a quiet report means anything for this traffic. A member stays alive without UDP or RPC, so a list isn't enough.
+ * Our pings don't test TCP or the way between two members. They only show that a guest is watching the member.
+ */
+function isWatched(path: ClosedPath, ends: Ends, whole: WholeCluster, report: Report): boolean {
   const { traffic, to } = path;
-  const arePinged = ends.near.every((row) => answersOurPings(row, whole));
+  const arePinged = ends.near.every((row) => hasAnsweredOurPing(row, whole));
 
   if (to.includes(HERE) || traffic === "tcp") return arePinged;
   if (traffic === "wan") return areLinksGood(ends, whole, report);
@@ -78,7 +81,7 @@ function isCrossed(path: ClosedPath, ends: Ends, whole: WholeCluster, report: Re
   return arePinged || arePingedByMembers(path, report);
 }
 
-function answersOurPings(row: MemberId, whole: WholeCluster): boolean {
+function hasAnsweredOurPing(row: MemberId, whole: WholeCluster): boolean {
   return whole
     .placesOf(row)
     .some(

@@ -92,7 +92,7 @@ function ownAddressIn({ datacenters }: Layout, { addressTowards }: LiveCluster):
   return addressTowards({ ip, port: 1 }).catch(() => "");
 }
 
-/** Rules for all would undo a separation. The command line has released them during a split, and knows no blocks. */
+/** Rules for the whole cluster would undo a separation. Only dashboards ask: scripts rely on `firewall --allow` printing them. */
 function whyNotForAll({ whole, report, blocks = [] }: LiveCluster): string | undefined {
   const everyone = { near: [...Array(whole.view.count).keys()], far: [] };
   return crossesBlock(everyone, blocks, whole) ? textOf(BLOCKED_ON_PURPOSE) : whyDivided(report);
