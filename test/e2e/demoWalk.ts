@@ -28,7 +28,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   {
     says: "the underlined address",
     shows: noneDown(14),
-    row: /^west.*1 has left/,
+    row: /^west3.*1 has left/,
     name: "config",
   },
   { says: "has merged two pools", shows: "serf-cache.json:7", row: /^Merged pools/, name: "merged" },

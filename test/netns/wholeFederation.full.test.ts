@@ -119,7 +119,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     expect((await check("--accept", "leftovers=3", "--federation", "--verbose")).code).toBe(0);
   });
 
-  it("sends no token to a stranger's datacenter", async () => {
+  it("sends no token to a stranger's datacenter", async (context) => {
     const own = new Security({
       product: "consul",
       folder: lab.folder,
@@ -132,8 +132,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
 
     expect((await check("--accept", "leftovers=2", "--fail-on", "error")).code).toBe(0);
 
-    // Debian's Consul doesn't log the requests that it serves.
-    if (!isConsulFrom(1, 13)) return;
+    context.skip(!isConsulFrom(1, 21), "Debian's Consul doesn't log the requests that it serves");
     const calls = lab.log(STRANGER);
     expect(calls).toContain("ConnectCA.Roots");
     expect(calls).not.toMatch(/Operator\.ServerHealth|Health\.ChecksInState/);
