@@ -6,7 +6,7 @@
 import { forbidsCut, isAboutHealth } from "./findingKinds.ts";
 import { joinMessages, t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
-import { isGone } from "./memberStates.ts";
+import { isGone, STATE_NAMES } from "./memberStates.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
 import {
@@ -372,10 +372,18 @@ export function mergeStart(
   return undefined;
 }
 
-/** The view without lists that were read before the member went down. A large pool takes minutes to refresh them. */
-export function withListsSince(view: PoolView, id: MemberId): PoolView {
-  const sinceMs = isGone(stateOf(view.columns.state[id])) ? (view.columns.stateSinceMs[id] ?? 0) : 0;
-  return { ...view, reporters: view.reporters.filter(({ answeredAtMs }) => answeredAtMs >= sinceMs) };
+/**
+ * The view without the lists that are behind on a member that is gone. Those were read before it went down, or
+ * still have the suspicion that ended in its failure. A large pool takes minutes to refresh them.
+ */
+export function withCurrentLists(view: PoolView, id: MemberId): PoolView {
+  const { state, stateSinceMs, incarnation } = view.columns;
+  if (!isGone(stateOf(state[id]))) return view;
+
+  const isBehind = ({ answeredAtMs, states, incarnations }: Reporter): boolean =>
+    answeredAtMs < (stateSinceMs[id] ?? 0) ||
+    (stateOf(states[id]) === "suspect" && (incarnations[id] ?? 0) <= (incarnation[id] ?? 0));
+  return { ...view, reporters: view.reporters.filter((list) => !isBehind(list)) };
 }
 
 /** Why these members can't be force-left now; "" if they can. */
@@ -386,21 +394,30 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
     ({ member = -1, answeredAtMs, problem }) =>
       !chosen.has(member) && answeredAtMs > 0 && problem === undefined,
   );
-  const statesOf = (id: MemberId): MemberState[] =>
-    lists.length === 0
-      ? [stateOf(view.columns.state[id])]
-      : lists.flatMap((list) => reportedState(view, list, id) ?? []);
+  const objectionTo = (id: MemberId) => lists.find((list) => !isGone(reportedState(view, list, id)));
+  const isRunning = (id: MemberId): boolean =>
+    lists.length === 0 ? !isGone(stateOf(view.columns.state[id])) : objectionTo(id) !== undefined;
 
-  const running = members.filter((id) => statesOf(id).some((state) => !isGone(state)));
-  const [first] = running;
-  if (first !== undefined)
-    return running.length === 1
-      ? t`${memberName(view, first)} is still alive. Stop or isolate it first.`
-      : t`${running.length} members are still alive. Isolate them first.`;
+  const [first, ...more] = members.filter(isRunning);
+  if (more.length > 0) return t`${more.length + 1} members are still alive. Isolate them first.`;
+  if (first !== undefined) return whyNotGone(view, first, objectionTo(first));
 
   const hasServers = members.some((id) => roleOf(view, id) === "server");
   const risk = hasServers ? serverLeaveRisk(view.findings) : "";
   return risk === "" ? "" : textOf(joinMessages([risk, copyNotice(view), t`Follow the runbook.`]));
+}
+
+/** It agrees with the state that is shown for the member. If that is failed, it names the agent whose `list` differs. */
+function whyNotGone(view: PoolView, id: MemberId, list: Reporter | undefined): string {
+  const name = memberName(view, id);
+  const shown = stateOf(view.columns.state[id]);
+  if (shown === "suspect")
+    return t`${name} is only suspected. If it has stopped, wait until it is listed as failed.`;
+  if (!isGone(shown) || list === undefined) return t`${name} is still alive. Stop or isolate it first.`;
+
+  const agent = list.member === undefined ? list.address : memberName(view, list.member);
+  const listed = STATE_NAMES[stateOf(list.states[id])];
+  return t`${agent} still lists ${name} as ${listed}. Check the network, or wait until every agent lists it as failed.`;
 }
 
 /** Why these findings (live or pasted) make it unsafe to force-leave a server; "" if they don't. */

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The button for force-leave commands. While they can't work, it is disabled and says why. */
-  import { forceLeaveObstacle, withListsSince } from "../../engine/view/remediation.ts";
+  import { forceLeaveObstacle, withCurrentLists } from "../../engine/view/remediation.ts";
   import type { MemberId, PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
@@ -10,7 +10,7 @@
 
   const [first = 0] = $derived(members);
   const obstacle = $derived(
-    forceLeaveObstacle(members.length === 1 ? withListsSince(view, first) : view, members),
+    forceLeaveObstacle(members.length === 1 ? withCurrentLists(view, first) : view, members),
   );
   const id = $props.id();
 </script>

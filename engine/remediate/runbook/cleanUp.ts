@@ -16,7 +16,7 @@ import { isAboutHealth } from "../../view/findingKinds.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { isAnswering, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/poolFacts.ts";
-import { withListsSince } from "../../view/remediation.ts";
+import { withCurrentLists } from "../../view/remediation.ts";
 import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/role.ts";
@@ -193,9 +193,11 @@ function whyLeftOut(
   return undefined;
 }
 
-/** What a pool and each of its agents say about a member, without the lists from before it went down. */
+/** What a pool and each of its agents say about a member, without the lists that are behind. */
 function currentStates(place: Place): MemberState[] {
-  const lists = withListsSince(place.view, place.id).reporters.filter(({ problem }) => problem === undefined);
+  const lists = withCurrentLists(place.view, place.id).reporters.filter(
+    ({ problem }) => problem === undefined,
+  );
   return [stateAt(place), ...lists.map(({ states }) => stateOf(states[place.id]))];
 }
 

@@ -7,7 +7,7 @@ import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
+import { serverLeaveRisk, withCurrentLists } from "../../view/remediation.ts";
 import type { Report } from "../../view/report/report.ts";
 import { afterRemoval, removalOf } from "../../view/servers.ts";
 import { isReadFromMemory, type MemberId, type PoolView } from "../../view/view.ts";
@@ -36,7 +36,11 @@ export function leaveOne(view: PoolView, id: MemberId, report?: Report): Result<
   const hasNamesake = view.findings.some(
     ({ kind, members }) => kind === "nameConflict" && members.includes(id),
   );
-  return leaveMember({ roster: rosterOfView(view), view: withListsSince(view, id), report }, id, hasNamesake);
+  return leaveMember(
+    { roster: rosterOfView(view), view: withCurrentLists(view, id), report },
+    id,
+    hasNamesake,
+  );
 }
 
 /** The same for pasted lists, with the findings about them. */

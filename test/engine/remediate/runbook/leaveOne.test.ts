@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { leaveOne } from "../../../../engine/remediate/runbook/leaveOne.ts";
-import { findMember, type PoolView } from "../../../../engine/view/view.ts";
+import { findMember, type MemberState, type PoolView } from "../../../../engine/view/view.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 
 /** With the tags by which Consul knows its agents. */
@@ -41,13 +41,34 @@ it("refuses a member that runs, one with a namesake, and a server while Raft may
   expect(answer(withFinding(LAN, "raft", /a-s/), "a-s1")).toMatch(/^refused: .*can cost the quorum/);
 });
 
+/** `LAN`, in which a-c1 has failed, and beside it the list of a-s3. */
+function withListOf(state: MemberState, atMs = LAN.atMs, incarnationsAhead = 0): PoolView {
+  const other = poolOf("lan", { east: `a-c1:${state} a-s1 a-s2 a-s3 a-c2` }, atMs);
+  const incarnation = other.columns.incarnation.map((each) => each + incarnationsAhead);
+  const { reporters } = askedAt({ ...other, columns: { ...other.columns, incarnation } }, "a-s3");
+  return { ...LAN, reporters: [...askedAt(LAN, "a-s2").reporters, ...reporters] };
+}
+
 it("isn't held up by a list from before the failure, but by one from after it", () => {
-  const listedAliveAt = (atMs: number): PoolView => {
-    const before = askedAt(poolOf("lan", { east: "a-c1 a-s1 a-s2 a-s3 a-c2" }, atMs), "a-s3");
-    return { ...LAN, reporters: [...askedAt(LAN, "a-s2").reporters, ...before.reporters] };
-  };
-  expect(answer(listedAliveAt(LAN.atMs - 10_000), "a-c1")).toContain("consul force-leave a-c1");
-  expect(answer(listedAliveAt(LAN.atMs), "a-c1")).toMatch(/^refused: a-c1 is still alive/);
+  expect(answer(withListOf("alive", LAN.atMs - 10_000), "a-c1")).toContain("consul force-leave a-c1");
+  expect(answer(withListOf("alive"), "a-c1")).toBe(
+    "refused: a-s3 still lists a-c1 as alive. Check the network, or wait until every agent lists it as failed.",
+  );
+});
+
+it("isn't held up by the suspicion that ended in the failure, but by a newer one", () => {
+  expect(answer(withListOf("suspect"), "a-c1")).toContain("consul force-leave a-c1");
+  expect(answer(withListOf("suspect", LAN.atMs, 1), "a-c1")).toMatch(
+    /^refused: a-s3 still lists a-c1 as suspect/,
+  );
+});
+
+it("doesn't call a suspected member alive", () => {
+  const suspected = consul(poolOf("lan", { east: "a-c1:suspect a-s1 a-s2" }));
+  for (const view of [suspected, askedAt(suspected, "a-s1")])
+    expect(answer(view, "a-c1")).toBe(
+      "refused: a-c1 is only suspected. If it has stopped, wait until it is listed as failed.",
+    );
 });
 
 it("removes a server from the WAN pool only, or says where older servers can", () => {

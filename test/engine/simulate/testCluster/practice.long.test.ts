@@ -1,6 +1,8 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
 import { assignFailed, likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
+import { cleanUpSheet } from "../../../../engine/remediate/runbook/cleanUp.ts";
+import { leaveOne } from "../../../../engine/remediate/runbook/leaveOne.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { followSuspicion } from "../../../../engine/simulate/testCluster/slowMotion.ts";
 import { suspectingIds } from "../../../../engine/view/beliefs.ts";
@@ -55,6 +57,29 @@ it("keeps a failed member on its side by name, since gossip will forget its data
   const choice = view && likelySides(view);
   expect(choice?.a.selector).toBe("dc1");
   expect(choice && assignFailed(choice)).toEqual(["--assign dc1-client-2=a"]);
+});
+
+it("has a member's force-leave command from the moment it fails, while others still suspect it", () => {
+  let momentsInBetween = 0;
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const { cluster, runtime } = start({ seed });
+    cluster.inject({ fault: { kind: "kill", targets: ["dc1-client-3"] } });
+
+    for (let passedMs = 0; passedMs < 20_000; passedMs += 100) {
+      runtime.run(runtime.now + 100, () => false);
+      const view = cluster.pools.get("lan/dc1")?.snapshot();
+      const id = (view && findMember(view, "dc1-client-3")) ?? -1;
+      if (view === undefined || stateOf(view.columns.state[id]) !== "failed") continue;
+
+      const whole = new WholeCluster({ view });
+      const report = makeReport({ cluster: whole });
+      expect(leaveOne(view, id, report), `seed ${seed}`).toMatchObject({ ok: true });
+      expect(cleanUpSheet(whole, report).groups, `seed ${seed}`).toHaveLength(1);
+      if (suspectingIds(view, id).length === 0) break;
+      momentsInBetween += 1;
+    }
+  }
+  expect(momentsInBetween).toBeGreaterThan(0);
 });
 
 it("ends the finding of a flapping member within 40 s after the fault is undone", () => {
