@@ -3,31 +3,13 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
+import { FROZEN, lostWrites, PLAN, setLink, untilVoters } from "./damagedData.ts";
 import { labObstacle } from "./lab.ts";
 import { keysInSnapshot, SITES, type MergedClusters, type Site } from "./mergedClusters.ts";
 import { COMMANDS_MAX, PatientOperator, startMerged } from "./patientOperator.ts";
-import { AGED, expectApart, PATIENCE, untilAllVote, YOUNG } from "./shortCure.ts";
+import { AGED, expectApart, PATIENCE, untilAllVote } from "./shortCure.ts";
 
 const obstacle = labObstacle(["consul", "nomad"], ["curl", "nft", "iptables"]);
-
-/** Side B leads with the shorter log. */
-const FROZEN = { ...YOUNG, tls: "oneCa", keys: { a: 3_000, b: 30 }, wins: "b" } as const;
-
-const PLAN = "lanekeeper unmix plan --http --a 'a*' --b 'b*' -o unmix";
-const RPC_PORT = ["-p", "tcp", "--dport", "8300"];
-
-async function setLink({ lab }: MergedClusters, state: "blocked" | "open", only = RPC_PORT): Promise<void> {
-  for (const [from, to] of [SITES, [...SITES].reverse()]) {
-    const between = ["-s", `${lab.ip(`${from}1`)}/24`, "-d", `${lab.ip(`${to}1`)}/24`];
-    const rule = ["FORWARD", ...between, ...only, "-j", "REJECT"];
-    expect((await lab.exec("rt", "iptables", [state === "blocked" ? "-I" : "-D", ...rule])).code).toBe(0);
-  }
-}
-
-async function untilVoters(clusters: MergedClusters, count: number): Promise<void> {
-  const voters = async () => (await clusters.peers("b", "b1")).filter(({ isVoter }) => isVoter);
-  await expect.poll(voters, PATIENCE).toHaveLength(count);
-}
 
 async function recoverByHand(clusters: MergedClusters, site: Site): Promise<void> {
   const { lab } = clusters;
@@ -57,76 +39,10 @@ async function expectWaitsForForgottenServer(clusters: MergedClusters): Promise<
   await clusters.systemctl("a2", "stop");
 }
 
-async function lostWrites(clusters: MergedClusters, site: Site): Promise<string[]> {
-  await clusters.lab.stop(`writer-${site}`);
-  const old = Array.from({ length: clusters.scene.keys[site] }, (_, index) => `${site}/old/${index + 1}.`);
-  const { acknowledged } = clusters.writes(site);
-  const kept = new Set(await clusters.keys(site, await eventually("a leader", () => clusters.leader(site))));
-
-  const lost = [...old, ...acknowledged].filter((key) => !kept.has(key));
-  console.log(
-    `side ${site} lacks ${lost.length} of ${old.length} old and ${acknowledged.length} live writes`,
-  );
-  return lost;
-}
-
 describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
   "a secured cluster",
   { timeout: 1_800_000 },
   () => {
-    it.each([false, true])("has a frozen side, and is cut in panic (ACLs: %s)", async (hasAcls) => {
-      const clusters = await startMerged("lkdf", { ...FROZEN, hasAcls });
-      await untilVoters(clusters, 6);
-      // Raft takes no snapshot until a write has followed the last promotion.
-      await eventually("a write", () => clusters.put("b", "b1", "promoted"));
-      await setLink(clusters, "blocked");
-      for (const site of SITES) await expect.poll(() => clusters.leader(site), PATIENCE).toBeUndefined();
-
-      const operator = new PatientOperator(clusters);
-      await expect(operator.followCheck()).rejects.toThrow(/port 8300 blocked.*open it again/);
-      const beforeCut = clusters.writes("a").acknowledged.length;
-      await setLink(clusters, "open");
-      await eventually("a write", () => clusters.put("b", "b1", "reopened"));
-      for (const host of clusters.servers("a"))
-        await eventually("a leader", async () =>
-          (await clusters.peers("a", host)).some((peer) => peer.isLeader),
-        );
-      await operator.saveEverywhere();
-
-      expect(operator.user.text).toMatch(/froze at the merge.*all writes from the merge on.*Copy them back/);
-      expect(operator.user.text).not.toContain("save again");
-      expect(await lostWrites(clusters, "b")).toEqual([]);
-
-      const lost = await lostWrites(clusters, "a");
-      expect(lost.filter((key) => key.includes("/old/"))).toEqual([]);
-      expect(lost.filter((key) => !operator.lastOutput.includes(key))).toEqual([]);
-      if (!hasAcls) expect(lost).toContain(clusters.writes("a").acknowledged[beforeCut - 1]);
-      await expectApart(clusters, []);
-    });
-
-    it("was cut on all ports, so that each side has the other as failed", async () => {
-      const clusters = await startMerged("lkda", { ...AGED, tls: "oneCa" });
-      await untilAllVote(clusters);
-      await setLink(clusters, "blocked", []);
-      await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual(["a1", "a2", "a3", "a9"]);
-
-      const operator = new PatientOperator(clusters);
-      await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(/run cure.sh on them too/);
-      await expect(operator.saveEverywhere()).rejects.toThrow(/open it again, and any gossip port/);
-      await setLink(clusters, "open", []);
-      await eventually("a write", () => clusters.put("a", "a1", "reopened"));
-      for (const host of clusters.servers("a"))
-        await expect.poll(() => clusters.alive("a", host), PATIENCE).toHaveLength(clusters.hosts.length);
-      await operator.saveEverywhere();
-
-      expect(operator.user.text).toMatch(
-        /loses everything that it wrote after its snapshot.*run step 6 there: b9/,
-      );
-      expect(await lostWrites(clusters, "a")).toEqual([]);
-      expect((await lostWrites(clusters, "b")).filter((key) => key.includes("/old/"))).toEqual([]);
-      await expectApart(clusters, ["b9"]);
-    });
-
     it.each([
       { product: "consul", hasAcls: false, isMarkMistyped: false },
       { product: "consul", hasAcls: false, isMarkMistyped: true },
