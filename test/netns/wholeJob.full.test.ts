@@ -152,7 +152,7 @@ describeJob(
   { ...AGED, aged: ["b"] },
   async (clusters, user) => {
     await followFromCheck(clusters, user, true);
-    expect(user.text).toMatch(/Or choose the clean one.*and nothing of/);
+    expect(user.text).toMatch(/Choosing the clean snapshot.*and nothing of/);
 
     const keys = await clusters.keys("b", "b1");
     expect(keys.filter((key) => key.startsWith("a/"))).toEqual([]);

@@ -135,7 +135,7 @@ export function costText(journal: Journal, { stays, file, cleanFile }: Decision)
   if (cleanFile === undefined) return newest;
 
   const gap = waitText(dataMs(file) - dataMs(cleanFile));
-  return msg`${newest} Or choose the clean one (${dataTime(cleanFile)}): it loses another ${gap} of writes.`;
+  return msg`${newest} Choosing the clean snapshot (${dataTime(cleanFile)}) loses another ${gap} of writes.`;
 }
 
 /** The snapshot that was restored. Undefined if the user named another file, or the reports leave it open. */

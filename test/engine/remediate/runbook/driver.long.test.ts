@@ -154,7 +154,7 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     // b3 saved last, but lags.
     await user.paste(again("b2", "ab", `990-${NOW + 60_000}`) + again("b3", "ab", `980-${NOW + 70_000}`));
     await user.restart();
-    const costs = /14:14:20Z\) is mixed: a\* may have.*clean one \(\S+ 13:58:20Z\): it loses another 16 min/;
+    const costs = /14:14:20Z\) is mixed: a\* may have.*clean snapshot \(\S+ 13:58:20Z\) loses another 16 min/;
     expect(await user.screen()).toMatch(costs);
     expect(await user.screen()).not.toContain("wasn't saved again");
 
