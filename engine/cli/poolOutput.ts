@@ -10,7 +10,7 @@ import { censusBlocks } from "../diagnose/answer/diagnosisText.ts";
 import { preflightReport } from "../io/network/attach.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
-import { assignFailed, likelySides } from "../remediate/firewall/sideChoices.ts";
+import { assignGone, likelySides } from "../remediate/firewall/sideChoices.ts";
 import { datacentersOf } from "../view/clusterDatacenters.ts";
 import { datacenterLine } from "../view/datacenters.ts";
 import type { PoolEvent } from "../view/event.ts";
@@ -134,10 +134,10 @@ export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides
   if (a === undefined || b === undefined) return {};
 
   const kind = merge !== undefined && choice?.by.includes("origin") === true ? `--kind ${merge.kind}` : "";
-  const failed = choice?.a.selector === a && choice.b.selector === b ? assignFailed(choice) : [];
+  const gone = choice?.a.selector === a && choice.b.selector === b ? assignGone(choice, view) : [];
   return {
     sides: namesOfSelected([a, b], rosterOfView(view).members),
-    separate: words.separating([a, b], view, [...failed, kind]),
+    separate: words.separating([a, b], view, [...gone, kind]),
   };
 }
 

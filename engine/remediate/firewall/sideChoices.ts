@@ -1,8 +1,10 @@
 /** The pairs of sides that people can choose from: the groups of the census. */
+import { hasForceLeave } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
 import { parseSides, type SidesRule } from "../../diagnose/census/sides.ts";
 import { hasTwoSides, isMerge } from "../../view/findingKinds.ts";
+import { isGone } from "../../view/memberStates.ts";
 import type { PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster } from "./roster.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
@@ -32,13 +34,15 @@ export function likelySides(view: PoolView): SideChoice | undefined {
 const ASSIGNED_MAX = 10;
 
 /**
- * Options that keep failed members on their sides. Gossip forgets their addresses and tags within a minute,
- * which may be before the user runs the command.
+ * Options that keep failed and left members on their sides. Within a minute, Serf's gossip has only their names, and
+ * the user may run the command later. An API keeps their addresses. Other pools forget the names too.
  */
-export function assignFailed(choice: SideChoice): string[] {
+export function assignGone(choice: SideChoice, view: PoolView): string[] {
+  if (view.info.attach === "api" || !hasForceLeave(rosterOfView(view).kind)) return [];
+
   const words = (["a", "b"] as const).flatMap((side) =>
     choice[side].members
-      .filter(({ state, id = -1 }) => state === "failed" && !choice.sides[side].members.includes(id))
+      .filter(({ state, id = -1 }) => isGone(state) && !choice.sides[side].members.includes(id))
       .map(({ name }) => `--assign ${quoteIfNeeded(name)}=${side}`),
   );
   return words.length > ASSIGNED_MAX ? [] : words;

@@ -1,6 +1,6 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
-import { assignFailed, likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
+import { assignGone, likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
 import { cleanUpSheet } from "../../../../engine/remediate/runbook/cleanUp.ts";
 import { leaveOne } from "../../../../engine/remediate/runbook/leaveOne.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
@@ -46,17 +46,22 @@ it("merges its Serf cluster with a Consul datacenter, and both report merged poo
   );
 });
 
-it("keeps a failed member on its side by name, since gossip will forget its datacenter", () => {
+it("keeps a failed or left member on its side by name, since gossip will forget its datacenter", () => {
   const { cluster, findingsAfter } = start();
   const [joiner, server] = [cluster.agent("cache-3"), cluster.agent("dc1-server-1")];
   if (joiner === undefined || server === undefined) throw new Error("no such members");
   cluster.joinThrough(joiner, server);
   cluster.inject({ fault: { kind: "pause", targets: ["dc1-client-2"] } });
+  cluster.inject({ fault: { kind: "leave", targets: ["dc1-client-3"] } });
   findingsAfter(30);
+
   const view = cluster.pools.get("lan/dc1")?.snapshot();
   const choice = view && likelySides(view);
-  expect(choice?.a.selector).toBe("dc1");
-  expect(choice && assignFailed(choice)).toEqual(["--assign dc1-client-2=a"]);
+  if (view === undefined || choice === undefined) throw new Error("no sides");
+  expect(choice.a.selector).toBe("dc1");
+  expect(choice.a.members.find(({ name }) => name === "dc1-client-3")?.state).toBe("left");
+  expect(assignGone(choice, view)).toEqual(["--assign dc1-client-2=a", "--assign dc1-client-3=a"]);
+  expect(assignGone(choice, { ...view, info: { ...view.info, attach: "api" } })).toEqual([]);
 });
 
 it("has a member's force-leave command from the moment it fails, while others still suspect it", () => {
