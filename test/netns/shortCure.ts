@@ -235,9 +235,13 @@ async function returnDownHosts(
         "cure.sh",
         readFileSync(path.join(clusters.lab.folder, "rt/unmix/cure.sh"), "utf8"),
       );
-      expect(await clusters.lab.exec(host, "sh", ["-c", line], clusters.driven.env(host))).toMatchObject({
-        code: 0,
-      });
+      const reset = (more = {}) =>
+        clusters.lab.exec(host, "sh", ["-c", line], { ...clusters.driven.env(host), ...more });
+
+      // If gossip forgot the host's address before the runbook began, the script asks for its name.
+      let outcome = await reset();
+      if (outcome.stderr.includes("set AGENT_NAME")) outcome = await reset({ AGENT_NAME: host });
+      expect(outcome.code, outcome.stderr).toBe(0);
     }
     await clusters.systemctl(host, "start");
   }
