@@ -44,11 +44,14 @@ async function menuOf(member: Locator): Promise<string[]> {
 /** A menu ignores a quick click just after it has opened. */
 const choose = (item: string) => menuItems().getByText(item).click({ delay: 300 });
 
-/** Clicks one of the icons that a row shows under the pointer. */
-async function clickOnRow(name: string, action: string): Promise<void> {
-  await row(name).hover();
-  await row(name).getByRole("button", { name: action }).click();
+/** One of the icons that a row shows under the pointer. The row moves away when its member fails. */
+async function iconOnRow(name: string, action: string): Promise<Locator> {
+  const icon = row(name).getByRole("button", { name: action });
+  await workbench.until(icon, () => row(name).hover());
+  return icon;
 }
+
+const clickOnRow = async (name: string, action: string) => (await iconOnRow(name, action)).click();
 
 async function leaderOfDc1(): Promise<string> {
   const leaders = await workbench.row(/^dc1-server-\d.*leader/).allInnerTexts();
@@ -165,8 +168,8 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await row("dc2").click();
     await clickOnRow("dc2-server-1", "Pause Member");
     await page.getByText("Active fault: dc2-server-1 is paused").waitFor();
-    await row("dc2-server-1").hover();
-    await row("dc2-server-1").getByRole("button", { name: "Start Member" }).waitFor();
+    await workbench.row(/^dc2-server-1failed/).waitFor();
+    await iconOnRow("dc2-server-1", "Start Member");
     await workbench.screenshot("mouse-row");
     await clickOnRow("dc2-server-1", "Start Member");
     await page.getByText("Active fault").waitFor({ state: "detached" });
