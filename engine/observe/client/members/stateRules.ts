@@ -3,9 +3,10 @@
  * long a member has been missing from all lists.
  */
 import { isDown, isGone } from "../../../view/memberStates.ts";
-import type { MemberId, MemberState } from "../../../view/view.ts";
+import { stateOf, type MemberId, type MemberState } from "../../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Reporters } from "./reporters.ts";
+import type { ListedStates } from "./answer.ts";
 
 /**
  * Chooses which side of a partitioned pool is shown. A guest may reach both sides, each of which reports the
@@ -43,6 +44,21 @@ export class PartitionSide {
     const isAcross = isGone(held) || isGone(holds) || (isRing && isDown(held) && isDown(holds));
     this.isPartitioned ||= isAcross;
     return isAcross;
+  }
+
+  /**
+   * Whether the side that is shown suspects `reporter`, and sees a member alive that `answer` has as failed. A member
+   * that is cut off may give up on others before it fails itself, and so before the partition shows.
+   */
+  mayBeAcross(reporter: string, answer: () => ListedStates): boolean {
+    const { reporters, home } = this;
+    const member = reporters.memberAt(reporter);
+    if (member === undefined || reporters.stateOf(home, member) !== "suspect") return false;
+
+    const listed = answer();
+    return reporters
+      .lastOf(home)
+      .states.some((code, id) => stateOf(code) === "alive" && listed.state(id) === "failed");
   }
 
   /** Whether the member that took over is cut off from all others. Its list would show a healthy pool as failed. */

@@ -7,7 +7,7 @@ import { simulateCluster } from "../../../../engine/simulate/testCluster/simulat
 import { followSuspicion } from "../../../../engine/simulate/testCluster/slowMotion.ts";
 import { suspectingIds } from "../../../../engine/view/beliefs.ts";
 import { USUAL_TURNS, type ClusterSpec } from "../../../../engine/view/cluster.ts";
-import { findMember, stateOf } from "../../../../engine/view/view.ts";
+import { findMember, idsWith, memberName, stateCode, stateOf } from "../../../../engine/view/view.ts";
 import { specOf } from "./clusters.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
@@ -85,6 +85,25 @@ it("has a member's force-leave command from the moment it fails, while others st
     }
   }
   expect(momentsInBetween).toBeGreaterThan(0);
+});
+
+it("doesn't believe a member that is being cut off when it gives up on another", () => {
+  const others = ["dc1-client-1", "dc1-client-3"];
+  for (let seed = 1; seed <= 30; seed += 1) {
+    const datacenters = [{ name: "dc1", servers: 0, clients: 3 }];
+    const { cluster, runtime } = start({ seed, product: "serf", datacenters });
+    cluster.inject({ fault: { kind: "partition", from: ["dc1-client-2"], to: others, isOneWay: false } });
+
+    const blamed = new Set<string>();
+    for (let passedMs = 0; passedMs < 40_000; passedMs += 500) {
+      runtime.run(runtime.now + 500, () => false);
+      const view = cluster.pools.get("lan/dc1")?.snapshot();
+      if (view === undefined) throw new Error("no pool");
+      for (const id of idsWith(view, view.columns.state, stateCode("failed")))
+        blamed.add(memberName(view, id));
+    }
+    expect([...blamed], `seed ${seed}`).toEqual(["dc1-client-2"]);
+  }
 });
 
 it("ends the finding of a flapping member within 40 s after the fault is undone", () => {
