@@ -177,7 +177,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
       await pause(15_000);
     }
     await pause(PROMOTION_MS);
-    expect(printed().match(/ leads |OK \] Leader /g)?.length).toBeGreaterThan(1);
+    expect(printed().match(/ leads |OK \] Leader /g)?.length, printed()).toBeGreaterThan(1);
     expect(printed()).not.toMatch(/healthFound|mixFound/);
   });
 
