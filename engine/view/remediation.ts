@@ -395,10 +395,10 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
       !chosen.has(member) && answeredAtMs > 0 && problem === undefined,
   );
   const objectionTo = (id: MemberId) => lists.find((list) => !isGone(reportedState(view, list, id)));
-  const isRunning = (id: MemberId): boolean =>
+  const mayBeAlive = (id: MemberId): boolean =>
     lists.length === 0 ? !isGone(stateOf(view.columns.state[id])) : objectionTo(id) !== undefined;
 
-  const [first, ...more] = members.filter(isRunning);
+  const [first, ...more] = members.filter(mayBeAlive);
   if (more.length > 0) return t`${more.length + 1} members are still alive. Isolate them first.`;
   if (first !== undefined) return whyNotGone(view, first, objectionTo(first));
 
@@ -407,7 +407,7 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
   return risk === "" ? "" : textOf(joinMessages([risk, copyNotice(view), t`Follow the runbook.`]));
 }
 
-/** It agrees with the state that is shown for the member. If that is failed, it names the agent whose `list` differs. */
+/** The refusal for one member. If the screen shows it as failed, the text names the agent whose `list` disagrees. */
 function whyNotGone(view: PoolView, id: MemberId, list: Reporter | undefined): string {
   const name = memberName(view, id);
   const shown = stateOf(view.columns.state[id]);

@@ -120,17 +120,17 @@ export class Observer {
 
     // Each side of a partition lists the other as failed. Believing both would flip the members with every answer.
     const isRing = rings?.isAlertmanager === false;
-    const known = (): ListedStates => answerOfKnown(this.viewBuilder, rows, serf);
+    const listedStates = (): ListedStates => answerOfKnown(this.viewBuilder, rows, serf);
     const isAcross = this.partition.isAcross(
       reporter,
       (id) => stateIn(this.viewBuilder, id, rows, serf),
       isRing,
     );
-    if (isAcross || this.partition.mayBeAcross(reporter, known)) {
-      this.rememberAnswer(nowMs, reporter, known(), rings !== undefined);
+    if (isAcross || this.partition.mayBeAcross(reporter, listedStates)) {
+      this.rememberAnswer(nowMs, reporter, listedStates(), rings !== undefined);
       return this.findings.evaluate(nowMs);
     }
-    if (this.partition.isHome(reporter)) this.handleOwnSide(nowMs, reporter, known());
+    if (this.partition.isHome(reporter)) this.handleOwnSide(nowMs, reporter, listedStates());
 
     const answer = this.handleRows(nowMs, reporter, rows, serf);
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, serf);

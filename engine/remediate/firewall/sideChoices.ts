@@ -34,10 +34,11 @@ export function likelySides(view: PoolView): SideChoice | undefined {
 const ASSIGNED_MAX = 10;
 
 /**
- * Options that keep failed and left members on their sides. Within a minute, Serf's gossip has only their names, and
- * the user may run the command later. An API keeps their addresses. Other pools forget the names too.
+ * Options that put failed and left members on their sides by name. Within a minute, Serf's gossip forgets their
+ * addresses and tags, so `--a` and `--b` would no longer match them.
  */
 export function assignGone(choice: SideChoice, view: PoolView): string[] {
+  // An API keeps their addresses. A pool without Serf forgets the names too, and an unknown name is refused.
   if (view.info.attach === "api" || !hasForceLeave(rosterOfView(view).kind)) return [];
 
   const words = (["a", "b"] as const).flatMap((side) =>
