@@ -41,19 +41,19 @@ export { MEMBER_NAME, refusalOfPool } from "./observe/client/connection/admissio
 export { coveringRanges, missingRanges } from "./observe/client/connection/ranges.ts";
 export { memoryOf, memoryOfApi } from "./observe/client/connection/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/answer/diagnosis.ts";
-export type { RunbookCase } from "./remediate/runbook/case.ts";
-export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
-export type { Journal } from "./remediate/runbook/journal.ts";
-export type { IsolationRow } from "./remediate/runbook/observation.ts";
+export type { RunbookCase } from "./remediate/runbook/state/case.ts";
+export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation/isolation.ts";
+export type { Journal } from "./remediate/runbook/state/journal.ts";
+export type { IsolationRow } from "./remediate/runbook/state/observation.ts";
 export type { RunbookStatus } from "./remediate/runbook/runbook.ts";
-export type { PoolsRead } from "./remediate/runbook/runbookPools.ts";
-export type { ShownCommands } from "./remediate/runbook/commands.ts";
+export type { PoolsRead } from "./remediate/runbook/readings/runbookPools.ts";
+export type { ShownCommands } from "./remediate/runbook/commands/commands.ts";
 export type { AllowedCommands, RunbookDriver, RunbookState } from "./remediate/runbook/driver.ts";
-export type { Verification } from "./remediate/runbook/verification.ts";
-export type { Action } from "./remediate/runbook/step.ts";
-export type { PoolUpdate } from "./view/poolMirror.ts";
-export type { Playback } from "./view/playback.ts";
-export { parseFilter } from "./view/filter.ts";
+export type { Verification } from "./remediate/runbook/isolation/verification.ts";
+export type { Action } from "./remediate/runbook/state/step.ts";
+export type { PoolUpdate } from "./view/pool/poolMirror.ts";
+export type { Playback } from "./view/requests/playback.ts";
+export { parseFilter } from "./view/members/filter.ts";
 export {
   commandBlocks,
   copyNotice,
@@ -61,22 +61,28 @@ export {
   isIsolationNext,
   offersRules,
   NO_REMEDIATION,
-} from "./view/remediation.ts";
-export type { AgentMetricsAnswer } from "./view/vitals.ts";
-export type { PoolEvent } from "./view/event.ts";
-export { foreignDatacenters, isForeign, troubleOf } from "./view/role.ts";
-export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
-export * from "./view/poolStatus.ts";
-export { distinctProblems, isAnswering } from "./view/poolFacts.ts";
-export * from "./view/meant.ts";
-export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
-export type { KeyringAnswer } from "./view/keyring.ts";
+} from "./view/separation/remediation.ts";
+export type { AgentMetricsAnswer } from "./view/pool/vitals.ts";
+export type { PoolEvent } from "./view/pool/event.ts";
+export { foreignDatacenters, isForeign, troubleOf } from "./view/members/role.ts";
+export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/members/nameOrder.ts";
+export * from "./incidents/poolStatus.ts";
+export { distinctProblems, isAnswering } from "./view/members/poolFacts.ts";
+export * from "./view/separation/declaredPools.ts";
+export type {
+  JoinLine,
+  JoinLines,
+  MergedPool,
+  MissingAccess,
+  Remediation,
+} from "./view/separation/remediation.ts";
+export type { KeyringAnswer } from "./view/requests/keyring.ts";
 
-export type * from "./view/cluster.ts";
-export { canPractice } from "./remediate/runbook/practiceCommands.ts";
-export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/cluster.ts";
-export { expectedOf, faultText } from "./view/faultTexts.ts";
-export { isApiOf, showSamePool, type SharedRaft } from "./view/sameCluster.ts";
+export type * from "./view/testCluster/testCluster.ts";
+export { canPractice } from "./remediate/runbook/commands/practiceCommands.ts";
+export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/testCluster/testCluster.ts";
+export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
+export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
 export { ClusterWatch, type ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
   isNamed,
@@ -88,15 +94,15 @@ export {
   type SessionHost,
   type SessionRole,
 } from "./observe/cluster/session.ts";
-export { WholeCluster, type Place } from "./view/wholeCluster.ts";
-export { isRingView } from "./view/ring.ts";
+export { WholeCluster, type Place } from "./view/cluster/wholeCluster.ts";
+export { isRingView } from "./view/members/ringRoles.ts";
 
-export * from "./view/view.ts";
-export type { StoredJournal } from "./remediate/runbook/journal.ts";
-export { fromPublicFields, toPublicFields, type WithPublicFields } from "./view/publicNames.ts";
-export { clockText, durationText, momentText, sizeText } from "./view/formatting.ts";
+export * from "./view/pool/poolView.ts";
+export type { StoredJournal } from "./remediate/runbook/state/journal.ts";
+export { fromPublicFields, toPublicFields, type WithPublicFields } from "./view/kinds/publicNames.ts";
+export { clockText, durationText, momentText, sizeText } from "./view/text/formatting.ts";
 export { keysIn } from "./protocol/wire/encryption.ts";
-export type { WireAnswer, WireRequest } from "./view/wireMessages.ts";
+export type { WireAnswer, WireRequest } from "./view/requests/wireMessages.ts";
 export type {
   AttachRequest,
   JoinPlan,
@@ -108,5 +114,5 @@ export type {
   TlsIdentity,
   WorkerCommand,
   WorkerReply,
-} from "./view/poolProtocol.ts";
+} from "./view/requests/poolProtocol.ts";
 export { quoteIfNeeded } from "./base/shell.ts";

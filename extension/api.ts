@@ -5,7 +5,7 @@ import * as vscode from "vscode";
 import { PRODUCTS } from "../engine/base/products.ts";
 import { toDiagnostic } from "./linting/inEditor.ts";
 import { pathOf, uriOf } from "./linting/linting.ts";
-import { messageOf, type Log } from "./log.ts";
+import { messageOf, type Log } from "./workbench/log.ts";
 import { declaredPools } from "./pools/declaredPools.ts";
 import { seedText } from "./pools/pool.ts";
 import type { Sessions } from "./pools/sessions.ts";

@@ -3,9 +3,9 @@
  * on first use, so that activation stays fast.
  */
 // This import puts the translation first in the chunk that both bundles share.
-import "./l10n.ts";
+import "./workbench/l10n.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { registerDiagnose } from "./diagnose.ts";
+import { registerDiagnose } from "./help/diagnose.ts";
 import { registerLintCommands } from "./linting/lintCommands.ts";
 import { registerJoin } from "./observe/joinFlow.ts";
 import { registerCheckHealth } from "./pools/checkHealth.ts";
@@ -16,7 +16,7 @@ import { registerGossipKeys, registerPoolCommands, registerPoolMetrics } from ".
 import { registerIncidentReport } from "./recording/incidentReport.ts";
 import { registerRecordingCommands } from "./recording/recordingCommands.ts";
 import type { Services } from "./services.ts";
-import { registerSupport } from "./helpCommands.ts";
+import { registerSupport } from "./help/helpCommands.ts";
 import { registerClusterCommands } from "./testClusters/clusterCommands.ts";
 import { registerDemo } from "./testClusters/demo.ts";
 import type { PoolsView } from "./trees/views.ts";

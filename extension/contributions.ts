@@ -160,7 +160,7 @@ export const COLOURS = {
   unknown: "lanekeeper.unknown",
 } as const;
 
-/** Setting keys below `lanekeeper.`, as `settings.ts` reads them. */
+/** Setting keys below `lanekeeper.`, as `workbench/settings.ts` reads them. */
 export const SETTINGS = {
   pools: "pools",
   observeInterval: "observe.interval",

@@ -1,19 +1,19 @@
 /** The extension's entry point: creates the services, then registers the views and commands. */
 // Must be the first import: other modules have translated constants.
-import "./l10n.ts";
+import "./workbench/l10n.ts";
 import * as vscode from "vscode";
 import { createApi, registerAssistant } from "./api.ts";
 import { CLUSTER_COMMANDS } from "./contributions.ts";
 import { Dashboards } from "./dashboard/dashboards.ts";
-import { registerExplain } from "./explain.ts";
+import { registerExplain } from "./help/explain.ts";
 import { registerLinting } from "./linting/registerLinting.ts";
-import { registerCommands } from "./log.ts";
-import { registerNotices } from "./notifications.ts";
+import { registerCommands } from "./workbench/log.ts";
+import { registerNotices } from "./status/notifications.ts";
 import { registerLastSession } from "./pools/lastSession.ts";
 import { registerRecordingEditor } from "./recording/recordings.ts";
 import { registerLinks } from "./registerLinks.ts";
 import { createServices } from "./services.ts";
-import { registerStatusBar } from "./statusBar.ts";
+import { registerStatusBar } from "./status/statusBar.ts";
 import { agentConfigsView, poolViews } from "./trees/views.ts";
 import type { LanekeeperApi } from "./types.d.ts";
 import { registerRuleLenses } from "./unmix/ruleSets.ts";

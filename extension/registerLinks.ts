@@ -1,5 +1,5 @@
 /**
- * The URI handler. `links.ts` reads and follows links; this file lets it show pools, open files and ask the
+ * The URI handler. `deepLinks.ts` reads and follows links; this file lets it show pools, open files and ask the
  * user.
  */
 import { isAbsolute } from "node:path";
@@ -7,13 +7,13 @@ import * as vscode from "vscode";
 import { escapeControlChars } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { followLink, readLink, type LinkGround } from "./links.ts";
-import { messageOf } from "./log.ts";
+import { followLink, readLink, type LinkGround } from "./deepLinks.ts";
+import { messageOf } from "./workbench/log.ts";
 import type { PoolSecrets } from "./pools/secrets.ts";
 import type { Sessions } from "./pools/sessions.ts";
-import { askInNotification } from "./quickInput.ts";
+import { askInNotification } from "./workbench/quickInput.ts";
 import type { Services } from "./services.ts";
-import { showError } from "./showMessage.ts";
+import { showError } from "./workbench/showMessage.ts";
 
 export function registerLinks(
   { sessions, secrets, log }: Services,

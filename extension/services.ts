@@ -1,7 +1,7 @@
 /** The services that live as long as the window. Everything else gets them as one argument. */
 import * as vscode from "vscode";
 import { PoolHistories } from "./dashboard/histories.ts";
-import { ReportPages } from "./documents.ts";
+import { ReportPages } from "./workbench/documents.ts";
 import { Linting } from "./linting/linting.ts";
 import { PoolStatuses } from "./pools/poolStatuses.ts";
 import { PoolSecrets } from "./pools/secrets.ts";
@@ -9,9 +9,9 @@ import { Sessions } from "./pools/sessions.ts";
 import { Stories } from "./pools/stories.ts";
 import { recordingThreads } from "./recording/recording.ts";
 import { OpenRecordings, RunningRecordings } from "./recording/recordings.ts";
-import { readSettings } from "./settings.ts";
-import { showWarning } from "./showMessage.ts";
-import { StoredState } from "./storedState.ts";
+import { readSettings } from "./workbench/settings.ts";
+import { showWarning } from "./workbench/showMessage.ts";
+import { StoredState } from "./workbench/storedState.ts";
 import { TestClusters } from "./testClusters/testClusters.ts";
 import { MergeCauses } from "./unmix/mergeCauses.ts";
 import { Remediations } from "./unmix/remediations.ts";

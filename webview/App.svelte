@@ -1,10 +1,10 @@
 <script lang="ts">
   /** The frame around all pages: tabs, the shared filter, the moment that is shown, and the keyboard shortcuts. */
   import type { Component } from "svelte";
-  import { poolStatus } from "../engine/view/poolStatus.ts";
+  import { poolStatus } from "../engine/incidents/poolStatus.ts";
   import { hasProblem } from "../engine/view/report/report.ts";
-  import type { PoolView } from "../engine/view/view.ts";
-  import { clockText, durationText } from "../engine/view/formatting.ts";
+  import type { PoolView } from "../engine/view/pool/poolView.ts";
+  import { clockText, durationText } from "../engine/view/text/formatting.ts";
   import Button from "./controls/Button.svelte";
   import Later from "./controls/Later.svelte";
   import { passFocus } from "./controls/passFocus.ts";

@@ -4,8 +4,8 @@
  * cause one.
  */
 import * as v from "valibot";
-import { copyColumns } from "../engine/view/columns.ts";
-import type { PoolView } from "../engine/view/view.ts";
+import { copyColumns } from "../engine/view/pool/columns.ts";
+import type { PoolView } from "../engine/view/pool/poolView.ts";
 import {
   packCoordinates,
   packLists,

@@ -12,4 +12,4 @@ export {
   textOf,
   type Bundle,
   type Message,
-} from "../engine/view/formatting.ts";
+} from "../engine/view/text/formatting.ts";

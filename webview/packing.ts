@@ -2,7 +2,7 @@
  * Packs the long lists of a view into typed arrays and one text. VS Code posts typed arrays as they are, but
  * everything else as JSON, which with ten thousand members would be most of the cost of a snapshot.
  */
-import type { Coordinate, MemberId, TagSet } from "../engine/view/view.ts";
+import type { Coordinate, MemberId, TagSet } from "../engine/view/pool/poolView.ts";
 
 /** Texts back to back; `ends` is where each ends, in UTF-16 units. */
 export interface PackedTexts {

@@ -3,27 +3,27 @@
  * validates requests (`channel.ts`), because a webview's messages are untrusted.
  */
 import * as v from "valibot";
-import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/vitals.ts";
-import type { CheckResult } from "../engine/view/checkResult.ts";
-import type { ClusterStatus } from "../engine/view/cluster.ts";
+import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/pool/vitals.ts";
+import type { CheckResult } from "../engine/view/requests/checkResult.ts";
+import type { ClusterStatus } from "../engine/view/testCluster/testCluster.ts";
 import {
   ALLOW_FORMATS,
   type ChosenMember,
   type CommandSheet,
   type PortsSheet,
-} from "../engine/view/commandSheet.ts";
-import type { EventLog } from "../engine/view/event.ts";
-import type { KeyringAnswer } from "../engine/view/keyring.ts";
-import type { Playback } from "../engine/view/playback.ts";
-import type { PoolUpdate } from "../engine/view/poolMirror.ts";
-import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/view/poolStatus.ts";
-import type { Remediation } from "../engine/view/remediation.ts";
-import { RULE_SCOPES, type RulesView } from "../engine/view/rules.ts";
-import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testMembers.ts";
-import type { PoolView } from "../engine/view/view.ts";
-import type { WireAnswer } from "../engine/view/wireMessages.ts";
+} from "../engine/view/separation/commandSheet.ts";
+import type { EventLog } from "../engine/view/pool/event.ts";
+import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
+import type { Playback } from "../engine/view/requests/playback.ts";
+import type { PoolUpdate } from "../engine/view/pool/poolMirror.ts";
+import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/incidents/poolStatus.ts";
+import type { Remediation } from "../engine/view/separation/remediation.ts";
+import { RULE_SCOPES, type RulesView } from "../engine/view/separation/firewallRules.ts";
+import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testCluster/testMembers.ts";
+import type { PoolView } from "../engine/view/pool/poolView.ts";
+import type { WireAnswer } from "../engine/view/requests/wireMessages.ts";
 import type { PackedCoordinates, PackedLists, PackedTexts } from "./packing.ts";
-import { TRAFFIC, type ClosedPath } from "../engine/view/closedPath.ts";
+import { TRAFFIC, type ClosedPath } from "../engine/view/kinds/closedPath.ts";
 
 /** The pages that have a tab, in the order of the tabs and of Alt+1, Alt+2, … */
 export const PAGES = ["overview", "members", "timeline", "separate"] as const;

@@ -1,15 +1,15 @@
 /**
  * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts and times.
  */
-import { isAboutHealth } from "../engine/view/findingKinds.ts";
-import { STATE_NAMES } from "../engine/view/memberStates.ts";
-import { edgeOfFinding } from "../engine/view/remediation.ts";
+import { isAboutHealth } from "../engine/view/kinds/findingKinds.ts";
+import { STATE_NAMES } from "../engine/view/members/memberStates.ts";
+import { edgeOfFinding } from "../engine/view/separation/remediation.ts";
 import type { Look } from "../engine/view/report/memberMarks.ts";
-import { isRingView } from "../engine/view/ring.ts";
-import { isLastElected, raftRoleOf, type RaftRole } from "../engine/view/role.ts";
-import type { RuleScope } from "../engine/view/rules.ts";
-import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
-import { wholeText } from "../engine/view/formatting.ts";
+import { isRingView } from "../engine/view/members/ringRoles.ts";
+import { isLastElected, raftRoleOf, type RaftRole } from "../engine/view/members/role.ts";
+import type { RuleScope } from "../engine/view/separation/firewallRules.ts";
+import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/pool/poolView.ts";
+import { wholeText } from "../engine/view/text/formatting.ts";
 import { t, textOf } from "./l10n.ts";
 import type { Page } from "./protocol.ts";
 

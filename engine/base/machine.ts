@@ -1,6 +1,6 @@
 /**
  * The sans-I/O contract: all that can happen to a member of a pool, and all that it can ask for.
- * The same machine runs on sockets (`io/network/driver.ts`) and in virtual time
+ * The same machine runs on sockets (`io/network/gossip/driver.ts`) and in virtual time
  * (`simulate/world/world.ts`); it cannot tell which.
  */
 import type { Address } from "./address.ts";

@@ -8,7 +8,7 @@ import { startProgress } from "./progress.ts";
 import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
 import { setBundle } from "../base/message.ts";
-import { editorWords } from "../view/commandWords.ts";
+import { editorWords } from "../view/text/commandWords.ts";
 import { guardSecrets } from "./secretGuard.ts";
 import { hintAtOptions, withMeantCommand } from "./guesses.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";

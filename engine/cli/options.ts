@@ -2,7 +2,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseCidr } from "../base/address.ts";
 import { splitList } from "../base/shell.ts";
-import { parseCondition, type Condition } from "../view/background.ts";
+import { parseCondition, type Condition } from "../view/report/background.ts";
 
 /**
  * `--format`; the first of `formats` is the default. `--output` is an alias kept for scripts: the help hides it

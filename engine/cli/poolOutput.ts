@@ -11,17 +11,17 @@ import { preflightReport } from "../io/network/attach.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { assignGone, likelySides } from "../remediate/firewall/sideChoices.ts";
-import { datacentersOf } from "../view/clusterDatacenters.ts";
-import { datacenterLine } from "../view/datacenters.ts";
-import type { PoolEvent } from "../view/event.ts";
-import { isMerge } from "../view/findingKinds.ts";
-import { isSeenWhole } from "../view/poolFacts.ts";
-import { censusJson, publicKindOf, toPublicFields } from "../view/publicNames.ts";
+import { datacentersOf } from "../view/cluster/clusterDatacenters.ts";
+import { datacenterLine } from "../view/members/datacenters.ts";
+import type { PoolEvent } from "../view/pool/event.ts";
+import { isMerge } from "../view/kinds/findingKinds.ts";
+import { isSeenWhole } from "../view/members/poolFacts.ts";
+import { censusJson, publicKindOf, toPublicFields } from "../view/kinds/publicNames.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { verdictJson } from "../view/report/released.ts";
 import { shareOf, type Report } from "../view/report/report.ts";
-import { isRingView } from "../view/ring.ts";
-import { roleOf } from "../view/role.ts";
+import { isRingView } from "../view/members/ringRoles.ts";
+import { roleOf } from "../view/members/role.ts";
 import {
   countStates,
   memberRow,
@@ -29,8 +29,8 @@ import {
   type MemberId,
   type MemberRow,
   type PoolView,
-} from "../view/view.ts";
-import type { WholeCluster } from "../view/wholeCluster.ts";
+} from "../view/pool/poolView.ts";
+import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import type { PoolWords } from "./input/accessArguments.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;

@@ -5,8 +5,8 @@ import { hideSecrets } from "../base/hideSecrets.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
-import { adviceWithFlags } from "../view/commandWords.ts";
-import type { PoolProblem } from "../view/view.ts";
+import { adviceWithFlags } from "../view/text/commandWords.ts";
+import type { PoolProblem } from "../view/pool/poolView.ts";
 
 export interface Streams {
   readonly stdin: Readable;

@@ -9,12 +9,12 @@ import path from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import { newerFormat } from "../base/newerFormat.ts";
 import { fail, ok, type Result } from "../base/result.ts";
-import { listen } from "./network/listen.ts";
-import type { ClusterAnswer, ClusterCommand, ClusterStatus } from "../view/cluster.ts";
-import type { TestClusterInfo } from "../view/testClusterInfo.ts";
+import { listen } from "./network/transport/listen.ts";
+import type { ClusterAnswer, ClusterCommand, ClusterStatus } from "../view/testCluster/testCluster.ts";
+import type { TestClusterInfo } from "../view/pool/testClusterInfo.ts";
 import { writePrivateFile } from "./files/writeFiles.ts";
 import { t } from "../base/message.ts";
-import { CLI } from "../view/commandWords.ts";
+import { CLI } from "../view/text/commandWords.ts";
 
 /** The format version of answers. An answer without one has version 1. */
 const VERSION = 1;

@@ -1,11 +1,11 @@
 /** A problem before it is rated: what a finding, a member's state or a gap says, and about what. */
-import { isMerge } from "../view/findingKinds.ts";
-import { isProblemKind, type ProblemKind } from "../view/problemKinds.ts";
+import { isMerge } from "../view/kinds/findingKinds.ts";
+import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
 import type { Problem } from "../view/report/report.ts";
-import type { DownMember, Seen } from "../view/seen.ts";
-import { datacentersIn, fullName, whereIs } from "../view/subject.ts";
-import type { PoolView } from "../view/view.ts";
+import type { DownMember, Seen } from "../view/cluster/survey.ts";
+import { datacentersIn, fullName, whereIs } from "../view/kinds/subject.ts";
+import type { PoolView } from "../view/pool/poolView.ts";
 
 export interface Reason
   extends

@@ -4,7 +4,7 @@
  */
 import { listed, msg, t, textOf } from "../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../base/products.ts";
-import { CLI } from "../view/commandWords.ts";
+import { CLI } from "../view/text/commandWords.ts";
 import { lineText } from "../remediate/firewall/plainText.ts";
 import type { Roster } from "../remediate/firewall/roster.ts";
 import { agentIn, type RosterMember } from "../diagnose/evidence/member.ts";

@@ -3,7 +3,11 @@ import { unreachable } from "../base/assert.ts";
 import type { ClusterPool } from "../simulate/testCluster/clusterPool.ts";
 import { SCENARIOS } from "../simulate/testCluster/scenarios/index.ts";
 import { scenarioSpec } from "../simulate/testCluster/scenarios/scenario.ts";
-import type { ClusterQuestions, ClusterWorkerCommand, ClusterWorkerReply } from "../view/cluster.ts";
+import type {
+  ClusterQuestions,
+  ClusterWorkerCommand,
+  ClusterWorkerReply,
+} from "../view/testCluster/testCluster.ts";
 import { ClusterRun } from "../simulate/testCluster/clusterRun.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 import { startControlled } from "../simulate/testCluster/controlledRun.ts";

@@ -15,10 +15,15 @@ import { pingResult } from "../observe/check/reportText.ts";
 import { isTransient } from "../observe/client/connection/problems.ts";
 import { contactable } from "../observe/client/connection/ranges.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
-import { NO_KEYRING } from "../view/keyring.ts";
-import type { AttachRequest, PoolQuestions, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
-import { isFromRpcPort } from "../view/servers.ts";
-import type { PoolProblem } from "../view/view.ts";
+import { NO_KEYRING } from "../view/requests/keyring.ts";
+import type {
+  AttachRequest,
+  PoolQuestions,
+  WorkerCommand,
+  WorkerReply,
+} from "../view/requests/poolProtocol.ts";
+import { isFromRpcPort } from "../view/pool/raft.ts";
+import type { PoolProblem } from "../view/pool/poolView.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 
 const port = openParentPort();

@@ -10,7 +10,7 @@ import type {
   PoolView,
   RecordingCommand,
 } from "../../engine/index.ts";
-import { tabTitle } from "../../engine/view/poolStatus.ts";
+import { tabTitle } from "../../engine/incidents/poolStatus.ts";
 import { answerRequest, checksumOf, encodePush, isReceipt } from "../../webview/channel.ts";
 import { FederationFeed } from "../../webview/feeds/federationFeed.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
@@ -29,7 +29,7 @@ import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../settings.ts";
+import { readSettings } from "../workbench/settings.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
 import { inOneBuffer } from "./oneBuffer.ts";

@@ -8,7 +8,7 @@ import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf } from "../../webview/protocol.ts";
 import { PANEL_TYPE } from "../contributions.ts";
 import type { Services } from "../services.ts";
-import { onSettingsChange } from "../settings.ts";
+import { onSettingsChange } from "../workbench/settings.ts";
 import type { DashboardPanel, DashboardTarget } from "./dashboardPanel.ts";
 
 export class Dashboards implements vscode.Disposable {

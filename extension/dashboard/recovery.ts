@@ -2,7 +2,7 @@
 import { t } from "../../webview/l10n.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
-import { ownDatacenter } from "../../engine/view/datacenters.ts";
+import { ownDatacenter } from "../../engine/view/members/datacenters.ts";
 
 export async function openRecovery(
   { statuses, reports }: Services,

@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import type { LintFinding, LaneLens, LaneSummary, LiveLane } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS, HCL, LINT_ACTIONS, VIEWS } from "../contributions.ts";
-import { readLintSettings } from "../settings.ts";
+import { readLintSettings } from "../workbench/settings.ts";
 import { configOf, pathOf, toRange, uriOf, type Linting } from "./linting.ts";
 
 export const SOURCE = "Lanekeeper";

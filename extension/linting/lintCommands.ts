@@ -4,11 +4,11 @@ import type { FindingLocation, FindingStart, LaneConflict } from "../../engine/i
 import { t, textOf } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { COMMANDS, CONTEXTS, LINT_ACTIONS, SETTINGS, VIEWS } from "../contributions.ts";
-import { exists, writeInFolder, type ReportPages } from "../documents.ts";
-import { NeedsFirst, onCommand, setContext } from "../log.ts";
-import { askText, showStatusMessage, pickOne } from "../quickInput.ts";
+import { exists, writeInFolder, type ReportPages } from "../workbench/documents.ts";
+import { NeedsFirst, onCommand, setContext } from "../workbench/log.ts";
+import { askText, showStatusMessage, pickOne } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { lintingIsOff, readLintSettings } from "../settings.ts";
+import { lintingIsOff, readLintSettings } from "../workbench/settings.ts";
 import { loadTools } from "../tools.ts";
 import { pathOf, toRange, uriOf, type Linting } from "./linting.ts";
 import { NEW_CONFIG, suppressionComment, withOverride } from "./overrides.ts";

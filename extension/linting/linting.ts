@@ -18,9 +18,9 @@ import type {
   RehearsalPage,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import type { Log } from "../log.ts";
-import { readLintSettings } from "../settings.ts";
-import { showWarning } from "../showMessage.ts";
+import type { Log } from "../workbench/log.ts";
+import { readLintSettings } from "../workbench/settings.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import { Thread } from "../thread.ts";
 import { folderPrefixes, isLintedName, nameInFolder, SEARCHED } from "./fileNames.ts";
 

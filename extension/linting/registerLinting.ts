@@ -2,17 +2,17 @@
 import * as vscode from "vscode";
 import { formatVia, keyFingerprint, livePool, type LivePool } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { runCommandLine } from "../commandLine.ts";
+import { runCommandLine } from "../help/commandLine.ts";
 import { COMMANDS, CONTEXTS } from "../contributions.ts";
-import { onCommand, setContext } from "../log.ts";
+import { onCommand, setContext } from "../workbench/log.ts";
 import { workspaceSeeds } from "../observe/sources.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { choosePool, noPool } from "../pools/poolPick.ts";
 import { requireNetwork } from "../pools/sessions.ts";
-import { askText, withProgress } from "../quickInput.ts";
+import { askText, withProgress } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { lintingIsOff, readLintSettings } from "../settings.ts";
-import { showInformation, showWarning } from "../showMessage.ts";
+import { lintingIsOff, readLintSettings } from "../workbench/settings.ts";
+import { showInformation, showWarning } from "../workbench/showMessage.ts";
 import {
   registerCodeLenses,
   registerCompletion,

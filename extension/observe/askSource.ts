@@ -14,7 +14,7 @@ import { t } from "../../webview/l10n.ts";
 import { environmentApis, hasToken, type NamedApi } from "../pools/environment.ts";
 import { seedText, type KnownPool, type KnownTls } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { typedPickStep } from "../quickInput.ts";
+import { typedPickStep } from "../workbench/quickInput.ts";
 import { loadTools } from "../tools.ts";
 import { KUBERNETES_ITEM } from "./kubeFlow.ts";
 import {

@@ -8,14 +8,14 @@ import * as vscode from "vscode";
 import { MEMBER_NAME, refusalOfPool } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS, SETTINGS } from "../contributions.ts";
-import { onCommand } from "../log.ts";
+import { onCommand } from "../workbench/log.ts";
 import { poolInfo, type KnownPool } from "../pools/pool.ts";
 import { chooseCluster, type ObserveArgument, type PoolArgument } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { askText, cancellable, askInDialog } from "../quickInput.ts";
+import { askText, cancellable, askInDialog } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../settings.ts";
-import { showInformation } from "../showMessage.ts";
+import { readSettings } from "../workbench/settings.ts";
+import { showInformation } from "../workbench/showMessage.ts";
 
 export function registerJoin(services: Services): void {
   const { sessions, statuses } = services;

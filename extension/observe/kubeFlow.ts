@@ -7,8 +7,8 @@ import { t, textOf } from "../../webview/l10n.ts";
 import { poolId, type KnownPool } from "../pools/pool.ts";
 import { tokenProblem, type PoolSecrets } from "../pools/secrets.ts";
 import { requireNetwork, type Sessions } from "../pools/sessions.ts";
-import { askText, cancellable, chooseOne, pickOne } from "../quickInput.ts";
-import { showWarning } from "../showMessage.ts";
+import { askText, cancellable, chooseOne, pickOne } from "../workbench/quickInput.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
 
 export const KUBERNETES_ITEM = {

@@ -10,7 +10,7 @@ import {
 } from "../pools/pool.ts";
 import { parseGossipKey, type PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import type { StepFrame, StepResult } from "../quickInput.ts";
+import type { StepFrame, StepResult } from "../workbench/quickInput.ts";
 import {
   guessSource,
   POOL_CHOICES,

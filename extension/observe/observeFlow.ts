@@ -5,8 +5,8 @@ import type { KnownPool } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { runSteps, type StepFrame } from "../quickInput.ts";
-import { showWarning } from "../showMessage.ts";
+import { runSteps, type StepFrame } from "../workbench/quickInput.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import { askAddedSource, askSource } from "./askSource.ts";
 import { observeInKubernetes } from "./kubeFlow.ts";
 import {

@@ -8,13 +8,13 @@ import {
   type PoolProblem,
   type PreflightReport,
 } from "../../engine/index.ts";
-import { areLinked } from "../../engine/view/federation.ts";
+import { areLinked } from "../../engine/view/cluster/linkedPools.ts";
 import { joinMessages, t, textOf, type Message } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { seedText } from "../pools/pool.ts";
 import { keyProblem } from "../pools/secrets.ts";
 import type { PreflightAnswer, Sessions } from "../pools/sessions.ts";
-import { cancellable, inputStep, pickStep, wordsThatFit, type StepFrame } from "../quickInput.ts";
+import { cancellable, inputStep, pickStep, wordsThatFit, type StepFrame } from "../workbench/quickInput.ts";
 import {
   cidrsProblem,
   poolOf,

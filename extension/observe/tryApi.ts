@@ -4,7 +4,7 @@ import { t } from "../../webview/l10n.ts";
 import { environmentAccess, hasToken } from "../pools/environment.ts";
 import { readTlsFiles, seedText, type KnownTls } from "../pools/pool.ts";
 import { tokenProblem } from "../pools/secrets.ts";
-import { inputStep } from "../quickInput.ts";
+import { inputStep } from "../workbench/quickInput.ts";
 import {
   poolOf,
   recall,

@@ -1,14 +1,14 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
 import { namedId, byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import type { PageBlock, PingResult } from "../../engine/view/checkResult.ts";
-import { listed } from "../../engine/view/formatting.ts";
+import type { PageBlock, PingResult } from "../../engine/view/requests/checkResult.ts";
+import { listed } from "../../engine/view/text/formatting.ts";
 import { hasMerge, hasProblem, shareOf, toneOf } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
-import { showResult } from "../documents.ts";
-import { NeedsFirst, onCommand } from "../log.ts";
-import { askInDialog, cancellable } from "../quickInput.ts";
+import { showResult } from "../workbench/documents.ts";
+import { NeedsFirst, onCommand } from "../workbench/log.ts";
+import { askInDialog, cancellable } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import { seedText, type KnownPool } from "./pool.ts";

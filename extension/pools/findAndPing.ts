@@ -14,10 +14,10 @@ import {
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
-import { onCommand } from "../log.ts";
-import { noteItem } from "../quickInput.ts";
+import { onCommand } from "../workbench/log.ts";
+import { noteItem } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { showInformation } from "../showMessage.ts";
+import { showInformation } from "../workbench/showMessage.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { findMembers, type FoundMember } from "./memberSearch.ts";
 import { noPool } from "./poolPick.ts";

@@ -2,10 +2,10 @@
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
-import { messageOf } from "../log.ts";
-import { askInNotification } from "../quickInput.ts";
+import { messageOf } from "../workbench/log.ts";
+import { askInNotification } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../settings.ts";
+import { readSettings } from "../workbench/settings.ts";
 import type { KnownPool } from "./pool.ts";
 import { testClusterOf } from "../../engine/index.ts";
 

@@ -5,8 +5,8 @@
 import * as vscode from "vscode";
 import { formatVia, type PoolProblem, type Via } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { askInDialog } from "../quickInput.ts";
-import { showWarning } from "../showMessage.ts";
+import { askInDialog } from "../workbench/quickInput.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import type { KnownPool } from "./pool.ts";
 

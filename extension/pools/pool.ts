@@ -7,7 +7,7 @@ import {
   type PoolInfo,
   type TlsIdentity,
 } from "../../engine/index.ts";
-import { accessTo } from "../../engine/view/testClusterInfo.ts";
+import { accessTo } from "../../engine/view/pool/testClusterInfo.ts";
 
 export interface KnownTls {
   readonly caFile?: string;

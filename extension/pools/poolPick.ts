@@ -3,9 +3,9 @@ import { isNamed, namedId } from "../../engine/index.ts";
 import type * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
-import { NeedsFirst } from "../log.ts";
+import { NeedsFirst } from "../workbench/log.ts";
 import type { Addition } from "../observe/observeDraft.ts";
-import { chooseOne } from "../quickInput.ts";
+import { chooseOne } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { seedText, type KnownPool } from "./pool.ts";
 

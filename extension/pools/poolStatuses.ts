@@ -3,9 +3,9 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
-import { parseCondition } from "../../engine/view/background.ts";
-import type { IncidentEvent } from "../../engine/view/incidents/incident.ts";
-import { shownReport } from "../../engine/view/incidents/shownReport.ts";
+import { parseCondition } from "../../engine/view/report/background.ts";
+import type { IncidentEvent } from "../../engine/incidents/incident.ts";
+import { shownReport } from "../../engine/incidents/shownReport.ts";
 import { msg, t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
@@ -21,8 +21,8 @@ import {
   type SessionHost,
 } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import { federationName } from "../../engine/view/clusterDatacenters.ts";
-import { CLI } from "../../engine/view/commandWords.ts";
+import { federationName } from "../../engine/view/cluster/clusterDatacenters.ts";
+import { CLI } from "../../engine/view/text/commandWords.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { Refresh } from "../trees/tree.ts";

@@ -6,7 +6,7 @@
 import type * as vscode from "vscode";
 import { fail, keysIn, ok, type Result } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { newerText } from "../storedState.ts";
+import { newerText } from "../workbench/storedState.ts";
 
 const VERSION = 1;
 type Kind = "gossipKey" | "token";

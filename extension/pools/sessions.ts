@@ -18,12 +18,12 @@ import {
   type WithPublicFields,
   type WorkerCommand,
 } from "../../engine/index.ts";
-import type { PingResult } from "../../engine/view/checkResult.ts";
-import type { SecretOwner } from "../../engine/view/poolProtocol.ts";
+import type { PingResult } from "../../engine/view/requests/checkResult.ts";
+import type { SecretOwner } from "../../engine/view/requests/poolProtocol.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import type { Log } from "../log.ts";
-import { cancellable } from "../quickInput.ts";
-import { readSettings } from "../settings.ts";
+import type { Log } from "../workbench/log.ts";
+import { cancellable } from "../workbench/quickInput.ts";
+import { readSettings } from "../workbench/settings.ts";
 import { declaredPools } from "./declaredPools.ts";
 import { environmentAccess, hasToken } from "./environment.ts";
 import { Logins } from "./logins.ts";

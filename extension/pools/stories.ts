@@ -1,16 +1,16 @@
 /** The story of each observed cluster. Those of remembered pools are stored, so they survive a reload. No VS Code here. */
 import type { Memento } from "vscode";
-import type { Background, Condition } from "../../engine/view/background.ts";
-import { withConditions } from "../../engine/view/incidents/acceptances.ts";
-import { type Incident, type IncidentEvent } from "../../engine/view/incidents/incident.ts";
+import type { Background, Condition } from "../../engine/view/report/background.ts";
+import { withConditions } from "../../engine/incidents/acceptances.ts";
+import { type Incident, type IncidentEvent } from "../../engine/incidents/incident.ts";
 import {
   continueStory,
   incidentsIn,
   startStory,
   type Story,
   type StoryEntry,
-} from "../../engine/view/incidents/story.ts";
-import { backgroundOf } from "../../engine/view/incidents/track.ts";
+} from "../../engine/incidents/story.ts";
+import { backgroundOf } from "../../engine/incidents/track.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 
 const STORIES = "lanekeeper.stories";

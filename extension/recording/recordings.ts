@@ -3,9 +3,9 @@ import * as vscode from "vscode";
 import type { RecordingRequest } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { CONTEXTS, RECORDING_EDITOR } from "../contributions.ts";
-import { setContext } from "../log.ts";
+import { setContext } from "../workbench/log.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
-import { readSettings } from "../settings.ts";
+import { readSettings } from "../workbench/settings.ts";
 import {
   RecordingInEditor,
   SessionRecording,

@@ -4,8 +4,8 @@ import {
   type ClusterCommand,
   type ClusterStatus,
   type Fault,
-} from "../../engine/view/cluster.ts";
-import { memberDatacenter, type PoolView } from "../../engine/view/view.ts";
+} from "../../engine/view/testCluster/testCluster.ts";
+import { memberDatacenter, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Params } from "../../webview/protocol.ts";
 

@@ -1,11 +1,11 @@
 /** The commands for test clusters. From the palette they get no row, and ask the user instead. */
 import * as vscode from "vscode";
-import type { AgentAction } from "../../engine/view/testMembers.ts";
+import type { AgentAction } from "../../engine/view/testCluster/testMembers.ts";
 import { t } from "../../webview/l10n.ts";
 import { CHOOSE_CONSUL, CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
-import { NeedsFirst, onCommand } from "../log.ts";
-import { cancellable, chooseOne, showStatusMessage, pickOne } from "../quickInput.ts";
+import { NeedsFirst, onCommand } from "../workbench/log.ts";
+import { cancellable, chooseOne, showStatusMessage, pickOne } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { commandOnAgents } from "./buttons.ts";

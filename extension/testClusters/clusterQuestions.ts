@@ -10,8 +10,8 @@ import {
   type Fault,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { chooseOne, pickOne, typedPickStep } from "../quickInput.ts";
-import { readSettings } from "../settings.ts";
+import { chooseOne, pickOne, typedPickStep } from "../workbench/quickInput.ts";
+import { readSettings } from "../workbench/settings.ts";
 import { loadTools } from "../tools.ts";
 import { hasConsul } from "./consulProgram.ts";
 import { faultMenu, realFaultMenu } from "./faultMenu.ts";

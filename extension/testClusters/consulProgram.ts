@@ -2,8 +2,8 @@
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { CHOOSE_CONSUL, SETTINGS } from "../contributions.ts";
-import { NeedsFirst } from "../log.ts";
-import { readSettings } from "../settings.ts";
+import { NeedsFirst } from "../workbench/log.ts";
+import { readSettings } from "../workbench/settings.ts";
 import { loadTools } from "../tools.ts";
 import type { ClusterStart } from "./testCluster.ts";
 

@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import { SERF_CLUSTER, type ClusterSpec } from "../../engine/index.ts";
 import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
-import { onCommand } from "../log.ts";
+import { onCommand } from "../workbench/log.ts";
 import type { Services } from "../services.ts";
 import { deleteCluster } from "./clusterCommands.ts";
 import { DemoGuide, EAST } from "./demoGuide.ts";

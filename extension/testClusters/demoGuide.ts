@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as vscode from "vscode";
 import { canPractice, rosterOfView, type Fault, type MemberState } from "../../engine/index.ts";
-import { suspectingIds } from "../../engine/view/beliefs.ts";
-import { findMember, stateOf } from "../../engine/view/view.ts";
+import { suspectingIds } from "../../engine/view/members/beliefs.ts";
+import { findMember, stateOf } from "../../engine/view/pool/poolView.ts";
 import { t } from "../../webview/l10n.ts";
 import { CLUSTER_COMMANDS, COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";

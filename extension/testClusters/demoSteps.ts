@@ -2,7 +2,7 @@
  * The demo's story, and which of its steps follows from what is seen. Consul refuses members of its other
  * datacenters, so the cluster that merges with one runs plain Serf. No VS Code here.
  */
-import type { MemberState } from "../../engine/view/view.ts";
+import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Guide } from "../../webview/protocol.ts";
 

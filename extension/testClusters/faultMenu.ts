@@ -1,6 +1,6 @@
 /** The faults that *Inject Fault…* offers. No VS Code here. */
 import { STOP_KINDS, USUAL_TURNS, type AgentStatus, type Fault } from "../../engine/index.ts";
-import { canLoseQuorum } from "../../engine/view/testMembers.ts";
+import { canLoseQuorum } from "../../engine/view/testCluster/testMembers.ts";
 
 type Agent = Pick<AgentStatus, "name" | "datacenter"> & Partial<Pick<AgentStatus, "product" | "role">>;
 

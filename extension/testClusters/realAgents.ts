@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import * as vscode from "vscode";
 import { quoteIfNeeded } from "../../engine/index.ts";
-import { clusterCommand, entryAgent, type RealAgents } from "../../engine/view/testClusterInfo.ts";
+import { clusterCommand, entryAgent, type RealAgents } from "../../engine/view/pool/testClusterInfo.ts";
 import { t } from "../../webview/l10n.ts";
-import { chooseOne } from "../quickInput.ts";
-import { readSettings } from "../settings.ts";
-import { showInformation } from "../showMessage.ts";
+import { chooseOne } from "../workbench/quickInput.ts";
+import { readSettings } from "../workbench/settings.ts";
+import { showInformation } from "../workbench/showMessage.ts";
 import type { TestCluster } from "./testCluster.ts";
-import { runningAgents } from "../../engine/view/cluster.ts";
+import { runningAgents } from "../../engine/view/testCluster/testCluster.ts";
 import { loadTools } from "../tools.ts";
 
 /** The printed commands are for these shells. */

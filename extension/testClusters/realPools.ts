@@ -1,5 +1,5 @@
 /** The ways by which a test cluster of real agents is observed. No VS Code here. */
-import { entryAgent, SHARED_IP, type RealAgents } from "../../engine/view/testClusterInfo.ts";
+import { entryAgent, SHARED_IP, type RealAgents } from "../../engine/view/pool/testClusterInfo.ts";
 import type { KnownPool } from "../pools/pool.ts";
 
 /** A gossip address and an API in the first datacenter. The WAN pool and the other datacenters are found from there. */

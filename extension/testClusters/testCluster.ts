@@ -24,8 +24,8 @@ import type { KnownPool } from "../pools/pool.ts";
 import { PoolSession } from "../pools/poolSession.ts";
 import { Thread } from "../thread.ts";
 import { realPools } from "./realPools.ts";
-import { canLoseQuorum, testMembersOf } from "../../engine/view/testMembers.ts";
-import { withTestSteps } from "../../engine/view/testClusterSteps.ts";
+import { canLoseQuorum, testMembersOf } from "../../engine/view/testCluster/testMembers.ts";
+import { withTestSteps } from "../../engine/view/testCluster/testClusterSteps.ts";
 
 /** How long a cluster may take to stop before its thread is terminated, ms. */
 const END_MS_MAX = 3_000;

@@ -2,9 +2,9 @@
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { CONTEXTS } from "../contributions.ts";
-import { setContext } from "../log.ts";
+import { setContext } from "../workbench/log.ts";
 import { requireNetwork, type Sessions } from "../pools/sessions.ts";
-import { readSettings } from "../settings.ts";
+import { readSettings } from "../workbench/settings.ts";
 import { requireConsul } from "./consulProgram.ts";
 import { DEMO_NAME, TestCluster, type ClusterStart } from "./testCluster.ts";
 import { testClusterOf } from "../../engine/index.ts";

@@ -1,6 +1,11 @@
 /** The row of a test cluster, with its datacenters and faults below it. No VS Code here. */
 import type { ClusterStatus } from "../../engine/index.ts";
-import { actionsOn, agentName, testMembersOf, type TestMembers } from "../../engine/view/testMembers.ts";
+import {
+  actionsOn,
+  agentName,
+  testMembersOf,
+  type TestMembers,
+} from "../../engine/view/testCluster/testMembers.ts";
 import { t } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { CLUSTER_COMMANDS, COMMANDS } from "../contributions.ts";

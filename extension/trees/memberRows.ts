@@ -11,7 +11,7 @@ import {
   type PoolView,
   type WholeCluster,
 } from "../../engine/index.ts";
-import { isMerge } from "../../engine/view/findingKinds.ts";
+import { isMerge } from "../../engine/view/kinds/findingKinds.ts";
 import {
   forgottenPeers,
   isOffWan,

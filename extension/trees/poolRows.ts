@@ -15,18 +15,18 @@ import {
   type PoolView,
   type WholeCluster,
 } from "../../engine/index.ts";
-import { datacentersOf, type Datacenter } from "../../engine/view/clusterDatacenters.ts";
+import { datacentersOf, type Datacenter } from "../../engine/view/cluster/clusterDatacenters.ts";
 import {
   clientsText,
   datacenterParts,
   datacenterTexts,
   isServer,
   ownDatacenter,
-} from "../../engine/view/datacenters.ts";
-import { titleOf } from "../../engine/view/findingKinds.ts";
-import { isRaftOnly } from "../../engine/view/poolFacts.ts";
-import { isKind } from "../../engine/view/problemKinds.ts";
-import type { RecentSuspicion } from "../../engine/view/recentSuspicions.ts";
+} from "../../engine/view/members/datacenters.ts";
+import { titleOf } from "../../engine/view/kinds/findingKinds.ts";
+import { isRaftOnly } from "../../engine/view/members/poolFacts.ts";
+import { isKind } from "../../engine/view/kinds/problemKinds.ts";
+import type { RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
 import { markCounts, marksAt, memberMarks, type MemberMark } from "../../engine/view/report/memberMarks.ts";
 import { isCompared, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
@@ -37,7 +37,7 @@ import {
   type Problem,
   type Report,
 } from "../../engine/view/report/report.ts";
-import { isObserver } from "../../engine/view/role.ts";
+import { isObserver } from "../../engine/view/members/role.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
 import { COMMANDS } from "../contributions.ts";

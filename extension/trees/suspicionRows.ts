@@ -7,7 +7,7 @@ import {
   outcomeText,
   suspicionText,
   type RecentSuspicion,
-} from "../../engine/view/recentSuspicions.ts";
+} from "../../engine/view/cluster/recentSuspicions.ts";
 import { openDashboard, plainRow, type TreeRow } from "./treeRow.ts";
 
 /** They are rows of their own, because the member's row is mostly folded away, and a suspicion is no reason to open it. */

@@ -1,15 +1,15 @@
 /** The side bar's views. Their rows are made in the files beside this one. */
 import * as vscode from "vscode";
 import { compareNames, isTest, testClusterOf } from "../../engine/index.ts";
-import { recentSuspicions } from "../../engine/view/recentSuspicions.ts";
+import { recentSuspicions } from "../../engine/view/cluster/recentSuspicions.ts";
 import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
-import { setContext } from "../log.ts";
+import { setContext } from "../workbench/log.ts";
 import type { ObservedCluster } from "../pools/poolStatuses.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
-import { onSettingsChange, readSettings } from "../settings.ts";
+import { onSettingsChange, readSettings } from "../workbench/settings.ts";
 import { configRows, conflictCount, summaryText, type ConfigRow } from "./agentConfigRows.ts";
 import { clusterRow } from "./clusterRows.ts";
 import { attentionCount, memberFacts } from "./memberRows.ts";

@@ -2,7 +2,7 @@
 import { t } from "../../webview/l10n.ts";
 import { chooseCa, chooseClientCertificate, serverNameProblem } from "../observe/tlsFiles.ts";
 import type { KnownTls } from "../pools/pool.ts";
-import { inputStep, pickStep, type StepFrame, type StepResult } from "../quickInput.ts";
+import { inputStep, pickStep, type StepFrame, type StepResult } from "../workbench/quickInput.ts";
 
 export async function askTls(frame: StepFrame, before: KnownTls): Promise<StepResult<KnownTls>> {
   const kept = Object.keys(before).length > 0;

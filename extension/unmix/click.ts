@@ -15,7 +15,7 @@ import {
   type PoolView,
   type SidesRule,
 } from "../../engine/index.ts";
-import type { ChosenMember } from "../../engine/view/commandSheet.ts";
+import type { ChosenMember } from "../../engine/view/separation/commandSheet.ts";
 
 /**
  * The argument of a command: a row of any tree, a code lens, or a request of the dashboard or a notification.

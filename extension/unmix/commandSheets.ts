@@ -1,5 +1,5 @@
 /** The dashboard's requests for commands that concern the whole cluster: cleaning up, and opening ports. */
-import { ALLOW_FORMATS, refusedSheet } from "../../engine/view/commandSheet.ts";
+import { ALLOW_FORMATS, refusedSheet } from "../../engine/view/separation/commandSheet.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Handlers } from "../../webview/protocol.ts";
 import type { Services } from "../services.ts";

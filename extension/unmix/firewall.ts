@@ -11,17 +11,17 @@ import {
   type RuleFile,
   type SidesRule,
 } from "../../engine/index.ts";
-import { RULE_SCOPES, type RuleScope } from "../../engine/view/rules.ts";
+import { RULE_SCOPES, type RuleScope } from "../../engine/view/separation/firewallRules.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { Handlers, Params } from "../../webview/protocol.ts";
 import { SCOPE_TEXTS } from "../../webview/words.ts";
 import { COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
-import { openDocument, saveFiles } from "../documents.ts";
+import { openDocument, saveFiles } from "../workbench/documents.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
-import { pickOne } from "../quickInput.ts";
+import { pickOne } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../settings.ts";
-import { showWarning } from "../showMessage.ts";
+import { readSettings } from "../workbench/settings.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
 import { chooseSides, completed, onClick, withAllAssigned } from "./sides.ts";

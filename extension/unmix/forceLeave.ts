@@ -13,16 +13,16 @@ import {
   type PoolView,
 } from "../../engine/index.ts";
 import { suspectedMerge } from "../../engine/view/report/report.ts";
-import { isTest } from "../../engine/view/view.ts";
+import { isTest } from "../../engine/view/pool/poolView.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { SheetSubject } from "../../webview/protocol.ts";
 import { COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
-import { openDocument } from "../documents.ts";
-import { NeedsFirst } from "../log.ts";
-import { pickOne, showStatusMessage } from "../quickInput.ts";
+import { openDocument } from "../workbench/documents.ts";
+import { NeedsFirst } from "../workbench/log.ts";
+import { pickOne, showStatusMessage } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../settings.ts";
-import { showInformation } from "../showMessage.ts";
+import { readSettings } from "../workbench/settings.ts";
+import { showInformation } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, type Click } from "./click.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";

@@ -9,7 +9,7 @@ import { COMMANDS } from "../contributions.ts";
 import { startDraft } from "../observe/observeDraft.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { inputStep, pickOne, runSteps, typedPickStep, type StepFrame } from "../quickInput.ts";
+import { inputStep, pickOne, runSteps, typedPickStep, type StepFrame } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { askTls } from "./askTls.ts";
 import { tokenId, type ServerApi } from "./raftReaders.ts";

@@ -1,10 +1,10 @@
 /** The command *Open Ports…*: shows the rules for what was clicked, on the cluster's dashboard. */
 import * as vscode from "vscode";
-import type { ClosedPath } from "../../engine/view/closedPath.ts";
-import { endName } from "../../engine/view/pathEnds.ts";
+import type { ClosedPath } from "../../engine/view/kinds/closedPath.ts";
+import { endName } from "../../engine/view/cluster/pathEnds.ts";
 import { placesOf, rowsNamedBy } from "../../engine/view/report/places.ts";
 import type { Report } from "../../engine/view/report/report.ts";
-import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import type { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import type { SheetSubject } from "../../webview/protocol.ts";
 import { COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
 import type { Services } from "../services.ts";

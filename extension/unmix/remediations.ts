@@ -1,7 +1,7 @@
 /** What the dashboard's Separate page shows of one pool, and what it may ask for. */
 import * as vscode from "vscode";
 import { NO_REMEDIATION, type Remediation, type StoredMember } from "../../engine/index.ts";
-import type { SavedBlock } from "../../engine/view/closedPath.ts";
+import type { SavedBlock } from "../../engine/view/kinds/closedPath.ts";
 import { t } from "../../webview/l10n.ts";
 import type { PoolStatuses } from "../pools/poolStatuses.ts";
 import { loadTools } from "../tools.ts";

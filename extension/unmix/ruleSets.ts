@@ -14,7 +14,11 @@ import {
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
-import { fromPublicFields, toPublicFields, type WithPublicFields } from "../../engine/view/publicNames.ts";
+import {
+  fromPublicFields,
+  toPublicFields,
+  type WithPublicFields,
+} from "../../engine/view/kinds/publicNames.ts";
 
 const STATE_KEY = "lanekeeper.ruleSets";
 const SETS_MAX = 30;

@@ -1,12 +1,12 @@
 /** What a user can do on the page of a runbook: show commands, confirm, or verify. */
 import * as vscode from "vscode";
 import { commandBlocks, type Action, type Journal, type RuleFile } from "../../engine/index.ts";
-import type { Answer } from "../../engine/view/remediation.ts";
+import type { Answer } from "../../engine/view/separation/remediation.ts";
 import { t } from "../../webview/l10n.ts";
-import { openDocument, saveFiles } from "../documents.ts";
+import { openDocument, saveFiles } from "../workbench/documents.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { pickOne } from "../quickInput.ts";
-import { showWarning } from "../showMessage.ts";
+import { pickOne } from "../workbench/quickInput.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { OpenRunbook, Runbooks } from "./runbooks.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";

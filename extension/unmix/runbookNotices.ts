@@ -3,10 +3,10 @@ import * as vscode from "vscode";
 import { t, textOf } from "../../webview/l10n.ts";
 import { UNMIX_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
-import { messageOf } from "../log.ts";
+import { messageOf } from "../workbench/log.ts";
 import type { Services } from "../services.ts";
-import { showError, showInformation, showWarning } from "../showMessage.ts";
-import { setCommand } from "../statusBar.ts";
+import { showError, showInformation, showWarning } from "../workbench/showMessage.ts";
+import { setCommand } from "../status/statusBar.ts";
 import type { OpenRunbook } from "./runbooks.ts";
 import { barText, noticeOf, reopenedNotice, stepNumber, type Notice } from "./runbookTexts.ts";
 

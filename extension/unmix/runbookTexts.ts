@@ -1,8 +1,8 @@
 /** The texts of runbooks in the status bar, in notifications, and in the question for the kind of merge. */
 import type * as vscode from "vscode";
 import type { RunbookStatus, Journal } from "../../engine/index.ts";
-import { KINDS, MERGE_KINDS, type MergeKind } from "../../engine/view/findingKinds.ts";
-import { capital } from "../../engine/view/formatting.ts";
+import { KINDS, MERGE_KINDS, type MergeKind } from "../../engine/view/kinds/findingKinds.ts";
+import { capital } from "../../engine/view/text/formatting.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 
 export interface RunbookFacts {

@@ -17,7 +17,7 @@ import {
   type SidesRule,
   type Split,
 } from "../../engine/index.ts";
-import { isActive } from "../../engine/view/memberStates.ts";
+import { isActive } from "../../engine/view/members/memberStates.ts";
 import { t } from "../../webview/l10n.ts";
 
 export interface SideOption {

@@ -18,11 +18,17 @@ import {
 } from "../../engine/index.ts";
 import { mergesIn, shareOf } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
-import { onCommand } from "../log.ts";
+import { onCommand } from "../workbench/log.ts";
 import { chooseCluster } from "../pools/poolPick.ts";
 import type { ObservedCluster } from "../pools/poolStatuses.ts";
 import type { Sessions } from "../pools/sessions.ts";
-import { pickOne, pickStep, typedPickStep, type StepFrame, type StepResult } from "../quickInput.ts";
+import {
+  pickOne,
+  pickStep,
+  typedPickStep,
+  type StepFrame,
+  type StepResult,
+} from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, parseClick, sidesOfClick, type Click, type Clicked } from "./click.ts";

@@ -4,7 +4,7 @@
  */
 import type * as vscode from "vscode";
 import { hasRaft } from "../../engine/base/products.ts";
-import type { MergeKind } from "../../engine/view/findingKinds.ts";
+import type { MergeKind } from "../../engine/view/kinds/findingKinds.ts";
 import {
   assign,
   isIsolationNext,
@@ -18,7 +18,7 @@ import {
   type SidesRule,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { pickStep, runSteps, type StepFrame, type StepResult } from "../quickInput.ts";
+import { pickStep, runSteps, type StepFrame, type StepResult } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import { sidesOfClick, type Click } from "./click.ts";

@@ -5,12 +5,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as vscode from "vscode";
 import { formatVia, type IsolationPlan, type RoundResult, type Verification } from "../../engine/index.ts";
-import { toPage } from "../../engine/view/checkResult.ts";
+import { toPage } from "../../engine/view/requests/checkResult.ts";
 import { t } from "../../webview/l10n.ts";
-import { showResult } from "../documents.ts";
+import { showResult } from "../workbench/documents.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
-import { askInNotification } from "../quickInput.ts";
-import { showInformation, withoutLinks } from "../showMessage.ts";
+import { askInNotification } from "../workbench/quickInput.ts";
+import { showInformation, withoutLinks } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
 
 /** Roughly how long one probe takes under the guest's rate limit. */

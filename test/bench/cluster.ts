@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { getHeapSpaceStatistics } from "node:v8";
 import { startLocalCluster, type LocalCluster } from "../../engine/simulate/testCluster/localCluster.ts";
 import { simulateCluster } from "../../engine/simulate/testCluster/simulatedCluster.ts";
-import type { ClusterSpec } from "../../engine/view/cluster.ts";
+import type { ClusterSpec } from "../../engine/view/testCluster/testCluster.ts";
 import { findAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";

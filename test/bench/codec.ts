@@ -9,7 +9,7 @@ import { decode as decodeMsgpack } from "@msgpack/msgpack";
 import { Packr, Unpackr } from "msgpackr";
 import { concatBytes, EMPTY_BYTES } from "../../engine/base/bytes.ts";
 import { Secret } from "../../engine/base/secret.ts";
-import { NodeAead } from "../../engine/io/network/aead.ts";
+import { NodeAead } from "../../engine/io/network/gossip/aead.ts";
 import { joinCompound, openPacket, sealPacket } from "../../engine/protocol/wire/packet.ts";
 import { Keyring } from "../../engine/protocol/wire/encryption.ts";
 import { lzwCompress, lzwDecompress } from "../../engine/protocol/wire/lzw.ts";

@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { AllowFormat } from "../../engine/view/commandSheet.ts";
+import type { AllowFormat } from "../../engine/view/separation/commandSheet.ts";
 import { closeHost, shell } from "../netns/closedHosts.ts";
 import { Lab, labObstacle } from "../netns/lab.ts";
 import { eventually, skip } from "../support/agents/agents.ts";

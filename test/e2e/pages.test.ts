@@ -2,12 +2,12 @@
 import { readFileSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { allocateColumns } from "../../engine/view/columns.ts";
+import { allocateColumns } from "../../engine/view/pool/columns.ts";
 import { pageHandlers } from "../../engine/cli/commands/dashboard/pageHandlers.ts";
 import { PoolWords } from "../../engine/cli/input/accessArguments.ts";
 import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
-import { NO_EVENTS } from "../../engine/view/event.ts";
-import { type PoolStatus } from "../../engine/view/poolStatus.ts";
+import { NO_EVENTS } from "../../engine/view/pool/event.ts";
+import { type PoolStatus } from "../../engine/incidents/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { ADVANCED_PAGES, ALL_POOLS, PAGES, type Push } from "../../webview/protocol.ts";
 import { skip } from "../support/agents/agents.ts";

@@ -1,6 +1,6 @@
 /** A pool that the user named, as the tests of sessions and trees need one. */
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import { poolStatus, type PoolTitle } from "../../engine/view/poolStatus.ts";
+import { poolStatus, type PoolTitle } from "../../engine/incidents/poolStatus.ts";
 import { poolRow, type MainFacts } from "../../extension/trees/poolRows.ts";
 import type { KnownPool } from "../../extension/pools/pool.ts";
 import { PoolSession } from "../../extension/pools/poolSession.ts";

@@ -1,5 +1,5 @@
 /** How what a page claims relates to a true trouble. It goes by an alert's fields, and never by its wording. */
-import { whereIs } from "../../engine/view/subject.ts";
+import { whereIs } from "../../engine/view/kinds/subject.ts";
 import { TROUBLES as SCENE_TROUBLES } from "../scenes/rules.ts";
 import type { Claim } from "./play/receiver.ts";
 import type { Trouble } from "./truth.ts";

@@ -7,8 +7,13 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
-import { memberRow, type MemberRow, type PoolType, type PoolProblem } from "../../engine/view/view.ts";
-import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/poolProtocol.ts";
+import {
+  memberRow,
+  type MemberRow,
+  type PoolType,
+  type PoolProblem,
+} from "../../engine/view/pool/poolView.ts";
+import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/requests/poolProtocol.ts";
 import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ClusterRun } from "../../engine/simulate/testCluster/clusterRun.ts";
-import { memberRow } from "../../engine/view/view.ts";
+import { memberRow } from "../../engine/view/pool/poolView.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 

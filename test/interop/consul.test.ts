@@ -1,7 +1,7 @@
 /** Watching a Consul datacenter: its LAN pool and the WAN pool of its servers, with and without key. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { GuestPool } from "../../engine/io/network/guestPool.ts";
+import type { GuestPool } from "../../engine/io/network/gossip/guestPool.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";

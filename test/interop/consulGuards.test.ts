@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { laneGuard, lanGuard, type PoolLane } from "../../engine/protocol/products/mergeGuards.ts";
 import { clientTags } from "../../engine/protocol/products/tags.ts";
-import { LiveMember } from "../../engine/io/network/liveMember.ts";
+import { LiveMember } from "../../engine/io/network/gossip/liveMember.ts";
 import { consulLan } from "../../engine/protocol/serf/config.ts";
 import type { MergeGuard } from "../../engine/protocol/serf/mergeGuard.ts";
 import { allOf } from "../engine/protocol/serf/allOf.ts";

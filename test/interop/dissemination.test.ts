@@ -3,7 +3,7 @@
  * Two pools of three members get the same events; we observe first one of them, then the other.
  */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { GuestPool } from "../../engine/io/network/guestPool.ts";
+import type { GuestPool } from "../../engine/io/network/gossip/guestPool.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";

@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
-import { memberRow } from "../../engine/view/view.ts";
+import { memberRow } from "../../engine/view/pool/poolView.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";

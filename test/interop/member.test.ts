@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { base64FromBytes, textFromBytes } from "../../engine/base/bytes.ts";
-import type { LiveMember } from "../../engine/io/network/liveMember.ts";
+import type { LiveMember } from "../../engine/io/network/gossip/liveMember.ts";
 import type { SerfEvent } from "../../engine/protocol/serf/events.ts";
 import { estimatedRttSeconds } from "../../engine/protocol/serf/coordinate.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";

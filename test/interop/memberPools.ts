@@ -1,7 +1,7 @@
 /** Pools of real Serf agents with members of ours among them: all started, listed and stopped in one place. */
-import { LiveMember } from "../../engine/io/network/liveMember.ts";
+import { LiveMember } from "../../engine/io/network/gossip/liveMember.ts";
 import { Secret } from "../../engine/base/secret.ts";
-import { NodeAead } from "../../engine/io/network/aead.ts";
+import { NodeAead } from "../../engine/io/network/gossip/aead.ts";
 import { memberRecord } from "../../engine/protocol/serf/members.ts";
 import { serfAgent } from "../../engine/protocol/serf/config.ts";
 import type { SerfOptions } from "../../engine/protocol/serf/node.ts";

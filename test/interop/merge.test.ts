@@ -1,7 +1,7 @@
 /** Mixes that are possible with real agents: we name the kind within 2 s. A join that was refused is no mix. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
-import { isMerge } from "../../engine/view/findingKinds.ts";
+import { isMerge } from "../../engine/view/kinds/findingKinds.ts";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

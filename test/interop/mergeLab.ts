@@ -3,14 +3,14 @@ import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
-import type { PoolEvent } from "../../engine/view/event.ts";
+import type { PoolEvent } from "../../engine/view/pool/event.ts";
 import {
   memberRow,
   type FindingRow,
   type PoolType,
   type PoolKind,
   type PoolView,
-} from "../../engine/view/view.ts";
+} from "../../engine/view/pool/poolView.ts";
 import { eventually } from "../support/agents/agents.ts";
 import type { RunningAgent } from "../support/agents/start.ts";
 

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
-import type { GuestPool } from "../../engine/io/network/guestPool.ts";
+import type { GuestPool } from "../../engine/io/network/gossip/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

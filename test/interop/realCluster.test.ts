@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ClusterStatus } from "../../engine/view/cluster.ts";
+import type { ClusterStatus } from "../../engine/view/testCluster/testCluster.ts";
 import { listening, printed, User } from "../promises/user.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { itInFullRun } from "../support/fullRun.ts";

@@ -4,8 +4,8 @@ import { askAgents, openSources } from "../../engine/cli/commands/unmix/sources.
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
-import { openCase } from "../../engine/remediate/runbook/case.ts";
-import { openJournal, type Journal } from "../../engine/remediate/runbook/journal.ts";
+import { openCase } from "../../engine/remediate/runbook/state/case.ts";
+import { openJournal, type Journal } from "../../engine/remediate/runbook/state/journal.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";

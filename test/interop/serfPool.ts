@@ -1,7 +1,7 @@
 /** What must be true of a guest in any pool of Serf agents, whatever their version and key. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { GuestPool } from "../../engine/io/network/guestPool.ts";
+import type { GuestPool } from "../../engine/io/network/gossip/guestPool.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import {

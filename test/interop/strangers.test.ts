@@ -2,7 +2,7 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { afterAll, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { Driver } from "../../engine/io/network/driver.ts";
+import { Driver } from "../../engine/io/network/gossip/driver.ts";
 import { guestBudget } from "../../engine/observe/client/guest/budget.ts";
 import { GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
 import { Guest, type GuestEvent } from "../../engine/observe/client/guest/guest.ts";

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ALLOW_FORMATS } from "../../engine/view/commandSheet.ts";
+import { ALLOW_FORMATS } from "../../engine/view/separation/commandSheet.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { startCluster } from "../support/agents/cluster.ts";
 import type { AgentOptions } from "../support/agents/options.ts";

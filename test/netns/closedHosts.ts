@@ -1,7 +1,7 @@
 /** Hosts of a lab that drop all input, and the rules of `firewall --allow`, applied to them as printed. */
 import path from "node:path";
 import { expect } from "vitest";
-import type { AllowFormat } from "../../engine/view/commandSheet.ts";
+import type { AllowFormat } from "../../engine/view/separation/commandSheet.ts";
 import { FIREWALLD_ENV, startFirewalld } from "./firewalld.ts";
 import type { Lab, Outcome } from "./lab.ts";
 

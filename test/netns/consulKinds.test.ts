@@ -13,8 +13,8 @@ import {
   splitMembers,
   type SidesRule,
 } from "../../engine/diagnose/census/sides.ts";
-import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
-import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
+import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/forceLeave/leavePlan.ts";
+import { forceLeaveScript } from "../../engine/remediate/forceLeave/forceLeaveScript.ts";
 import { isConsulFrom, skip } from "../support/agents/agents.ts";
 import { startAgent } from "../support/agents/start.ts";
 import { ConsulLab } from "./consulLab.ts";

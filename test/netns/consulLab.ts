@@ -1,6 +1,6 @@
 /** Consul agents in a lab: one per host, with the host's name. HTTP and command line stay in the host's namespace. */
 import { eventually, requireAgent } from "../support/agents/agents.ts";
-import type { PoolType } from "../../engine/view/view.ts";
+import type { PoolType } from "../../engine/view/pool/poolView.ts";
 import type { AgentOptions } from "../support/agents/options.ts";
 import { startAgent } from "../support/agents/start.ts";
 import type { Driven } from "./drive.ts";

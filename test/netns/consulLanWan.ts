@@ -4,8 +4,8 @@ import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/r
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
-import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
-import type { StepId } from "../../engine/remediate/runbook/journal.ts";
+import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/forceLeave/leavePlan.ts";
+import type { StepId } from "../../engine/remediate/runbook/state/journal.ts";
 import { findingsIn } from "../engine/diagnose/answer/lists.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { inFull } from "../../engine/diagnose/steps/stepParts.ts";
 import { FIRST } from "../../engine/diagnose/steps/steps.ts";
-import type { StepId } from "../../engine/remediate/runbook/journal.ts";
+import type { StepId } from "../../engine/remediate/runbook/state/journal.ts";
 import { eventually, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { RaftLab, SERVERS, SITES } from "./consulRaft.ts";
 import { Drive, type Driven } from "./drive.ts";

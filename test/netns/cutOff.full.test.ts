@@ -5,7 +5,7 @@
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
-import type { PoolEvent } from "../../engine/view/event.ts";
+import type { PoolEvent } from "../../engine/view/pool/event.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { labObstacle, type Lab } from "./lab.ts";

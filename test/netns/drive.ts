@@ -7,19 +7,19 @@ import { textOf, type Message } from "../../engine/base/message.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import type { Roster } from "../../engine/remediate/firewall/roster.ts";
 import type { SidesRule } from "../../engine/diagnose/census/sides.ts";
-import { openCase, type CaseOptions } from "../../engine/remediate/runbook/case.ts";
-import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
+import { openCase, type CaseOptions } from "../../engine/remediate/runbook/state/case.ts";
+import { commandsOf } from "../../engine/remediate/runbook/commands/commands.ts";
 import {
   openJournal,
   type Journal,
   type Statement,
   type StepId,
-} from "../../engine/remediate/runbook/journal.ts";
+} from "../../engine/remediate/runbook/state/journal.ts";
 import {
   observeEvidence,
   type Observation,
   type ReportedEvidence,
-} from "../../engine/remediate/runbook/observation.ts";
+} from "../../engine/remediate/runbook/state/observation.ts";
 import {
   runbookStatus,
   observe,
@@ -27,8 +27,8 @@ import {
   recordStatement,
   type RunbookStatus,
 } from "../../engine/remediate/runbook/runbook.ts";
-import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/step.ts";
-import { commandBlocks } from "../../engine/view/remediation.ts";
+import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/state/step.ts";
+import { commandBlocks } from "../../engine/view/separation/remediation.ts";
 import { complaints } from "./generated.ts";
 import type { Lab } from "./lab.ts";
 import { worded } from "../support/worded.ts";

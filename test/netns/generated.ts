@@ -8,14 +8,14 @@ import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
-import { reportedLists } from "../../engine/remediate/runbook/observation.ts";
+import { reportedLists } from "../../engine/remediate/runbook/state/observation.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,
   type LeavePlan,
   type LeaveSet,
-} from "../../engine/remediate/runbook/forceLeave.ts";
-import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
+} from "../../engine/remediate/forceLeave/leavePlan.ts";
+import { forceLeaveScript } from "../../engine/remediate/forceLeave/forceLeaveScript.ts";
 import type { Outcome } from "./lab.ts";
 import type { SerfLab } from "./serfLab.ts";
 

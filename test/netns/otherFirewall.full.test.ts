@@ -1,7 +1,7 @@
 /** A packet must pass every firewall of a host. So the rules of each format either open the port, or name the one that drops it. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ALLOW_FORMATS, type AllowFormat } from "../../engine/view/commandSheet.ts";
+import { ALLOW_FORMATS, type AllowFormat } from "../../engine/view/separation/commandSheet.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { closeHost, connects, lanekeeper, printedFor, shell } from "./closedHosts.ts";
 import { FIREWALLD_ENV, firewalldObstacle } from "./firewalld.ts";

@@ -8,8 +8,8 @@ import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evid
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
-import { actionKey } from "../../engine/remediate/runbook/step.ts";
-import { HOLD_MS } from "../../engine/remediate/runbook/windows.ts";
+import { actionKey } from "../../engine/remediate/runbook/state/step.ts";
+import { HOLD_MS } from "../../engine/remediate/waitTimes.ts";
 import { findingsIn } from "../engine/diagnose/answer/lists.ts";
 import { runAheadOfOtherWork } from "../interop/watching.ts";
 import { eventually, skip } from "../support/agents/agents.ts";

@@ -5,10 +5,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
-import { openCase } from "../../engine/remediate/runbook/case.ts";
-import { otherSideSightings } from "../../engine/remediate/runbook/checks.ts";
-import { openJournal } from "../../engine/remediate/runbook/journal.ts";
-import { observeEvidence } from "../../engine/remediate/runbook/observation.ts";
+import { openCase } from "../../engine/remediate/runbook/state/case.ts";
+import { otherSideSightings } from "../../engine/remediate/runbook/readings/listChecks.ts";
+import { openJournal } from "../../engine/remediate/runbook/state/journal.ts";
+import { observeEvidence } from "../../engine/remediate/runbook/state/observation.ts";
 import { skip } from "../support/agents/agents.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
 import { labObstacle } from "./lab.ts";

@@ -5,8 +5,8 @@ import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfMember } from "../../engine/protocol/serf/members.ts";
 import { decodeTags, type ListedMember } from "../../engine/protocol/serf/tags.ts";
 import type { ClusterAgent } from "../../engine/simulate/testCluster/agent.ts";
-import { forwardedFor } from "../../engine/view/sameCluster.ts";
-import type { PoolType, PoolView } from "../../engine/view/view.ts";
+import { forwardedFor } from "../../engine/view/cluster/sameCluster.ts";
+import type { PoolType, PoolView } from "../../engine/view/pool/poolView.ts";
 
 export const READ_EVERY_MS = 10_000;
 

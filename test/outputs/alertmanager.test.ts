@@ -2,11 +2,11 @@
 import { expect, it } from "vitest";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../engine/observe/client/rings/membersPage.ts";
-import { memberName, type PoolView } from "../../engine/view/view.ts";
+import { memberName, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { footText } from "../../webview/frame/footText.ts";
-import { kindOf } from "../../webview/overview/checkMarks.ts";
+import { kindOf } from "../../webview/overview/report/checkMarks.ts";
 import { lanesWithin } from "../../webview/overview/lanes.ts";
-import { countsText, pictureOf } from "../../webview/overview/picture.ts";
+import { countsText, pictureOf } from "../../webview/overview/picture/picture.ts";
 import { withReporterNames } from "../../webview/timeline/reporterNames.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
 import { factsOf, rowFor } from "../extension/samplePool.ts";

@@ -1,6 +1,6 @@
 /** What was read of a cluster at one moment, and what was really wrong with it. */
-import type { Background } from "../../engine/view/background.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import type { Background } from "../../engine/view/report/background.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
 
 export interface Readings {
   /** The pool that the user named. */

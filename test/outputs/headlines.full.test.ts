@@ -1,8 +1,8 @@
 /** The headlines of five datacenters, under each fault that *Inject Fault…* offers. */
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
-import type { Fault } from "../../engine/view/cluster.ts";
-import { faultText } from "../../engine/view/faultTexts.ts";
+import type { Fault } from "../../engine/view/testCluster/testCluster.ts";
+import { faultText } from "../../engine/view/testCluster/faultTexts.ts";
 import { faultMenu } from "../../extension/testClusters/faultMenu.ts";
 import { headlinesAfter } from "./headlines.ts";
 

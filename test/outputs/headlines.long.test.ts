@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { USUAL_TURNS, type Fault } from "../../engine/view/cluster.ts";
+import { USUAL_TURNS, type Fault } from "../../engine/view/testCluster/testCluster.ts";
 import { headlinesAfter, pageScreen } from "./headlines.ts";
 
 const DATACENTERS = ["fra", "ams", "sfo"].map((name) => ({ name, servers: 3, clients: 2 }));

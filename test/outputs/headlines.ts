@@ -2,11 +2,11 @@
 import assert from "node:assert";
 import { textOf } from "../../engine/base/message.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import type { ClusterSpec, FaultRequest } from "../../engine/view/cluster.ts";
-import { shownReport } from "../../engine/view/incidents/shownReport.ts";
-import { continueStory, incidentsIn, startStory } from "../../engine/view/incidents/story.ts";
+import type { ClusterSpec, FaultRequest } from "../../engine/view/testCluster/testCluster.ts";
+import { shownReport } from "../../engine/incidents/shownReport.ts";
+import { continueStory, incidentsIn, startStory } from "../../engine/incidents/story.ts";
 import type { Report } from "../../engine/view/report/report.ts";
-import { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import { startCluster } from "./testCluster.ts";
 
 const FAULT_AT_S = 10;

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import { backgroundOf, startTracking, track } from "../../engine/view/incidents/track.ts";
+import { backgroundOf, startTracking, track } from "../../engine/incidents/track.ts";
 import { conditionsOf } from "../engine/judge/livedIn.ts";
 import { kill, startCluster } from "./testCluster.ts";
 import { readAll } from "./watch.ts";

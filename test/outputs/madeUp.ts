@@ -1,6 +1,6 @@
 /** Reports that no reading has led to. An output that judges for itself would contradict them. */
 import type { Problem, Report } from "../../engine/view/report/report.ts";
-import { NOTHING_SEEN } from "../../engine/view/seen.ts";
+import { NOTHING_SEEN } from "../../engine/view/cluster/survey.ts";
 
 export function allClear(clusters: readonly string[]): Report {
   return {

@@ -3,7 +3,7 @@ import { leaderUnknown } from "../../engine/observe/client/connection/apiProblem
 import type { AgentReading } from "../../engine/observe/client/members/answer.ts";
 import type { RaftStatus } from "../../engine/protocol/products/statusCalls.ts";
 import type { Cluster } from "../../engine/simulate/testCluster/cluster.ts";
-import type { RaftPeer } from "../../engine/view/servers.ts";
+import type { RaftPeer } from "../../engine/view/pool/raft.ts";
 import { urlOf } from "./agentApi.ts";
 import { agentOf } from "./testCluster.ts";
 

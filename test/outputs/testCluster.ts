@@ -6,7 +6,7 @@ import {
   simulateCluster,
   type SimulatedCluster,
 } from "../../engine/simulate/testCluster/simulatedCluster.ts";
-import type { ClusterSpec } from "../../engine/view/cluster.ts";
+import type { ClusterSpec } from "../../engine/view/testCluster/testCluster.ts";
 
 const START_MS = Date.UTC(2026, 0, 1);
 

@@ -1,7 +1,7 @@
 /** `observe A B` of two Serf pools without tags. Once they have joined, only comparing the two lists shows it. */
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../engine/protocol/serf/tags.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
 import { INFO, START_MS } from "../engine/observe/recording/sampleRecording.ts";
 import type { Case, Situation } from "./case.ts";
 

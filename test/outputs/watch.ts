@@ -2,10 +2,10 @@
 import assert from "node:assert";
 import { ClusterWatch } from "../../engine/observe/cluster/clusterWatch.ts";
 import type { PoolAddress, Session, SessionHost } from "../../engine/observe/cluster/session.ts";
-import { NO_BACKGROUND } from "../../engine/view/background.ts";
-import { ownDatacenter } from "../../engine/view/datacenters.ts";
+import { NO_BACKGROUND } from "../../engine/view/report/background.ts";
+import { ownDatacenter } from "../../engine/view/members/datacenters.ts";
 import type { LiveReadings } from "../../engine/view/report/inputs.ts";
-import type { FindingRow, PoolView } from "../../engine/view/view.ts";
+import type { FindingRow, PoolView } from "../../engine/view/pool/poolView.ts";
 import type { Readings } from "./case.ts";
 
 export interface Obstacles {

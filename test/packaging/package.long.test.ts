@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { CI_SNIPPETS } from "../../extension/ciSnippets.ts";
+import { CI_SNIPPETS } from "../../extension/help/ciSnippets.ts";
 import { expectCompleteManual } from "./manual.ts";
 import { packCli } from "../buildScripts/packCli.mjs";
 import { itOnUnix, withSlashes } from "../support/system.ts";

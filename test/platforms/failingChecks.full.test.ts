@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { KINDS } from "../../engine/view/findingKinds.ts";
-import { toPublicKind } from "../../engine/view/publicNames.ts";
-import { CHECKS } from "../../engine/view/report/parts.ts";
+import { KINDS } from "../../engine/view/kinds/findingKinds.ts";
+import { toPublicKind } from "../../engine/view/kinds/publicNames.ts";
+import { CHECKS } from "../../engine/view/kinds/reportParts.ts";
 import { ask, isMissing } from "./programs.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-rules-"));

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { exportCluster } from "../../engine/simulate/testCluster/export.ts";
-import { CI_SNIPPETS } from "../../extension/ciSnippets.ts";
+import { CI_SNIPPETS } from "../../extension/help/ciSnippets.ts";
 import { specOf } from "../engine/simulate/testCluster/clusters.ts";
 import { ask, findProgram, isMissing } from "./programs.ts";
 

@@ -10,7 +10,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { parseEarlierAlerts } from "../../engine/cli/commands/observe/earlierAlerts.ts";
 import { parseJournal } from "../../engine/io/files/runbookFolder.ts";
 import { listening, STORED, User } from "./user.ts";
-import { toStoredJournal } from "../../engine/remediate/runbook/journal.ts";
+import { toStoredJournal } from "../../engine/remediate/runbook/state/journal.ts";
 
 const user = new User();
 /** A port of our own that answers nothing, for commands that must refuse before they ask anybody. */

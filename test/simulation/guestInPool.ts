@@ -12,8 +12,8 @@ import type { SerfCommand, SerfEvent } from "../../engine/protocol/serf/events.t
 import { MESSAGE_TYPE } from "../../engine/protocol/wire/messages.ts";
 import { SerfWorld } from "../../engine/simulate/world/serfWorld.ts";
 import type { World } from "../../engine/simulate/world/world.ts";
-import type { PoolEvent } from "../../engine/view/event.ts";
-import type { FindingRow, PoolInfo } from "../../engine/view/view.ts";
+import type { PoolEvent } from "../../engine/view/pool/event.ts";
+import type { FindingRow, PoolInfo } from "../../engine/view/pool/poolView.ts";
 
 const INFO: PoolInfo = {
   id: "p",

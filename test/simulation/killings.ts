@@ -2,7 +2,7 @@
 import { lan } from "../../engine/protocol/swim/config.ts";
 import type { SwimCommand, SwimEvent } from "../../engine/protocol/swim/events.ts";
 import { memberAddress, SwimPool } from "../../engine/simulate/world/swimPool.ts";
-import type { PoolEvent } from "../../engine/view/event.ts";
+import type { PoolEvent } from "../../engine/view/pool/event.ts";
 import { GuestInPool } from "./guestInPool.ts";
 
 export interface Killing {

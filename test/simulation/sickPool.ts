@@ -2,7 +2,7 @@
 import { SeededRandom } from "../../engine/base/random.ts";
 import { plainLink } from "../../engine/simulate/world/network.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
-import { isAboutHealth, type HealthKind } from "../../engine/view/findingKinds.ts";
+import { isAboutHealth, type HealthKind } from "../../engine/view/kinds/findingKinds.ts";
 import { GuestInPool } from "./guestInPool.ts";
 import { SerfPool } from "./stories/serfPool.ts";
 

@@ -3,12 +3,12 @@ import { formatAddress } from "../../engine/base/address.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { sidesByOrigin } from "../../engine/diagnose/evidence/member.ts";
 import { ownTable } from "../../engine/observe/client/members/ownTable.ts";
-import { isMerge } from "../../engine/view/findingKinds.ts";
+import { isMerge } from "../../engine/view/kinds/findingKinds.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import { SerfPool } from "./stories/serfPool.ts";
-import { ORIGINS } from "../../engine/view/columns.ts";
-import { memberRow, type PoolInfo, type PoolView } from "../../engine/view/view.ts";
+import { ORIGINS } from "../../engine/view/pool/columns.ts";
+import { memberRow, type PoolInfo, type PoolView } from "../../engine/view/pool/poolView.ts";
 
 const INFO: PoolInfo = {
   id: "p",

@@ -1,7 +1,7 @@
 /** A simulated federation of Consul, with a guest in its WAN pool that has watched it for a minute. */
 import { simulateCluster } from "../../engine/simulate/testCluster/simulatedCluster.ts";
-import type { Fault } from "../../engine/view/cluster.ts";
-import { datacentersIn } from "../../engine/view/subject.ts";
+import type { Fault } from "../../engine/view/testCluster/testCluster.ts";
+import { datacentersIn } from "../../engine/view/kinds/subject.ts";
 import { specOf } from "../engine/simulate/testCluster/clusters.ts";
 import { GuestInPool } from "./guestInPool.ts";
 

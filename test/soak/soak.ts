@@ -5,8 +5,8 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { SeededRandom } from "../../engine/base/random.ts";
-import type { GuestPool } from "../../engine/io/network/guestPool.ts";
-import { memberRow } from "../../engine/view/view.ts";
+import type { GuestPool } from "../../engine/io/network/gossip/guestPool.ts";
+import { memberRow } from "../../engine/view/pool/poolView.ts";
 import { findAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attach } from "../interop/watching.ts";

@@ -5,7 +5,7 @@ import { GuestTransport } from "../../engine/observe/client/guest/guestTransport
 import { Guest } from "../../engine/observe/client/guest/guest.ts";
 import { handleGuestEvent } from "../../engine/observe/client/guest/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
-import { memberRow, type PoolInfo } from "../../engine/view/view.ts";
+import { memberRow, type PoolInfo } from "../../engine/view/pool/poolView.ts";
 import { FakeNetwork, type FakeMember } from "../simulation/fakePool.ts";
 
 const HOUR_MS = 3_600_000;

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { onTestFinished } from "vitest";
-import { freePort } from "../../engine/io/network/addresses.ts";
+import { freePort } from "../../engine/io/network/transport/addresses.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
 import { StreamOpener } from "../../engine/protocol/wire/stream.ts";
 import { LOOPBACK } from "./agents/loopback.ts";

@@ -1,7 +1,7 @@
 /** What the API of a Nomad server shows of its pool. The first server of a list is the one that is asked. */
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../engine/protocol/serf/tags.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
 
 export function nomadServer(n: number, region: string, rpcIp = `10.1.0.${n}`): ListedMember {
   const tags = {

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { onTestFinished } from "vitest";
-import { freePort } from "../../engine/io/network/addresses.ts";
+import { freePort } from "../../engine/io/network/transport/addresses.ts";
 import { LOOPBACK } from "./agents/loopback.ts";
 
 export const peerIp = (peer: number): string => `${LOOPBACK}.9.${peer}`;

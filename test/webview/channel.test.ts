@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
-import { NO_EVENTS } from "../../engine/view/event.ts";
+import { NO_EVENTS } from "../../engine/view/pool/event.ts";
 import {
   answerRequest,
   checksumOf,

@@ -1,9 +1,9 @@
 /** Events and message counts from the last ten minutes of a made-up pool, which a page gets together with the view. */
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { Message } from "../../engine/base/message.ts";
-import type { EventLog, PoolEvent, StateBefore } from "../../engine/view/event.ts";
-import { memberRow, type PoolView } from "../../engine/view/view.ts";
-import { MESSAGE_KINDS, RTT_BUCKETS, SAMPLE_MS, type VitalsSample } from "../../engine/view/vitals.ts";
+import type { EventLog, PoolEvent, StateBefore } from "../../engine/view/pool/event.ts";
+import { memberRow, type PoolView } from "../../engine/view/pool/poolView.ts";
+import { MESSAGE_KINDS, RTT_BUCKETS, SAMPLE_MS, type VitalsSample } from "../../engine/view/pool/vitals.ts";
 import type { Push } from "../../webview/protocol.ts";
 
 const SPAN_MS = 600_000;

@@ -1,6 +1,6 @@
 /** Network coordinates for a made-up pool: datacenters some way apart, members around their middle. */
 import { SeededRandom } from "../../engine/base/random.ts";
-import type { Coordinate, PoolView } from "../../engine/view/view.ts";
+import type { Coordinate, PoolView } from "../../engine/view/pool/poolView.ts";
 
 /** Where the datacenters of `samplePool` are, seconds, by their index in its strings. */
 const MIDDLES: Readonly<Record<number, readonly number[]>> = {

@@ -1,7 +1,7 @@
 /** A made-up pool of any size for page tests: two datacenters, a few troubles, the same every time. */
-import { allocateColumns } from "../../engine/view/columns.ts";
+import { allocateColumns } from "../../engine/view/pool/columns.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { stateCode, type MemberState, type PoolView } from "../../engine/view/view.ts";
+import { stateCode, type MemberState, type PoolView } from "../../engine/view/pool/poolView.ts";
 
 /** The present of the sample, ms since 1970. */
 export const SAMPLE_MS = 1_790_000_000_000;

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { chooseStep } from "../../engine/diagnose/steps/firstStep.ts";
-import { CERTAINTIES } from "../../engine/view/findingKinds.ts";
+import { CERTAINTIES } from "../../engine/view/kinds/findingKinds.ts";
 import { inFull } from "../../engine/diagnose/steps/stepParts.ts";
 import { copyFirst, copyRaft, FIRST } from "../../engine/diagnose/steps/steps.ts";
 

@@ -33,8 +33,8 @@ const FOR_TERMINAL = [
   "engine/diagnose/explain/explainText.ts --all",
   "engine/diagnose/answer/diagnosisText.ts --verbose",
   "engine/observe/client/connection/problems.ts --via",
-  "engine/remediate/runbook/practiceCommands.ts --name",
-  "engine/remediate/runbook/stepText.ts --why",
+  "engine/remediate/runbook/commands/practiceCommands.ts --name",
+  "engine/remediate/runbook/screens/stepText.ts --why",
 ];
 
 it("names Lanekeeper's flags only through `CLI`, which the editor rewords, or in texts for the terminal", () => {

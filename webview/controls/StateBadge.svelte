@@ -1,7 +1,7 @@
 <script lang="ts">
   /** A member's state: shape, word and colour, never the colour alone. */
   import type { MemberMark } from "../../engine/view/report/memberMarks.ts";
-  import type { MemberState } from "../../engine/view/view.ts";
+  import type { MemberState } from "../../engine/view/pool/poolView.ts";
   import { STATE_SHAPES, STATE_WORDS } from "../words.ts";
 
   interface Props {

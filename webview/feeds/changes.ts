@@ -1,7 +1,7 @@
 /** What a page lacks, found by comparing what it was sent last with the newest. Pure. */
-import { COLUMN_LIST, pickRows } from "../../engine/view/columns.ts";
-import type { ViewDelta, WholeParts } from "../../engine/view/delta.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import { COLUMN_LIST, pickRows } from "../../engine/view/pool/columns.ts";
+import type { ViewDelta, WholeParts } from "../../engine/view/pool/delta.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
 
 /**
  * The fields of `now` that differ from `sent`. Undefined if a field has lost its value, because JSON can't say that.

@@ -1,8 +1,8 @@
 /** Sends a dashboard the other pools of its cluster, from the editor or from `lanekeeper dashboard`. */
-import { NO_EVENTS } from "../../engine/view/event.ts";
-import type { PoolMirror } from "../../engine/view/poolMirror.ts";
-import type { PoolView } from "../../engine/view/view.ts";
-import type { RoundTripSample } from "../../engine/view/vitals.ts";
+import { NO_EVENTS } from "../../engine/view/pool/event.ts";
+import type { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
+import type { RoundTripSample } from "../../engine/view/pool/vitals.ts";
 import { itemsAfter } from "./changes.ts";
 import { encodeView } from "../channel.ts";
 import { PoolFeed } from "./poolFeed.ts";

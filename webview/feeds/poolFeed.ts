@@ -1,6 +1,6 @@
 /** Keeps a page's copy of one pool current: with one delta and the new events, however many there were meanwhile. */
-import type { EventLog } from "../../engine/view/event.ts";
-import type { PoolView } from "../../engine/view/view.ts";
+import type { EventLog } from "../../engine/view/pool/event.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
 import { deltaBetween, itemsAfter } from "./changes.ts";
 import type { PoolChange } from "../protocol.ts";
 

@@ -1,5 +1,5 @@
 /** Sends a dashboard the status of each pool: whole at first, and then the fields that change. */
-import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
 import { changedFields } from "./changes.ts";
 import type { Push } from "../protocol.ts";
 

@@ -1,8 +1,8 @@
 /** Suggests how to continue a filter: first keys, then the values that this pool has. Pure. */
-import { FILTER_KEYS, ODDITIES } from "../../engine/view/filter.ts";
-import { roleOf } from "../../engine/view/role.ts";
-import { memberDatacenter, stateOf, type PoolView } from "../../engine/view/view.ts";
-import { wholeText } from "../../engine/view/formatting.ts";
+import { FILTER_KEYS, ODDITIES } from "../../engine/view/members/filter.ts";
+import { roleOf } from "../../engine/view/members/role.ts";
+import { memberDatacenter, stateOf, type PoolView } from "../../engine/view/pool/poolView.ts";
+import { wholeText } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
 import { buildOf } from "../members/columns.ts";
 

@@ -1,8 +1,8 @@
 <script lang="ts">
   /** Steers a test cluster: causes trouble in it, opens its tools, moves its time, and shows a scenario's step. */
-  import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+  import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
   import { hasMerge } from "../../engine/view/report/report.ts";
-  import { memberDatacenter } from "../../engine/view/view.ts";
+  import { memberDatacenter } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { passFocus } from "../controls/passFocus.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The filter that all pages share, with suggestions: Arrow Down goes to them, Enter takes one. */
-  import type { PoolView } from "../../engine/view/view.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { suggestions } from "../filter/suggest.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

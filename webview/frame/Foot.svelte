@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The cluster's members, counted by the marks that they have in the picture. */
-  import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+  import type { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { footText } from "./footText.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The demo's guide: one sentence, and at most one main button. */
-  import { durationText } from "../../engine/view/formatting.ts";
+  import { durationText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { t } from "../l10n.ts";

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** Which pool this is, how it is watched, and how old the picture is. */
-  import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-  import { isRingView, productIn } from "../../engine/view/ring.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
+  import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
+  import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";

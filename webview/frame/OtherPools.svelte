@@ -1,6 +1,6 @@
 <script lang="ts">
   /** A line for each other pool that is merged or doesn't answer: this page alone would hide it. */
-  import { needsAttention, worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { needsAttention, worstText, type PoolStatus } from "../../engine/incidents/poolStatus.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { ALL_POOLS } from "../protocol.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The result of a check, with its time: unlike the rest of the page, it isn't live. */
-  import { clockText } from "../../engine/view/formatting.ts";
+  import { clockText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
   import Sentence from "../controls/Sentence.svelte";

@@ -1,9 +1,9 @@
 /** The counts in the footer. Pure. */
-import { wholeText } from "../../engine/view/formatting.ts";
+import { wholeText } from "../../engine/view/text/formatting.ts";
 import { forgottenPeers, isOffWan, markCounts, memberMarks } from "../../engine/view/report/memberMarks.ts";
 import type { Report } from "../../engine/view/report/report.ts";
-import { countStates, type MemberId } from "../../engine/view/view.ts";
-import { stateAt, type WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { countStates, type MemberId } from "../../engine/view/pool/poolView.ts";
+import { stateAt, type WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../l10n.ts";
 
 /** `92 alive (1 flapping, 3 out of reach over the WAN) · 1 failed · 5 leftovers` */

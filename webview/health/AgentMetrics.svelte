@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The gossip metrics of the agent that we ask. Asks for them only while they are shown. */
   import { onMount } from "svelte";
-  import type { AgentMetric, AgentMetricsAnswer } from "../../engine/view/vitals.ts";
+  import type { AgentMetric, AgentMetricsAnswer } from "../../engine/view/pool/vitals.ts";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** One chart with its legend and source, or its numbers as a table. */
-  import { clockText } from "../../engine/view/formatting.ts";
+  import { clockText } from "../../engine/view/text/formatting.ts";
   import HowToRead from "../controls/HowToRead.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";

@@ -1,8 +1,8 @@
 <script lang="ts">
   /** Which gossip keys the members have, by fingerprint, and how far a rotation has come. */
-  import { rotationOf, type KeyringAnswer, type Rotation } from "../../engine/view/keyring.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText } from "../../engine/view/formatting.ts";
+  import { rotationOf, type KeyringAnswer, type Rotation } from "../../engine/view/requests/keyring.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { clockText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

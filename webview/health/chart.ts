@@ -1,6 +1,6 @@
 /** Lines over time, drawn by Chart.js. Each has its own dashes, so that readers need not tell colours apart. */
 import { Chart, LinearScale, LineController, LineElement, LogarithmicScale, PointElement } from "chart.js";
-import { durationText } from "../../engine/view/formatting.ts";
+import { durationText } from "../../engine/view/text/formatting.ts";
 import { readTheme } from "../controls/canvas.ts";
 import { t } from "../l10n.ts";
 import { stateColourName } from "../words.ts";

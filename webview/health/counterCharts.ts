@@ -1,14 +1,14 @@
 /** Charts of what Lanekeeper itself sends and receives. */
-import { timingsOf } from "../../engine/view/timings.ts";
-import { isReadFromMemory, type PoolView } from "../../engine/view/view.ts";
+import { timingsOf } from "../../engine/view/members/timings.ts";
+import { isReadFromMemory, type PoolView } from "../../engine/view/pool/poolView.ts";
 import {
   MESSAGE_KINDS,
   stepBetween,
   type MessageKind,
   type VitalsSample,
   type VitalsStep,
-} from "../../engine/view/vitals.ts";
-import { wholeText } from "../../engine/view/formatting.ts";
+} from "../../engine/view/pool/vitals.ts";
+import { wholeText } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
 import { SPANS_MS, type HealthChart, type Threshold } from "./series.ts";
 

@@ -1,8 +1,8 @@
 /** The charts of each datacenter: members by state, suspicions, and round trips. */
-import { compareNames } from "../../engine/view/nameOrder.ts";
-import { ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
-import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
-import type { RoundTripSample } from "../../engine/view/vitals.ts";
+import { compareNames } from "../../engine/view/members/nameOrder.ts";
+import { ownDatacenter, shownDatacenter } from "../../engine/view/members/datacenters.ts";
+import type { EventLog, PoolEvent } from "../../engine/view/pool/event.ts";
+import type { RoundTripSample } from "../../engine/view/pool/vitals.ts";
 import {
   isReadFromMemory,
   memberName,
@@ -10,7 +10,7 @@ import {
   type MemberId,
   type MemberState,
   type PoolView,
-} from "../../engine/view/view.ts";
+} from "../../engine/view/pool/poolView.ts";
 import { t } from "../l10n.ts";
 import { flapsOf, spanAt, swimlanesOf } from "../timeline/swimlanes.ts";
 import { datacenterText, STATE_WORDS } from "../words.ts";

@@ -1,6 +1,6 @@
 /** A chart as data, and in words. Unknown values are labelled as such, never drawn as 0. */
-import { wholeText } from "../../engine/view/formatting.ts";
-import type { MemberState } from "../../engine/view/view.ts";
+import { wholeText } from "../../engine/view/text/formatting.ts";
+import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { t } from "../l10n.ts";
 
 export interface Series {

@@ -1,17 +1,17 @@
 <script lang="ts">
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
   import type { Snippet } from "svelte";
-  import { beliefsOf } from "../../engine/view/beliefs.ts";
-  import { shownName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { clockText, durationText, momentText } from "../../engine/view/formatting.ts";
+  import { beliefsOf } from "../../engine/view/members/beliefs.ts";
+  import { shownName, memberRow, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { clockText, durationText, momentText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";
-  import { isOwn } from "../overview/open.ts";
+  import { isOwn } from "../overview/picture/open.ts";
   import type { MemberCommand } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { eventWords, sourceText } from "../../engine/view/eventWords.ts";
+  import { eventWords, sourceText } from "../../engine/view/text/eventWords.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
   import TestMemberButtons from "./TestMemberButtons.svelte";

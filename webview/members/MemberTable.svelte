@@ -1,9 +1,9 @@
 <script lang="ts">
   /** The table of members. Only visible rows are in the DOM; sorting, selection and keys work with member ids. */
   import { onMount } from "svelte";
-  import { isForeign } from "../../engine/view/role.ts";
-  import { stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { durationText } from "../../engine/view/formatting.ts";
+  import { isForeign } from "../../engine/view/members/role.ts";
+  import { stateOf, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { durationText } from "../../engine/view/text/formatting.ts";
   import { RowWindow } from "../controls/rowWindow.svelte.ts";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** What can be done to one member of a test cluster: what its menu offers, and then the rarer faults. */
-  import { actionsOn, agentName } from "../../engine/view/testMembers.ts";
+  import { actionsOn, agentName } from "../../engine/view/testCluster/testMembers.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import type { Params, ShownCluster } from "../protocol.ts";

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** Buttons that filter for odd members, a menu of columns, and a menu that copies members as text. */
-  import { membersCommand } from "../../engine/view/membersCommand.ts";
-  import { isDisputed, isForeign } from "../../engine/view/role.ts";
-  import { countStates, type MemberId, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/formatting.ts";
+  import { membersCommand } from "../../engine/view/members/membersCommand.ts";
+  import { isDisputed, isForeign } from "../../engine/view/members/role.ts";
+  import { countStates, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { wholeText } from "../../engine/view/text/formatting.ts";
   import Menu from "../controls/Menu.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

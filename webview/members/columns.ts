@@ -2,8 +2,8 @@
  * The columns of the member table: their texts and widths, which of them are shown at first, and which tags of a member
  * differ from the others'. Pure.
  */
-import { isRandomName } from "../../engine/view/peerName.ts";
-import { roleOf } from "../../engine/view/role.ts";
+import { isRandomName } from "../../engine/view/pool/peerName.ts";
+import { roleOf } from "../../engine/view/members/role.ts";
 import {
   addressOf,
   memberName,
@@ -11,8 +11,8 @@ import {
   tagRecord,
   type MemberId,
   type PoolView,
-} from "../../engine/view/view.ts";
-import { clockText, dateText } from "../../engine/view/formatting.ts";
+} from "../../engine/view/pool/poolView.ts";
+import { clockText, dateText } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
 import { rttText } from "../words.ts";
 

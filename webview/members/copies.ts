@@ -1,6 +1,6 @@
 /** Formats members as text to copy into other tools. Pure. */
-import { memberRow, tagRecord, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import { jsonText, escapeControlChars } from "../../engine/view/formatting.ts";
+import { memberRow, tagRecord, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+import { jsonText, escapeControlChars } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
 import { cellText, type TableColumn } from "./columns.ts";
 import { accuserCounts } from "./order.ts";

@@ -1,9 +1,9 @@
 /** Data for VS Code's context menu of a member, which opens by a right click, or by Shift+F10 on the focused one. */
-import type { ChosenMember } from "../../engine/view/commandSheet.ts";
+import type { ChosenMember } from "../../engine/view/separation/commandSheet.ts";
 import { rulesOffered } from "../../engine/view/report/memberMarks.ts";
-import { actionsOn, agentName } from "../../engine/view/testMembers.ts";
-import { memberName, type MemberId } from "../../engine/view/view.ts";
-import { stateAt, type Place, type WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { actionsOn, agentName } from "../../engine/view/testCluster/testMembers.ts";
+import { memberName, type MemberId } from "../../engine/view/pool/poolView.ts";
+import { stateAt, type Place, type WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import { dashboard } from "../state/dashboard.svelte.ts";
 
 export function memberMenu({ view, id }: Place): string | undefined {

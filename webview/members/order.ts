@@ -1,8 +1,8 @@
 /** Which members the table shows, and in which order. Works on the view's columns and returns ids. Pure. */
-import type { MemberFilter } from "../../engine/view/filter.ts";
-import { compareSortKeys, ranksOfNames, sortText } from "../../engine/view/nameOrder.ts";
-import { troubleOf } from "../../engine/view/role.ts";
-import { stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
+import type { MemberFilter } from "../../engine/view/members/filter.ts";
+import { compareSortKeys, ranksOfNames, sortText } from "../../engine/view/members/nameOrder.ts";
+import { troubleOf } from "../../engine/view/members/role.ts";
+import { stateOf, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { cellText, type ColumnKey } from "./columns.ts";
 
 export interface Sort {

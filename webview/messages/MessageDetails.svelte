@@ -1,7 +1,7 @@
 <script lang="ts">
   /** One message in full, as it was decoded: its wrappers, then each message in it. */
-  import type { WirePart } from "../../engine/view/wireMessages.ts";
-  import { clockText, wholeText } from "../../engine/view/formatting.ts";
+  import type { WirePart } from "../../engine/view/requests/wireMessages.ts";
+  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

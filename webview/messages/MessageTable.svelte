@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The messages, oldest first. Follows new ones as long as the reader is at the end. */
   import { onMount, tick } from "svelte";
-  import { clockText, wholeText } from "../../engine/view/formatting.ts";
+  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
   import { RowWindow } from "../controls/rowWindow.svelte.ts";
   import { t } from "../l10n.ts";
   import { gridOf } from "../members/columns.ts";

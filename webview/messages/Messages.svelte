@@ -1,8 +1,8 @@
 <script lang="ts">
   /** The gossip messages, live. Listens only while this is shown and not paused. */
   import { untrack } from "svelte";
-  import { memberRow, type PoolView } from "../../engine/view/view.ts";
-  import { wholeText } from "../../engine/view/formatting.ts";
+  import { memberRow, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Choices from "../controls/Choices.svelte";
   import HowToRead from "../controls/HowToRead.svelte";

@@ -2,8 +2,8 @@
  * Listens to a pool's messages, and turns each into a line of the table once, when it comes; filters only select lines.
  */
 import { ipOf } from "../../engine/base/hostPort.ts";
-import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
-import type { WireAnswer, WireMessage, WireRequest } from "../../engine/view/wireMessages.ts";
+import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+import type { WireAnswer, WireMessage, WireRequest } from "../../engine/view/requests/wireMessages.ts";
 import { isOf, saidBy, typeText, type MessageGroup } from "./words.ts";
 
 export interface Line {

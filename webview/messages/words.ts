@@ -1,8 +1,8 @@
 /**
  * Describes a gossip message in a few words, and says whose messages are shown. Names in it are untrusted.
  */
-import type { Attach } from "../../engine/view/view.ts";
-import type { Json, JsonObject, WireMessage, WirePart } from "../../engine/view/wireMessages.ts";
+import type { Attach } from "../../engine/view/pool/poolView.ts";
+import type { Json, JsonObject, WireMessage, WirePart } from "../../engine/view/requests/wireMessages.ts";
 import { t } from "../l10n.ts";
 
 export const GROUPS = {

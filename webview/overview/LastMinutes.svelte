@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The last minutes of the timeline, small enough to be in view below the picture. */
-  import { clockText, durationText } from "../../engine/view/formatting.ts";
-  import { findMember, memberName, shownName, type PoolView } from "../../engine/view/view.ts";
+  import { clockText, durationText } from "../../engine/view/text/formatting.ts";
+  import { findMember, memberName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

@@ -1,14 +1,14 @@
 /** The lanes below the picture: the incidents of the last minutes, then the members that changed. Pure. */
-import type { EventLog } from "../../engine/view/event.ts";
-import { escapeControlChars } from "../../engine/view/formatting.ts";
-import type { Lead } from "../../engine/view/incidents/lead.ts";
-import { entryText, type StoryEntry } from "../../engine/view/incidents/story.ts";
-import { isDown } from "../../engine/view/memberStates.ts";
-import type { MemberState } from "../../engine/view/view.ts";
+import type { EventLog } from "../../engine/view/pool/event.ts";
+import { escapeControlChars } from "../../engine/view/text/formatting.ts";
+import type { Lead } from "../../engine/incidents/lead.ts";
+import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
+import { isDown } from "../../engine/view/members/memberStates.ts";
+import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { t, textOf } from "../l10n.ts";
 import { endOf, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
 import { STATE_WORDS } from "../words.ts";
-import type { Kind } from "./kinds.ts";
+import type { Kind } from "./signs.ts";
 
 interface Bar extends TimeWindow {
   readonly kind: Kind;

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The Health page: how did each datacenter do over time? */
-  import type { PoolView } from "../../engine/view/view.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
   import AgentMetrics from "../health/AgentMetrics.svelte";
   import ChartCard from "../health/ChartCard.svelte";

@@ -3,8 +3,8 @@
   import { MediaQuery } from "svelte/reactivity";
   import { innerWidth } from "svelte/reactivity/window";
   import { suspectedMerge } from "../../engine/view/report/report.ts";
-  import { isRingView } from "../../engine/view/ring.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
+  import { isRingView } from "../../engine/view/members/ringRoles.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { t } from "../l10n.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The Separate page: separate merged pools, and verify the result. */
-  import type { PoolView } from "../../engine/view/view.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import Result from "../frame/Result.svelte";
   import { t } from "../l10n.ts";
   import RulesPreview from "../remediation/RulesPreview.svelte";

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** The Timeline page: what happened first, and who suspects whom? */
-  import type { PoolEvent } from "../../engine/view/event.ts";
-  import { shownName, type PoolView } from "../../engine/view/view.ts";
-  import { clockText, wholeText } from "../../engine/view/formatting.ts";
-  import { withStory } from "../../engine/view/incidents/story.ts";
+  import type { PoolEvent } from "../../engine/view/pool/event.ts";
+  import { shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
+  import { withStory } from "../../engine/incidents/story.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";

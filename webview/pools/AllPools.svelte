@@ -1,8 +1,8 @@
 <script lang="ts">
   /** All observed pools on one page, the worst first, each with a button to the next step. Readable from afar. */
-  import { statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
-  import { durationText, wholeText } from "../../engine/view/formatting.ts";
-  import { isKind } from "../../engine/view/problemKinds.ts";
+  import { statusText, type PoolStatus } from "../../engine/incidents/poolStatus.ts";
+  import { durationText, wholeText } from "../../engine/view/text/formatting.ts";
+  import { isKind } from "../../engine/view/kinds/problemKinds.ts";
   import Button from "../controls/Button.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

@@ -1,6 +1,6 @@
 /** How the page of all pools shows each of them. Pure. */
-import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-import { isListedDown } from "../../engine/view/problemKinds.ts";
+import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
+import { isListedDown } from "../../engine/view/kinds/problemKinds.ts";
 import { hasProblem, type Tone } from "../../engine/view/report/report.ts";
 import { t } from "../l10n.ts";
 import type { PAGES } from "../protocol.ts";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The time bar of a recording: play, step from event to event, scrub. All pages show the moment chosen here. */
-  import { SPEEDS, type Playback } from "../../engine/view/playback.ts";
-  import { clockText, durationText, wholeText } from "../../engine/view/formatting.ts";
+  import { SPEEDS, type Playback } from "../../engine/view/requests/playback.ts";
+  import { clockText, durationText, wholeText } from "../../engine/view/text/formatting.ts";
   import { actionForKey } from "../frame/shortcuts.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

@@ -1,10 +1,10 @@
 /**
  * Navigates a recording: which moment to request, how to describe it, and the events that lie ahead. Pure.
  */
-import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
-import { clockText } from "../../engine/view/formatting.ts";
+import type { EventLog, PoolEvent } from "../../engine/view/pool/event.ts";
+import { clockText } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
-import { eventWords } from "../../engine/view/eventWords.ts";
+import { eventWords } from "../../engine/view/text/eventWords.ts";
 
 const SECOND_MS = 1_000;
 

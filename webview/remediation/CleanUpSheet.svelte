@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The force-leave commands for failed members. */
-  import type { ChosenMember } from "../../engine/view/commandSheet.ts";
+  import type { ChosenMember } from "../../engine/view/separation/commandSheet.ts";
   import Dialog from "../controls/Dialog.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";

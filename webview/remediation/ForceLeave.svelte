@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The button for force-leave commands. While they can't work, it is disabled and says why. */
-  import { forceLeaveObstacle, withCurrentLists } from "../../engine/view/remediation.ts";
-  import type { MemberId, PoolView } from "../../engine/view/view.ts";
+  import { forceLeaveObstacle, withCurrentLists } from "../../engine/view/separation/remediation.ts";
+  import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

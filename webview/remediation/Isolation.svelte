@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The isolation matrix: which members still reach each other, as they see it. Showing it sends nothing. */
-  import type { IsolationView, PairView } from "../../engine/view/remediation.ts";
-  import { clockText, wholeText } from "../../engine/view/formatting.ts";
+  import type { IsolationView, PairView } from "../../engine/view/separation/remediation.ts";
+  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import Table from "../controls/Table.svelte";

@@ -1,7 +1,11 @@
 <script lang="ts">
   /** The rules that open one path, and whether they have worked. Those for the whole cluster are one click further. */
-  import { HERE, type ClosedPath } from "../../engine/view/closedPath.ts";
-  import { ALLOW_FORMATS, type AllowFormat, type PortsSheet } from "../../engine/view/commandSheet.ts";
+  import { HERE, type ClosedPath } from "../../engine/view/kinds/closedPath.ts";
+  import {
+    ALLOW_FORMATS,
+    type AllowFormat,
+    type PortsSheet,
+  } from "../../engine/view/separation/commandSheet.ts";
   import { pathMark } from "../../engine/view/report/pathMark.ts";
   import { forbidsOpening } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";

@@ -1,7 +1,12 @@
 <script lang="ts">
   /** Firewall rules for two sides: who is blocked from whom, and the rules in the format that was used last. */
-  import { RULE_SCOPES, type RuleScope, type RulesAnswers, type RulesView } from "../../engine/view/rules.ts";
-  import { addressOf, type PoolView } from "../../engine/view/view.ts";
+  import {
+    RULE_SCOPES,
+    type RuleScope,
+    type RulesAnswers,
+    type RulesView,
+  } from "../../engine/view/separation/firewallRules.ts";
+  import { addressOf, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

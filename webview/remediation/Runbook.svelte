@@ -1,7 +1,7 @@
 <script lang="ts">
   /** One runbook: the current step first, then the list of all steps and the record. */
-  import type { RunbookView } from "../../engine/view/remediation.ts";
-  import { clockText } from "../../engine/view/formatting.ts";
+  import type { RunbookView } from "../../engine/view/separation/remediation.ts";
+  import { clockText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

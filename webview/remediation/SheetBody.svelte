@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The commands of a sheet, by where they run, with what to know before and after. */
-  import type { CommandGroup, CommandSheet } from "../../engine/view/commandSheet.ts";
+  import type { CommandGroup, CommandSheet } from "../../engine/view/separation/commandSheet.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { listed, t } from "../l10n.ts";

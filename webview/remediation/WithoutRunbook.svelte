@@ -1,15 +1,15 @@
 <script lang="ts">
   /** Shown while there is no runbook: the merges, what can be done without one, and the failed members. */
   import { hasForceLeave } from "../../engine/base/products.ts";
-  import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
+  import { isAboutHealth, isMerge } from "../../engine/view/kinds/findingKinds.ts";
   import { liveAmong } from "../../engine/view/report/places.ts";
   import { mergesIn, shareOf } from "../../engine/view/report/report.ts";
-  import { isRingView } from "../../engine/view/ring.ts";
-  import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
+  import { isRingView } from "../../engine/view/members/ringRoles.ts";
+  import { memberName, stateOf, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
-  import Findings from "../overview/Findings.svelte";
+  import Findings from "../overview/report/Findings.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import ForceLeave from "./ForceLeave.svelte";
 

@@ -8,8 +8,8 @@ import type {
   PairView,
   ReadingCount,
   ReadingsView,
-} from "../../engine/view/remediation.ts";
-import { durationText } from "../../engine/view/formatting.ts";
+} from "../../engine/view/separation/remediation.ts";
+import { durationText } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
 
 /** Larger tables are not drawn; then only the pairs that are not blocked are listed. */

@@ -1,5 +1,5 @@
 /** Announces new findings to screen readers, at most one sentence in ten seconds. */
-import type { FindingRow } from "../../engine/view/view.ts";
+import type { FindingRow } from "../../engine/view/pool/poolView.ts";
 import { t } from "../l10n.ts";
 import { CERTAINTY_LABELS } from "../words.ts";
 

@@ -1,7 +1,11 @@
 /** What the user has chosen, for all pages: the filter, members, pictures or tables, and a runbook. */
-import { parseFilter } from "../../engine/view/filter.ts";
-import { NO_REMEDIATION, type Remediation, type RunbookView } from "../../engine/view/remediation.ts";
-import type { MemberId } from "../../engine/view/view.ts";
+import { parseFilter } from "../../engine/view/members/filter.ts";
+import {
+  NO_REMEDIATION,
+  type Remediation,
+  type RunbookView,
+} from "../../engine/view/separation/remediation.ts";
+import type { MemberId } from "../../engine/view/pool/poolView.ts";
 import type { RulesSubject, SheetSubject } from "../protocol.ts";
 import { keepState, keptState } from "../vscodeApi.ts";
 

@@ -3,18 +3,18 @@
  */
 import { onMount } from "svelte";
 import { makeReport } from "../../engine/judge/makeReport.ts";
-import { leadOf } from "../../engine/view/incidents/lead.ts";
-import { shownReport } from "../../engine/view/incidents/shownReport.ts";
-import { startOf } from "../../engine/view/incidents/story.ts";
-import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-import { recentSuspicions } from "../../engine/view/recentSuspicions.ts";
+import { leadOf } from "../../engine/incidents/lead.ts";
+import { shownReport } from "../../engine/incidents/shownReport.ts";
+import { startOf } from "../../engine/incidents/story.ts";
+import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
+import { recentSuspicions } from "../../engine/view/cluster/recentSuspicions.ts";
 import { memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { liveAmong } from "../../engine/view/report/places.ts";
-import type { MemberId, PoolView } from "../../engine/view/view.ts";
-import { WholeCluster, type ObservedPool } from "../../engine/view/wholeCluster.ts";
+import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
+import { WholeCluster, type ObservedPool } from "../../engine/view/cluster/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
-import { pageHints } from "../overview/hints.ts";
-import { RoundTrips } from "../overview/roundTrips.ts";
+import { pageHints } from "../overview/report/hints.ts";
+import { RoundTrips } from "../overview/picture/roundTrips.ts";
 import {
   pageOf,
   type Page,

@@ -1,8 +1,8 @@
 /** The other observed pools of this pool's cluster. */
-import type { EventLog } from "../../engine/view/event.ts";
-import { PoolMirror } from "../../engine/view/poolMirror.ts";
-import type { PoolView } from "../../engine/view/view.ts";
-import { SAMPLES_MAX, type RoundTripSample } from "../../engine/view/vitals.ts";
+import type { EventLog } from "../../engine/view/pool/event.ts";
+import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
+import { SAMPLES_MAX, type RoundTripSample } from "../../engine/view/pool/vitals.ts";
 import { decodeView } from "../channel.ts";
 import type { PostedPush, RelatedPool } from "../protocol.ts";
 

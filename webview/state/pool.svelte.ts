@@ -1,9 +1,9 @@
 /** The pool as the page knows it, as state that pages react to, and the moment that all of them show. */
-import { NO_EVENTS, type EventLog } from "../../engine/view/event.ts";
-import type { Playback } from "../../engine/view/playback.ts";
-import { PoolMirror } from "../../engine/view/poolMirror.ts";
-import type { PoolView } from "../../engine/view/view.ts";
-import type { VitalsSample } from "../../engine/view/vitals.ts";
+import { NO_EVENTS, type EventLog } from "../../engine/view/pool/event.ts";
+import type { Playback } from "../../engine/view/requests/playback.ts";
+import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
+import type { VitalsSample } from "../../engine/view/pool/vitals.ts";
 import { decodeView } from "../channel.ts";
 import type { DashboardSettings, PostedPush } from "../protocol.ts";
 import { MomentQueue, unknownOf, withLater } from "../recording/playback.ts";

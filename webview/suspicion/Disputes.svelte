@@ -1,9 +1,9 @@
 <script lang="ts">
   /** The members about which the asked members disagree, and who reports which state. */
-  import { beliefsOf } from "../../engine/view/beliefs.ts";
-  import { listed } from "../../engine/view/formatting.ts";
-  import { isDisputed } from "../../engine/view/role.ts";
-  import { shownName, type PoolView } from "../../engine/view/view.ts";
+  import { beliefsOf } from "../../engine/view/members/beliefs.ts";
+  import { listed } from "../../engine/view/text/formatting.ts";
+  import { isDisputed } from "../../engine/view/members/role.ts";
+  import { shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** Each accused member with its accusers, and since when they accuse it. */
-  import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, durationText, wholeText } from "../../engine/view/formatting.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { clockText, durationText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";

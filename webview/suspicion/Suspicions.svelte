@@ -1,8 +1,8 @@
 <script lang="ts">
   /** Who suspects whom at this moment, and where the asked members disagree. Shows nothing while there is neither. */
-  import { durationText } from "../../engine/view/formatting.ts";
-  import { timingsOf } from "../../engine/view/timings.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
+  import { durationText } from "../../engine/view/text/formatting.ts";
+  import { timingsOf } from "../../engine/view/members/timings.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Disputes from "./Disputes.svelte";

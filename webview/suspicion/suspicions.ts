@@ -1,5 +1,11 @@
 /** Who suspects whom, and what the pattern means. */
-import { shownName, stateOf, type Accusation, type MemberId, type PoolView } from "../../engine/view/view.ts";
+import {
+  shownName,
+  stateOf,
+  type Accusation,
+  type MemberId,
+  type PoolView,
+} from "../../engine/view/pool/poolView.ts";
 import { t } from "../l10n.ts";
 
 export interface AccusedRow {

@@ -1,12 +1,12 @@
 <script lang="ts">
   /** The events as a table, newest first. */
-  import type { PoolEvent } from "../../engine/view/event.ts";
-  import { clockText, wholeText } from "../../engine/view/formatting.ts";
+  import type { PoolEvent } from "../../engine/view/pool/event.ts";
+  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
   import { millisText } from "../words.ts";
-  import { eventWords } from "../../engine/view/eventWords.ts";
+  import { eventWords } from "../../engine/view/text/eventWords.ts";
 
   interface Props {
     /** Oldest first. */

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The last incidents, newest first, with the times in which nobody watched. */
-  import { escapeControlChars, momentText } from "../../engine/view/formatting.ts";
-  import { entryText, isOpen } from "../../engine/view/incidents/story.ts";
+  import { escapeControlChars, momentText } from "../../engine/view/text/formatting.ts";
+  import { entryText, isOpen } from "../../engine/incidents/story.ts";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 

@@ -1,6 +1,6 @@
 /** Lays out and paints the rows of the timeline. */
-import type { MemberState } from "../../engine/view/view.ts";
-import { clockText } from "../../engine/view/formatting.ts";
+import type { MemberState } from "../../engine/view/pool/poolView.ts";
+import { clockText } from "../../engine/view/text/formatting.ts";
 import { prepareCanvas, type Brush } from "../controls/canvas.ts";
 import { stateColourName } from "../words.ts";
 import { isWithin, type Mark, type Swimlane, type TimeWindow } from "./swimlanes.ts";

@@ -1,6 +1,6 @@
 /** An event has the address that was asked, or an accuser's name, which may be random. This puts in what people call them. */
-import type { EventLog } from "../../engine/view/event.ts";
-import { addressOf, memberName, shownName, type PoolView } from "../../engine/view/view.ts";
+import type { EventLog } from "../../engine/view/pool/event.ts";
+import { addressOf, memberName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
 
 /** An address that several members have had stays as it is. */
 export function withReporterNames(log: EventLog, views: readonly PoolView[]): EventLog {

@@ -2,14 +2,14 @@
  * Turns events into swimlanes: one row per changed member, with its states as spans; and into marks above them. If a
  * member's state before its first event is not known, it is drawn as unknown, not as alive.
  */
-import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/event.ts";
-import type { MemberId, MemberState, PoolView } from "../../engine/view/view.ts";
-import { clockText, durationText } from "../../engine/view/formatting.ts";
-import { entryText, type StoryEntry } from "../../engine/view/incidents/story.ts";
+import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/pool/event.ts";
+import type { MemberId, MemberState, PoolView } from "../../engine/view/pool/poolView.ts";
+import { clockText, durationText } from "../../engine/view/text/formatting.ts";
+import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
 import { t, textOf } from "../l10n.ts";
 import { cellOfSheet } from "../members/copies.ts";
 import { STATE_WORDS } from "../words.ts";
-import { eventWords } from "../../engine/view/eventWords.ts";
+import { eventWords } from "../../engine/view/text/eventWords.ts";
 
 /** A failure that ends sooner than this is a flap, ms. Source: serf config.go, FlapTimeout; serf.go, handleNodeJoin. */
 const FLAP_MS = 60_000;

@@ -4,7 +4,7 @@ import { reasonOf } from "../../io/files/fileReason.ts";
 import { readFile } from "node:fs/promises";
 import type { Readable, Writable } from "node:stream";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { NodeAead } from "../../io/network/aead.ts";
+import { NodeAead } from "../../io/network/gossip/aead.ts";
 import { decodeToJson, type DescribedMessage, type Description } from "../../protocol/wire/describe.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";

@@ -14,7 +14,7 @@ import { toPublicStep } from "../../diagnose/steps/steps.ts";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { readStartFiles } from "../../io/files/startFiles.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
-import { censusJson, toPublicKind } from "../../view/publicNames.ts";
+import { censusJson, toPublicKind } from "../../view/kinds/publicNames.ts";
 import { DIAGNOSE_CODES, toAssessment, toDiagnoseVerdict } from "../../view/report/released.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { formatOption } from "../options.ts";

@@ -8,7 +8,7 @@ import { textOf } from "../../base/message.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
-import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
+import { joinSummaries } from "../../diagnose/input/logs/messageGroups.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { explainMessages, type ExplainedText } from "../../diagnose/explain/explain.ts";
 import { explainText } from "../../diagnose/explain/explainText.ts";
@@ -20,7 +20,7 @@ import { tooLong } from "../../diagnose/answer/gaps.ts";
 import { terminalOf, type Streams } from "../terminal.ts";
 import { formatOption } from "../options.ts";
 import { toAssessment } from "../../view/report/released.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { statSync } from "node:fs";
 import type { Command } from "commander";
 

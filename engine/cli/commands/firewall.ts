@@ -11,7 +11,7 @@ import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../remediate/firewall/formats/index.ts";
 import { buildPolicy, CAREFUL } from "../../remediate/firewall/buildPolicy.ts";
-import { setReadme } from "../../remediate/runbook/ruleSet.ts";
+import { setReadme } from "../../remediate/runbook/commands/ruleSet.ts";
 import type { Policy } from "../../remediate/firewall/policy.ts";
 import type { PolicyRefusal } from "../../remediate/firewall/refusal.ts";
 import {

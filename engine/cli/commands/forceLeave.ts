@@ -16,13 +16,13 @@ import {
 import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
 import { RUN } from "../../diagnose/model/checks.ts";
 import { RING_WAY } from "../../diagnose/steps/steps.ts";
-import { forceLeaveFiles } from "../../remediate/runbook/forceLeaveScript.ts";
-import { notForTestCluster, requestForceLeave } from "../../remediate/runbook/leaveRequest.ts";
-import { LEAVE_STYLES, type LeaveStyle } from "../../remediate/runbook/leaveStyles.ts";
+import { forceLeaveFiles } from "../../remediate/forceLeave/forceLeaveScript.ts";
+import { notForTestCluster, requestForceLeave } from "../../remediate/forceLeave/leaveRequest.ts";
+import { LEAVE_STYLES, type LeaveStyle } from "../../remediate/forceLeave/leaveStyles.ts";
 import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
-import { parseFilter } from "../../view/filter.ts";
-import type { PoolView } from "../../view/view.ts";
+import { parseFilter } from "../../view/members/filter.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import {
   forgottenText,
   readRoster,

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { t } from "../../base/message.ts";
 import { commentText } from "../../remediate/firewall/plainText.ts";
-import { cleanUpSheet } from "../../remediate/runbook/cleanUp.ts";
-import { isRingView } from "../../view/ring.ts";
+import { cleanUpSheet } from "../../remediate/forceLeave/cleanUp.ts";
+import { isRingView } from "../../view/members/ringRoles.ts";
 import { readCluster, type ClusterOptions } from "../input/readCluster.ts";
 import { readRoster, sourcesOf } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";

@@ -6,7 +6,7 @@ import { clusterName, isServer, successorOf, type RosterMember } from "../../dia
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
-import { leaveOne, leavePasted } from "../../remediate/runbook/leaveOne.ts";
+import { leaveOne, leavePasted } from "../../remediate/forceLeave/leaveOne.ts";
 import { PoolWords } from "../input/accessArguments.ts";
 import { readRoster, sourcesOf, type RosterOptions, type RosterSource } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";

@@ -3,8 +3,8 @@ import { listed, t } from "../../base/message.ts";
 import { NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { deadInstances } from "../../diagnose/evidence/rings.ts";
 import { forgetLine, RING_WAY } from "../../diagnose/steps/steps.ts";
-import { hostOf } from "../../view/ring.ts";
-import type { PoolView } from "../../view/view.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
 

@@ -3,15 +3,19 @@ import type { Command } from "commander";
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
-import { parseClusterAccess, type ClusterAccess } from "../../io/network/clusterAccess.ts";
-import { recoverySteps, serversToRecover, withLeadersOf } from "../../remediate/runbook/lostQuorum.ts";
-import type { PoolView } from "../../view/view.ts";
+import { parseClusterAccess, type ClusterAccess } from "../../io/network/access/clusterAccess.ts";
+import {
+  recoverySteps,
+  serversToRecover,
+  withLeadersOf,
+} from "../../remediate/runbook/lostQuorum/lostQuorum.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
 import { apiOptions, cidrOption, keyFileOption, kubeOptions, viaOption } from "../options.ts";
 import { exitWith, problemText, streams, terminalOf, warn } from "../terminal.ts";
 import { statusOfCluster } from "../../io/clusterControl.ts";
-import { runningAgents } from "../../view/cluster.ts";
+import { runningAgents } from "../../view/testCluster/testCluster.ts";
 
 export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("peers-json")))

@@ -4,12 +4,12 @@
  */
 import type { Command } from "commander";
 import { FIRST, FORMER_STEPS, toPublicStep } from "../../diagnose/steps/steps.ts";
-import { FINDING_KINDS } from "../../view/findingKinds.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { FINDING_KINDS } from "../../view/kinds/findingKinds.ts";
+import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { UNCHECKED_PARTS } from "../../view/report/unchecked.ts";
 import { OUTCOMES } from "../../view/report/released.ts";
 import { MARKS } from "../../base/document.ts";
-import { CHECKS } from "../../view/report/parts.ts";
+import { CHECKS } from "../../view/kinds/reportParts.ts";
 
 export interface Schema {
   readonly description?: string;

@@ -5,15 +5,15 @@
 import { withoutLogin } from "../../protocol/products/apiUrl.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
-import type { PoolView } from "../../view/view.ts";
-import { apiOf, type ApiFlags } from "../../io/network/apiAccess.ts";
-import type { PoolAccess } from "../../io/network/clusterAccess.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import { apiOf, type ApiFlags } from "../../io/network/access/apiAccess.ts";
+import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { rangesToType } from "../../observe/client/connection/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
-import { isAlertmanager, isRingView } from "../../view/ring.ts";
+import { isAlertmanager, isRingView } from "../../view/members/ringRoles.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 
 interface Access extends ApiFlags {

@@ -8,17 +8,17 @@ import {
   requestsOf,
   type ClusterAccess,
   type PoolAccess,
-} from "../../io/network/clusterAccess.ts";
+} from "../../io/network/access/clusterAccess.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
-import type { Background, Condition } from "../../view/background.ts";
-import { backgroundOf, startTracking } from "../../view/incidents/track.ts";
-import { isRaftOnly, mayLackMembers } from "../../view/poolFacts.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import type { WholeCluster } from "../../view/wholeCluster.ts";
+import type { Background, Condition } from "../../view/report/background.ts";
+import { backgroundOf, startTracking } from "../../incidents/track.ts";
+import { isRaftOnly, mayLackMembers } from "../../view/members/poolFacts.ts";
+import type { RaftAnswer } from "../../view/pool/raft.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, streams, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";

@@ -2,11 +2,11 @@
 import { formatAddress, type Address } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import type { CheckRequest } from "../../io/network/checkPool.ts";
-import { attachRequest, type PoolAccess } from "../../io/network/clusterAccess.ts";
+import { attachRequest, type PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import type { PingRun } from "../../observe/check/checkRun.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
-import { serversOf, wanAddressesOf } from "../../view/federation.ts";
-import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { serversOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { problemText, warn } from "../terminal.ts";
 
 /** Some may be down. */

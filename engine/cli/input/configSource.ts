@@ -9,7 +9,7 @@ import type { Fleet } from "../../lint/model/fleet.ts";
 import type { ConfigLane } from "../../lint/model/lane.ts";
 import { createSession } from "../../lint/session.ts";
 import { prepareReading } from "../commands/lint/prepareRun.ts";
-import { ownAddresses } from "../../io/network/addresses.ts";
+import { ownAddresses } from "../../io/network/transport/addresses.ts";
 import { type RosterSource, type SideOptions } from "./rosterSource.ts";
 import { warn } from "../terminal.ts";
 

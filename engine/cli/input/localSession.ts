@@ -4,10 +4,10 @@ import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolAddress, Session } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
-import { PoolMirror } from "../../view/poolMirror.ts";
-import type { AttachRequest } from "../../view/poolProtocol.ts";
-import type { SharedRaft } from "../../view/sameCluster.ts";
-import type { PoolProblem, PoolView } from "../../view/view.ts";
+import { PoolMirror } from "../../view/pool/poolMirror.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
+import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 
 export type Attach = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
 

@@ -4,10 +4,10 @@ import { attachPool } from "../../io/network/attach.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
-import type { AttachRequest } from "../../view/poolProtocol.ts";
-import { isRingView } from "../../view/ring.ts";
-import { findMember, memberRow, type PoolView } from "../../view/view.ts";
-import { stateAt, type WholeCluster } from "../../view/wholeCluster.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { isRingView } from "../../view/members/ringRoles.ts";
+import { findMember, memberRow, type PoolView } from "../../view/pool/poolView.ts";
+import { stateAt, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { LocalSession } from "./localSession.ts";
 
 /** Asks as many as a check does, clients first. It tries failed members too, which answer if the pool is only split. */

@@ -1,7 +1,7 @@
 /** Picks a command's pool: the one in its arguments, else in a variable such as `CONSUL_HTTP_ADDR`, else the local agent. */
 import { CONSUL } from "../../base/products.ts";
-import { apiOf, hasApi, type ApiFlags, type RepeatedApis } from "../../io/network/apiAccess.ts";
-import { localApis, namedApis } from "../../io/network/usualApis.ts";
+import { apiOf, hasApi, type ApiFlags, type RepeatedApis } from "../../io/network/access/apiAccess.ts";
+import { localApis, namedApis } from "../../io/network/access/usualApis.ts";
 import { withoutLogin } from "../../protocol/products/apiUrl.ts";
 import { warn } from "../terminal.ts";
 

@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import { listed, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { parseClusterAccess } from "../../io/network/clusterAccess.ts";
+import { parseClusterAccess } from "../../io/network/access/clusterAccess.ts";
 import { makeReport } from "../../judge/makeReport.ts";
-import { asOnePool } from "../../view/meant.ts";
+import { asOnePool } from "../../view/separation/declaredPools.ts";
 import type { Report } from "../../view/report/report.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
+import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { problemText } from "../terminal.ts";
 import { listsOfMembers } from "./memberLists.ts";
 import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";

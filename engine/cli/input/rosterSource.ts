@@ -13,8 +13,8 @@ import { mayBeRing, poolsOf } from "../../diagnose/model/pools.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
-import { ownAddresses } from "../../io/network/addresses.ts";
-import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
+import { ownAddresses } from "../../io/network/transport/addresses.ts";
+import { apiOf, hasApi } from "../../io/network/access/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import {
   NAME_A_POOL,
@@ -22,7 +22,7 @@ import {
   requestsOf,
   type ClusterAccess,
   type PoolAccess,
-} from "../../io/network/clusterAccess.ts";
+} from "../../io/network/access/clusterAccess.ts";
 import type { FirewallFormatId } from "../../remediate/firewall/format.ts";
 import { lanWanMerge, namesText } from "../../remediate/firewall/refusal.ts";
 import {
@@ -38,11 +38,11 @@ import {
   openCase,
   type CaseFinding,
   type RunbookCase,
-} from "../../remediate/runbook/case.ts";
-import type { MergeKind } from "../../view/findingKinds.ts";
-import { capital } from "../../view/formatting.ts";
-import type { AttachRequest } from "../../view/poolProtocol.ts";
-import type { PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
+} from "../../remediate/runbook/state/case.ts";
+import type { MergeKind } from "../../view/kinds/findingKinds.ts";
+import { capital } from "../../view/text/formatting.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { PoolKind, PoolProblem, PoolType, PoolView } from "../../view/pool/poolView.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 

@@ -6,14 +6,14 @@ import {
   requestsOf,
   spareRequest,
   type ClusterAccess,
-} from "../../io/network/clusterAccess.ts";
+} from "../../io/network/access/clusterAccess.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
-import type { Background, Condition } from "../../view/background.ts";
-import { backgroundOf, startTracking, type Tracking } from "../../view/incidents/track.ts";
-import type { AttachRequest } from "../../view/poolProtocol.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { Background, Condition } from "../../view/report/background.ts";
+import { backgroundOf, startTracking, type Tracking } from "../../incidents/track.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
 
 export interface WatchOptions

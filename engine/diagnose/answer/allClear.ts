@@ -1,6 +1,6 @@
 /** The gaps that prevent an all-clear for pasted text, and its words if there are none. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { CLI } from "../../view/text/commandWords.ts";
 import type { Examined, Gap as ReportGap } from "../../view/report/inputs.ts";
 import { counterparts } from "../model/comparison.ts";
 import { namesIn, toExamined, type Examination } from "../examine/examine.ts";

@@ -3,7 +3,7 @@ import type { Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
-import { isMerge } from "../../view/findingKinds.ts";
+import { isMerge } from "../../view/kinds/findingKinds.ts";
 import type { Examined, Hints } from "../../view/report/inputs.ts";
 import { toDiagnoseVerdict } from "../../view/report/released.ts";
 import type { Report } from "../../view/report/report.ts";

@@ -6,7 +6,7 @@ import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import { isMismatch, refusalOf } from "../catalog/facts.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
 import { OF_CONNECTION, OF_TLS, roleOf, type Attempt, type FailureError } from "../evidence/failure.ts";
-import type { MessageGroup } from "../input/messageGroups.ts";
+import type { MessageGroup } from "../input/logs/messageGroups.ts";
 
 /** A message that reports a failed attempt has the endings of that attempt, so that the two end together. */
 export function endingsOf(trouble: MessageGroup | Attempt): Ending[] {

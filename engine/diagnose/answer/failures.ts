@@ -6,7 +6,7 @@ import { OF_TLS, type Failure } from "../evidence/failure.ts";
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import { ownName } from "../evidence/memberEvents.ts";
-import { hasLogLines } from "../input/messageGroups.ts";
+import { hasLogLines } from "../input/logs/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
 import type { History } from "./history.ts";

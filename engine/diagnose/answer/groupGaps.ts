@@ -2,7 +2,7 @@
 import { either, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { CLI, withValues } from "../../view/commandWords.ts";
+import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { askFor, type Ask } from "../model/checks.ts";
 import type { Case, Gap, ReadText } from "./gaps.ts";

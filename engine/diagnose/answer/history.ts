@@ -7,7 +7,7 @@ import { ipOf } from "../../base/hostPort.ts";
 import { addTo, memoize } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
-import { startOfPeer } from "../../view/ring.ts";
+import { startOfPeer } from "../../view/members/ringRoles.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { TurnKind } from "../catalog/turns.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -23,7 +23,7 @@ import {
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
 import type { Paste } from "../input/paste.ts";
-import { isAfter, type Latest, type Moment, type Run } from "../input/runs.ts";
+import { isAfter, type Latest, type Moment, type Run } from "../input/logs/runs.ts";
 
 interface AgentRun extends Run {
   readonly log: AgentLog | undefined;

@@ -20,7 +20,7 @@ import {
   STARTING_MS,
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
-import type { MessageGroup } from "../input/messageGroups.ts";
+import type { MessageGroup } from "../input/logs/messageGroups.ts";
 import { askFor } from "../model/checks.ts";
 import { unreadGap, type Case, type Gap } from "./gaps.ts";
 import { grouped } from "../model/pools.ts";

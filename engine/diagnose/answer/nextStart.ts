@@ -7,7 +7,7 @@ import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { CLI } from "../../view/text/commandWords.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import { isInLane, withOthers, type Lane } from "../census/sides.ts";
 

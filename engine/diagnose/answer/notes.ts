@@ -1,7 +1,7 @@
 /** What a diagnosis mentions besides its answer: harmless facts, and what else could be checked. */
 import { listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { isMerge } from "../../view/findingKinds.ts";
+import { isMerge } from "../../view/kinds/findingKinds.ts";
 import type { Refusal } from "../evidence/logFact.ts";
 import { isServer } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";

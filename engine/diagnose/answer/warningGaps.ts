@@ -1,9 +1,9 @@
 /** Warnings that make no finding, but that nothing shows to be harmless or over. */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
-import { kindRow } from "../../view/findingKinds.ts";
+import { kindRow } from "../../view/kinds/findingKinds.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
-import { isHarmless, WARNING_LEVEL } from "../input/messageGroups.ts";
+import { isHarmless, WARNING_LEVEL } from "../input/logs/messageGroups.ts";
 import { complete } from "../examine/detect.ts";
 import { describeEffect, describeWarning, effectsIn, inOwnWords } from "../steps/effects.ts";
 import { quoted, type Detection } from "../model/finding.ts";

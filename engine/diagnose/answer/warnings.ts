@@ -1,13 +1,13 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
 import { joinMessages } from "../../base/message.ts";
-import { compareNames } from "../../view/nameOrder.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
 import type { Cause } from "../catalog/entry.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { isEffect } from "../evidence/failure.ts";
-import { ERROR_FIELD, inOneLine, ownReasonOf, upTo } from "../input/failures.ts";
-import { hasLogLines, isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
+import { ERROR_FIELD, inOneLine, ownReasonOf, upTo } from "../input/logs/failures.ts";
+import { hasLogLines, isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/logs/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
 import { adviceFor, usuallyOf } from "../steps/fillIn.ts";

@@ -1,5 +1,5 @@
 /** Helpers that several catalog entries share to extract facts from a log line. */
-import type { PoolType } from "../../view/view.ts";
+import type { PoolType } from "../../view/pool/poolView.ts";
 import type { Refusal } from "../evidence/logFact.ts";
 import type { BareFact, Names } from "./entry.ts";
 

@@ -6,8 +6,8 @@
 import { groupBy } from "../../base/collections.ts";
 import { expectedServers, isServer, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
-import { groupNames } from "../../view/groupNames.ts";
-import type { RaftPeer } from "../../view/view.ts";
+import { groupNames } from "../../view/text/groupNames.ts";
+import type { RaftPeer } from "../../view/pool/poolView.ts";
 import { isIngester } from "./names.ts";
 import { selectorFor } from "./selectorFor.ts";
 import { groupKeys, haveOwnNames, type GroupKey, type Trait } from "./traits.ts";

@@ -4,7 +4,7 @@
  * two.
  */
 import { groupBy } from "../../base/collections.ts";
-import { isNamedAtStart, startOfPeer } from "../../view/ring.ts";
+import { isNamedAtStart, startOfPeer } from "../../view/members/ringRoles.ts";
 import { isAfterPause, joinedHere } from "../evidence/arrivals.ts";
 import type { Pause } from "../evidence/evidence.ts";
 import { NO_POD } from "../evidence/pods.ts";

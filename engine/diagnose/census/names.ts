@@ -2,7 +2,7 @@
  * Derives hints about a member's cluster from its name. Names are only conventions, so they prove nothing.
  */
 import { environmentInMembers } from "../../base/names.ts";
-import { hostOf } from "../../view/ring.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
 
 /** Words that name a product or a role, which both sides have. */
 const AGENT_ROLE = /^(?:consul|nomad|serf|agent|node|host|server|srv|svr|master|client|cli|worker|s|c|n)$/;

@@ -2,7 +2,7 @@
  * Finds sides that are parts of one cluster: clients and their servers, or a server and the rest of its set. In a
  * ring, the ingesters count as the servers.
  */
-import { systemOfName } from "../../view/ring.ts";
+import { systemOfName } from "../../view/members/ringRoles.ts";
 import { clusterName, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { isWhole } from "./census.ts";

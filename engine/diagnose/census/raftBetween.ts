@@ -1,6 +1,6 @@
 /** Places Raft's peers on two sides of a member list, so that raftState.ts can tell whether those may be cut apart. */
-import { hasLeft } from "../../view/memberStates.ts";
-import type { RaftPeer } from "../../view/view.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
+import type { RaftPeer } from "../../view/pool/poolView.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { isSameServer, leaderOf, peerName } from "../evidence/raft.ts";

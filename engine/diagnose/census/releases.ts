@@ -3,7 +3,7 @@
  * to a pod of another release. An address alone proves nothing, because pod addresses are reused.
  */
 import { groupBy } from "../../base/collections.ts";
-import { hostOf, RING_SYSTEMS, startOfPeer } from "../../view/ring.ts";
+import { hostOf, RING_SYSTEMS, startOfPeer } from "../../view/members/ringRoles.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { installationOf, NO_POD, podName, type Pod, type PodList } from "../evidence/pods.ts";
 

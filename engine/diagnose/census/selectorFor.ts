@@ -1,5 +1,5 @@
 /** Names a group of members in the syntax of `--a`, `--b` and `--lane`, as briefly as is still exact. */
-import { startOfPeer } from "../../view/ring.ts";
+import { startOfPeer } from "../../view/members/ringRoles.ts";
 import { isInLane, laneAmong, parseLane } from "./sides.ts";
 import { stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";

@@ -9,10 +9,10 @@ import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitList, wildcardPattern } from "../../base/shell.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
-import { nameSides } from "../../view/groupNames.ts";
-import { hasLeft } from "../../view/memberStates.ts";
-import { hostOf } from "../../view/ring.ts";
-import type { PoolKind, RaftPeer } from "../../view/view.ts";
+import { nameSides } from "../../view/text/groupNames.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
+import type { PoolKind, RaftPeer } from "../../view/pool/poolView.ts";
 import { clusterName, type Member, type RosterMember } from "../evidence/member.ts";
 
 /** A member is in the lane if any one entry fits it. */

@@ -1,7 +1,7 @@
 /** The traits that tell a pool's members apart. Each gives a member the key of its group. */
 import { networkBase } from "../../base/address.ts";
 import { UnionFind } from "../../base/collections.ts";
-import type { RaftPeer } from "../../view/view.ts";
+import type { RaftPeer } from "../../view/pool/poolView.ts";
 import { clusterName, sidesByOrigin, type Member } from "../evidence/member.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { environmentOf, stemWords } from "./names.ts";

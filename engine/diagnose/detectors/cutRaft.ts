@@ -3,7 +3,7 @@
  * and all six vote. Only names tell that from an outage, because a zone has a network of its own too.
  */
 import { msg } from "../../base/message.ts";
-import type { Certainty } from "../../view/findingKinds.ts";
+import type { Certainty } from "../../view/kinds/findingKinds.ts";
 import { areGenerations, environmentOf, stemWords } from "../census/names.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { expectedServers, type Member } from "../evidence/member.ts";

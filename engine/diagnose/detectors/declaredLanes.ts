@@ -2,8 +2,8 @@
 import { ipOf } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
-import type { Facts, MergeKind } from "../../view/findingKinds.ts";
-import type { PoolType } from "../../view/view.ts";
+import type { Facts, MergeKind } from "../../view/kinds/findingKinds.ts";
+import type { PoolType } from "../../view/pool/poolView.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
 import { isInLane, type Lane, type Placed } from "../census/sides.ts";

@@ -2,7 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { hasLeft } from "../../view/memberStates.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";

@@ -1,7 +1,7 @@
 /** Reports a merge if the user named two pools, but their members list each other. */
 import { msg, type Message } from "../../base/message.ts";
-import { isActive } from "../../view/memberStates.ts";
-import { findMember, memberRow, type PoolView } from "../../view/view.ts";
+import { isActive } from "../../view/members/memberStates.ts";
+import { findMember, memberRow, type PoolView } from "../../view/pool/poolView.ts";
 import type { NamedPool } from "../evidence/evidence.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";

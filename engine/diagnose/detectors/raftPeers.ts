@@ -1,6 +1,6 @@
 /** What Raft's peers show: servers of two pools in one configuration, peers that aren't members, or mixed IDs. */
 import { listed, msg } from "../../base/message.ts";
-import type { RaftPeer } from "../../view/servers.ts";
+import type { RaftPeer } from "../../view/pool/raft.ts";
 import { placeRaft } from "../census/raftBetween.ts";
 import { isShared, type Group } from "../census/raftState.ts";
 import { isInLane, peerPlace } from "../census/sides.ts";

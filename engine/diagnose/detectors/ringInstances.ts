@@ -2,10 +2,10 @@
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import { compareNames } from "../../view/nameOrder.ts";
-import { hostOf } from "../../view/ring.ts";
-import type { DeadInstance } from "../../view/view.ts";
-import type { RingMember } from "../../view/ringCopy.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
+import type { DeadInstance } from "../../view/pool/poolView.ts";
+import type { RingMember } from "../../view/pool/ringCopy.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { installationOf, isOutOfRing, podName, type RingPage, type SeenRing } from "../evidence/pods.ts";

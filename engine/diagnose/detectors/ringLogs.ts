@@ -2,8 +2,8 @@
 import { isLoopback, parseHostPort, parseIp } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { capital } from "../../view/formatting.ts";
-import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/ring.ts";
+import { capital } from "../../view/text/formatting.ts";
+import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/members/ringRoles.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import type { Detector } from "../model/detector.ts";

@@ -3,8 +3,8 @@
  * the keys of two products are proof. Names or keys alone are only signs.
  */
 import { listed, msg, type Message } from "../../base/message.ts";
-import { capital } from "../../view/formatting.ts";
-import { hostOf, isAlertmanager, ringBit, systemOfRings } from "../../view/ring.ts";
+import { capital } from "../../view/text/formatting.ts";
+import { hostOf, isAlertmanager, ringBit, systemOfRings } from "../../view/members/ringRoles.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { environmentOf } from "../census/names.ts";
 import { areInOneLane } from "../census/sides.ts";

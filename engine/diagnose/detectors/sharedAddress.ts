@@ -3,9 +3,9 @@ import { isDockerBridge, isLoopback, isUnspecified } from "../../base/address.ts
 import { groupBy } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { hasWanPool, poolKindOf } from "../../base/products.ts";
-import { CLI } from "../../view/commandWords.ts";
-import { isInPool } from "../../view/memberStates.ts";
-import { hostOf } from "../../view/ring.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import { isInPool } from "../../view/members/memberStates.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
 import { laterArrivals } from "../evidence/arrivals.ts";
 import { isPasted } from "../evidence/evidence.ts";
 import { clusterName, isClient, isPresent, type Member } from "../evidence/member.ts";

@@ -3,12 +3,12 @@
  * Missing information is never guessed, and nothing here judges.
  */
 import type { Message } from "../../base/message.ts";
-import type { Facts } from "../../view/findingKinds.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
-import type { MemberId, PoolType, PoolView } from "../../view/view.ts";
+import type { Facts } from "../../view/kinds/findingKinds.ts";
+import type { RaftAnswer } from "../../view/pool/raft.ts";
+import type { MemberId, PoolType, PoolView } from "../../view/pool/poolView.ts";
 import type { FailedStart, Failure } from "./failure.ts";
 import { type AgentLog, type Coverage, type RepeatedLine } from "./logFact.ts";
-import type { RingReadings } from "../../view/ringCopy.ts";
+import type { RingReadings } from "../../view/pool/ringCopy.ts";
 import type { Member } from "./member.ts";
 import type { PodList } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";

@@ -1,7 +1,7 @@
 /** The evidence in a watched pool: its rows as one list, and reporters that don't list each other. */
 import { agentFacts, NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
-import { ORIGINS } from "../../view/columns.ts";
-import { ALERTMANAGER, isRingView, retriesMs, ringRoles, systemOf } from "../../view/ring.ts";
+import { ORIGINS } from "../../view/pool/columns.ts";
+import { ALERTMANAGER, isRingView, retriesMs, ringRoles, systemOf } from "../../view/members/ringRoles.ts";
 import {
   stateCode,
   stateOf,
@@ -9,7 +9,7 @@ import {
   type MemberId,
   type PoolView,
   type Reporter,
-} from "../../view/view.ts";
+} from "../../view/pool/poolView.ts";
 import { ALL_READ, type MemberList, type OneSided } from "./evidence.ts";
 import { isPresent, type Member } from "./member.ts";
 

@@ -1,5 +1,5 @@
 /** The pings that tried the link between two datacenters, and what they show. */
-import type { LinkCount } from "../../view/servers.ts";
+import type { LinkCount } from "../../view/pool/raft.ts";
 
 export interface LinkEnd {
   readonly datacenter: string;

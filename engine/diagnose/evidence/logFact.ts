@@ -1,7 +1,7 @@
 /** What a line of an agent's log says about who is in which pool. */
 import type { Product, RaftKind } from "../../base/products.ts";
-import type { RaftPeer } from "../../view/servers.ts";
-import type { PoolType } from "../../view/view.ts";
+import type { RaftPeer } from "../../view/pool/raft.ts";
+import type { PoolType } from "../../view/pool/poolView.ts";
 
 /** Why a member was refused. Source: consul agent/consul/merge.go; memberlist net.go, state.go. */
 export type Refusal =

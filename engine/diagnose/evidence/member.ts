@@ -2,10 +2,10 @@
 import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { Origin } from "../../view/columns.ts";
-import { takesPart } from "../../view/memberStates.ts";
-import { systemOfName } from "../../view/ring.ts";
-import type { MemberId, MemberState } from "../../view/view.ts";
+import type { Origin } from "../../view/pool/columns.ts";
+import { takesPart } from "../../view/members/memberStates.ts";
+import { systemOfName } from "../../view/members/ringRoles.ts";
+import type { MemberId, MemberState } from "../../view/pool/poolView.ts";
 import type { TextLine } from "./logFact.ts";
 
 export interface Member {

@@ -1,8 +1,8 @@
 /** The pods of a Kubernetes cluster, as far as they matter for gossip pools. */
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { RingMember } from "../../view/ringCopy.ts";
-import type { KubePlace } from "../../view/view.ts";
+import type { RingMember } from "../../view/pool/ringCopy.ts";
+import type { KubePlace } from "../../view/pool/poolView.ts";
 import type { Member } from "./member.ts";
 
 export interface Pod {

@@ -3,8 +3,8 @@ import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
 import { hasRaft, isWanPool, NOMAD, rpcPortOf, type PoolKind, type PoolType } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { RaftAnswer, WrongEntry } from "../../view/servers.ts";
-import type { RaftPeer, ReportedRaft } from "../../view/view.ts";
+import type { RaftAnswer, WrongEntry } from "../../view/pool/raft.ts";
+import type { RaftPeer, ReportedRaft } from "../../view/pool/poolView.ts";
 import { ALL_READ, type RaftConfiguration } from "./evidence.ts";
 import { clusterName, isServer, type Member } from "./member.ts";
 

@@ -4,12 +4,12 @@
  */
 import type { Message } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
-import type { FindingKind } from "../../view/findingKinds.ts";
-import type { Refused } from "../../view/kindRow.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
+import type { FindingKind } from "../../view/kinds/findingKinds.ts";
+import type { Refused } from "../../view/kinds/kindRow.ts";
+import type { RaftAnswer } from "../../view/pool/raft.ts";
 import type { LinkTrial } from "./linkTrial.ts";
 import type { Member } from "./member.ts";
-import type { PoolKind, PoolType } from "../../view/view.ts";
+import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";

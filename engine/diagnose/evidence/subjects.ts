@@ -1,6 +1,6 @@
 /** The subjects that detectors give their findings. */
 import type { PoolType } from "../../base/products.ts";
-import { distinctDatacenters, type Subject } from "../../view/subject.ts";
+import { distinctDatacenters, type Subject } from "../../view/kinds/subject.ts";
 import type { AgentLog } from "./logFact.ts";
 import { clusterName, type Member } from "./member.ts";
 import { factsOf } from "./memberEvents.ts";

@@ -2,8 +2,8 @@
 import { groupBy } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
-import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.ts";
-import type { FindingRow } from "../../view/view.ts";
+import type { CensusGroup, CensusQuestion, CensusView } from "../../view/pool/census.ts";
+import type { FindingRow } from "../../view/pool/poolView.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";

@@ -2,8 +2,8 @@
 import { memoize } from "../../base/collections.ts";
 import { distinct } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
-import { countsServers, isMerge } from "../../view/findingKinds.ts";
-import { datacentersIn } from "../../view/subject.ts";
+import { countsServers, isMerge } from "../../view/kinds/findingKinds.ts";
+import { datacentersIn } from "../../view/kinds/subject.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import type { PoolSignals } from "../evidence/signals.ts";

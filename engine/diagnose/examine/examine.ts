@@ -1,11 +1,11 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
 import { msg } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
-import { peerName } from "../../view/peerName.ts";
+import { peerName } from "../../view/pool/peerName.ts";
 import type { Examined, Gap } from "../../view/report/inputs.ts";
-import { placesOf, type Seen } from "../../view/seen.ts";
-import type { ServerSummary } from "../../view/servers.ts";
-import type { MemberState } from "../../view/view.ts";
+import { placesOf, type Seen } from "../../view/cluster/survey.ts";
+import type { ServerSummary } from "../../view/pool/raft.ts";
+import type { MemberState } from "../../view/pool/poolView.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, memberByName } from "../evidence/member.ts";

@@ -4,8 +4,8 @@
  */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import { CLI } from "../../view/commandWords.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import { byCluster, byDatacenter, toPool, type Pool } from "../model/pools.ts";

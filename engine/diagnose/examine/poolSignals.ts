@@ -1,7 +1,7 @@
 /** The signals of each pool: those that a source gathered, or else those in lists and logs. */
 import { memoize } from "../../base/collections.ts";
 import { poolKindOf, PRODUCTS } from "../../base/products.ts";
-import type { PoolKind, PoolType } from "../../view/view.ts";
+import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
 import { isInLane } from "../census/sides.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import type { PoolSignals, Signal } from "../evidence/signals.ts";

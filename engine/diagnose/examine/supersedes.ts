@@ -1,8 +1,8 @@
 /**
  * Chooses between rival readings of the same members or the same log lines: a member that keeps crashing also looks as if
- * it flaps. If both findings are true, and one causes the other, use `judge/explanations.ts` instead.
+ * it flaps. If both findings are true, and one causes the other, use `judge/explain/explanations.ts` instead.
  */
-import type { Certainty, FindingKind } from "../../view/findingKinds.ts";
+import type { Certainty, FindingKind } from "../../view/kinds/findingKinds.ts";
 import type { Member } from "../evidence/member.ts";
 import { areElsewhere, compareCertainty, type Candidate } from "../model/finding.ts";
 

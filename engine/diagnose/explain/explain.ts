@@ -3,7 +3,7 @@ import type { Message } from "../../base/message.ts";
 import { outcomeOf } from "../../view/report/released.ts";
 import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
-import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
+import type { LogMessage, MessageGroup, MessageSummary } from "../input/logs/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
 import type { Diagnosis } from "../answer/diagnosis.ts";
 import { adviceFor, usuallyOf, type Filled } from "../steps/fillIn.ts";

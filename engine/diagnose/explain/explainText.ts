@@ -14,8 +14,8 @@ import { toTerminal, type Terminal } from "../../base/terminal.ts";
 import { joinMessages, series, t, textOf, type Message } from "../../base/message.ts";
 import type { Explained, ExplainedText } from "./explain.ts";
 import { NOTHING } from "../catalog/entry.ts";
-import { inOneLine } from "../input/failures.ts";
-import { WARNING_LEVEL } from "../input/messageGroups.ts";
+import { inOneLine } from "../input/logs/failures.ts";
+import { WARNING_LEVEL } from "../input/logs/messageGroups.ts";
 
 /** In the order in which they are listed. */
 const RANK = { act: 0, watch: 1, unknown: 2, ended: 3, normal: 4 };

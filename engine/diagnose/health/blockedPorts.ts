@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { CLI } from "../../view/text/commandWords.ts";
 import { mayHaveGateways, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";

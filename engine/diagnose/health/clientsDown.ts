@@ -1,8 +1,8 @@
 /** A large share of a datacenter's clients has failed. A few are what autoscaling leaves behind. */
 import { msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
-import { isWave, NEWS_MS } from "../../view/background.ts";
-import { distinctDatacenters } from "../../view/subject.ts";
+import { isWave, NEWS_MS } from "../../view/report/background.ts";
+import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import { clusterName, isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import type { Found } from "../model/detector.ts";

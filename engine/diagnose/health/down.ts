@@ -1,8 +1,8 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf, rpcPortOf } from "../../base/products.ts";
-import { noLeaderSentence } from "../../view/servers.ts";
-import { SETTLED_MS } from "../../view/timings.ts";
+import { noLeaderSentence } from "../../view/pool/raft.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
 import { isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";

@@ -1,7 +1,7 @@
 /** Finds networks whose members have all failed together, unlike clients that were terminated here and there. */
 import { networkBase, subnetOf } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
-import { isGone } from "../../view/memberStates.ts";
+import { isGone } from "../../view/members/memberStates.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember, States } from "../evidence/signals.ts";
 import { replacedClients } from "./replacedClients.ts";

@@ -4,7 +4,7 @@ import { subnetOf } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
-import { isRandomName } from "../../view/peerName.ts";
+import { isRandomName } from "../../view/pool/peerName.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { failedWith } from "../evidence/failure.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";

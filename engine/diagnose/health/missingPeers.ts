@@ -1,9 +1,9 @@
 /** Peers that should be in a pool, but that its lists lack. Without Serf, a pool forgets them within a minute. */
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
-import { refusalSentence } from "../../view/namedPeers.ts";
-import { peerName } from "../../view/peerName.ts";
-import { hostOf } from "../../view/ring.ts";
+import { refusalSentence } from "../../view/members/namedPeers.ts";
+import { peerName } from "../../view/pool/peerName.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
 import { isPresent } from "../evidence/member.ts";
 import { aboutSides } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";

@@ -2,8 +2,8 @@
  * An outage in a watched pool ends on evidence of a leader, not when enough servers run again: one that Autopilot has
  * removed comes back without a vote.
  */
-import type { ServerSummary } from "../../view/servers.ts";
-import { datacentersIn } from "../../view/subject.ts";
+import type { ServerSummary } from "../../view/pool/raft.ts";
+import { datacentersIn } from "../../view/kinds/subject.ts";
 import type { Outage } from "../evidence/signals.ts";
 import type { Finding } from "../model/finding.ts";
 

@@ -1,7 +1,7 @@
 /** Members that are healthy but don't reach each other: two sides, or two pools. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { SETTLED_MS } from "../../view/timings.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
 import type { Listing } from "../evidence/signals.ts";
 import { aboutSides } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";

@@ -3,8 +3,8 @@
  * are UDP, and Consul can live on TCP, so they make a cut only possible.
  */
 import { listed, msg } from "../../base/message.ts";
-import { isInPool } from "../../view/memberStates.ts";
-import { areOneCut } from "../../view/subject.ts";
+import { isInPool } from "../../view/members/memberStates.ts";
+import { areOneCut } from "../../view/kinds/subject.ts";
 import {
   datacentersAt,
   isCut,

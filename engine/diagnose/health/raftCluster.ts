@@ -1,8 +1,8 @@
 /** What the answers of one cluster's servers add up to: its leader, its peers, and who follows. */
 import { ipOf } from "../../base/hostPort.ts";
 import { groupBy } from "../../base/collections.ts";
-import { isGone } from "../../view/memberStates.ts";
-import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
+import { isGone } from "../../view/members/memberStates.ts";
+import type { RaftAnswer, RaftPeer } from "../../view/pool/raft.ts";
 import { isPresent, isServer, isWanSelf } from "../evidence/member.ts";
 import {
   isPeer,

@@ -2,7 +2,7 @@
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf } from "../../base/products.ts";
-import { noLeaderSentence } from "../../view/servers.ts";
+import { noLeaderSentence } from "../../view/pool/raft.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";

@@ -1,6 +1,6 @@
 /** Matches the clients that a watch saw go with those that it saw come. Autoscaling terminates clients without a leave. */
 import { memoize } from "../../base/collections.ts";
-import { NEWS_MS } from "../../view/background.ts";
+import { NEWS_MS } from "../../view/report/background.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 

@@ -2,7 +2,7 @@
  * A server is retired if Raft's configuration lacks it, and it was replaced. It is not missing, and must not be started
  * with its data. "Left" alone proves nothing: Autopilot marks a crashed server so too.
  */
-import type { RebuiltServer } from "../../view/servers.ts";
+import type { RebuiltServer } from "../../view/pool/raft.ts";
 import { expectedServers, isPresent, successorOf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";

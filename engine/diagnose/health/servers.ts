@@ -3,15 +3,15 @@ import { nameStem } from "../../base/names.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";
 import { hasRaft, rpcPortOf } from "../../base/products.ts";
-import type { Facts } from "../../view/findingKinds.ts";
-import { isGone } from "../../view/memberStates.ts";
+import type { Facts } from "../../view/kinds/findingKinds.ts";
+import { isGone } from "../../view/members/memberStates.ts";
 import {
   isAnswered,
   PROOF_OUTCOMES,
   type RaftAnswer,
   type RaftPeer,
   type ServerSummary,
-} from "../../view/servers.ts";
+} from "../../view/pool/raft.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";

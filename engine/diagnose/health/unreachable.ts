@@ -1,7 +1,7 @@
 /** Members that are running but can't be reached at the address that they advertise. */
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { isDown } from "../../view/memberStates.ts";
+import { isDown } from "../../view/members/memberStates.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";

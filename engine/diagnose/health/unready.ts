@@ -1,5 +1,5 @@
 /** Finds the servers that run, but can't yet stand in for another one. A rolling restart must wait for them. */
-import type { RaftAnswer, UnreadyServer } from "../../view/servers.ts";
+import type { RaftAnswer, UnreadyServer } from "../../view/pool/raft.ts";
 import { isWanSelf } from "../evidence/member.ts";
 import { leaderOf } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";

@@ -1,8 +1,8 @@
 /** Members that answer only some of the time: slow ones, distant ones, and those that lose packets. */
 import { msg, type Message } from "../../base/message.ts";
-import { isGone } from "../../view/memberStates.ts";
-import { timingsOf } from "../../view/timings.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { isGone } from "../../view/members/memberStates.ts";
+import { timingsOf } from "../../view/members/timings.ts";
+import { CLI } from "../../view/text/commandWords.ts";
 import type { Found } from "../model/detector.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { pathsWithoutUdp } from "./blockedPorts.ts";

@@ -6,8 +6,8 @@
  *     fra misses sfo-1 and sfo-2                               the link, until a third datacenter tells
  */
 import { groupBy, memoize } from "../../base/collections.ts";
-import { isDown, isInPool } from "../../view/memberStates.ts";
-import { SETTLED_MS } from "../../view/timings.ts";
+import { isDown, isInPool } from "../../view/members/memberStates.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
 import { datacentersAt, passes } from "../evidence/linkTrial.ts";
 import { clusterName, isPresent } from "../evidence/member.ts";
 import {

@@ -1,5 +1,5 @@
 /** Puts together what the blocks of a text say: which rows are one list, and whose list or log it is. */
-import type { RaftPeer } from "../../view/view.ts";
+import type { RaftPeer } from "../../view/pool/poolView.ts";
 import {
   NO_EVIDENCE,
   type Coverage,
@@ -13,15 +13,15 @@ import {
 import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
 import { savedPods, type Pod } from "../evidence/pods.ts";
-import { AgentLogs } from "./agentLogs.ts";
-import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./block.ts";
-import { hasColumns, isOtherHead, mayBeRow } from "./cells.ts";
-import type { Cursor, LogLine } from "./line.ts";
-import { timeIn } from "./logLine.ts";
-import type { ParsedMessage } from "./logMessage.ts";
-import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
-import type { Output } from "./outputs.ts";
-import { deployedPeers } from "./podTable.ts";
+import { AgentLogs } from "./logs/agentLogs.ts";
+import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./text/block.ts";
+import { hasColumns, isOtherHead, mayBeRow } from "./text/cells.ts";
+import type { Cursor, LogLine } from "./text/line.ts";
+import { timeIn } from "./logs/logLine.ts";
+import type { ParsedMessage } from "./logs/logMessage.ts";
+import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./lists/openTable.ts";
+import type { Output } from "./cleanup/separateOutputs.ts";
+import { deployedPeers } from "./lists/podTable.ts";
 
 /** The maximum number of lists to compare. Once half of that is reached, duplicates are dropped. */
 const LISTS_MAX = 128;

@@ -1,21 +1,21 @@
 /** The last stage of reading a text: gives each line to the first reader that knows it, and collects the results. */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import { leaderOf } from "../evidence/raft.ts";
-import type { Block, BlockReader } from "./block.ts";
-import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
-import { configReader } from "./configs.ts";
-import { isEnvelopeOnly, openEnvelope } from "./envelope.ts";
+import type { Block, BlockReader } from "./text/block.ts";
+import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./text/commandLine.ts";
+import { configReader } from "./text/configs.ts";
+import { isEnvelopeOnly, openEnvelope } from "./logs/envelope.ts";
 import { EvidenceBuilder } from "./evidenceBuilder.ts";
-import { isJsonPart } from "./exports.ts";
-import { Cursor, type Line, type LogLine } from "./line.ts";
-import { readBareLine } from "./logLine.ts";
-import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logMessage.ts";
-import { MessageCounter, type MessageSummary } from "./messageGroups.ts";
-import { readPodTable } from "./podTable.ts";
-import { isProse, messagesQuotedIn } from "./prose.ts";
-import { readRingPage } from "./ringPages.ts";
-import { readJoinedRows, readMembers, readPeers } from "./tables.ts";
-import { valueReader } from "./values.ts";
+import { isJsonPart } from "./logs/logExports.ts";
+import { Cursor, type Line, type LogLine } from "./text/line.ts";
+import { readBareLine } from "./logs/logLine.ts";
+import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logs/logMessage.ts";
+import { MessageCounter, type MessageSummary } from "./logs/messageGroups.ts";
+import { readPodTable } from "./lists/podTable.ts";
+import { isProse, messagesQuotedIn } from "./text/prose.ts";
+import { readRingPage } from "./lists/ringPages.ts";
+import { readJoinedRows, readMembers, readPeers } from "./lists/tables.ts";
+import { valueReader } from "./lists/values.ts";
 
 export interface Paste {
   readonly evidence: Evidence;

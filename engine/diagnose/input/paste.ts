@@ -14,19 +14,19 @@
  */
 import { RepeatedSecrets } from "../../base/repeatedSecrets.ts";
 import type { Clues } from "../evidence/evidence.ts";
-import { cluesIn } from "./clues.ts";
-import { decode } from "./decode.ts";
-import { mapRuns, type Line } from "./line.ts";
-import { createClassifier, readLogLines } from "./logLine.ts";
-import { separateOutputs } from "./outputs.ts";
+import { cluesIn } from "./text/clues.ts";
+import { decode } from "./cleanup/decode.ts";
+import { mapRuns, type Line } from "./text/line.ts";
+import { createClassifier, readLogLines } from "./logs/logLine.ts";
+import { separateOutputs } from "./cleanup/separateOutputs.ts";
 import { Parser, type Paste } from "./parser.ts";
-import { readPodFile } from "./podJson.ts";
+import { readPodFile } from "./lists/podJson.ts";
 import { hideInQuotes } from "./quotedSecrets.ts";
-import { skim } from "./skim.ts";
-import { stripQuotes, stripTableMarks } from "./stripPrefixes.ts";
-import { normalizePrompts } from "./terminal.ts";
-import { unwrapLogs } from "./unwrapLogs.ts";
-import { unwrapTables } from "./unwrapTables.ts";
+import { skim } from "./logs/skim.ts";
+import { stripQuotes, stripTableMarks } from "./cleanup/stripPrefixes.ts";
+import { normalizePrompts } from "./text/terminal.ts";
+import { unwrapLogs } from "./cleanup/unwrapLogs.ts";
+import { unwrapTables } from "./cleanup/unwrapTables.ts";
 
 export type { Paste };
 

@@ -2,8 +2,8 @@
 import { msg, term, type Sentence, type Message } from "../../base/message.ts";
 import { hasRaft, PRODUCTS, raftProductOf, type Product, type ProductId } from "../../base/products.ts";
 import { utcText } from "../../base/time.ts";
-import { CLI } from "../../view/commandWords.ts";
-import type { FindingKind, FirstStep } from "../../view/findingKinds.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import type { FindingKind, FirstStep } from "../../view/kinds/findingKinds.ts";
 import type { Member } from "../evidence/member.ts";
 import { isRing } from "./pools.ts";
 

@@ -1,6 +1,6 @@
 /** Decides which member lists may be compared: only lists of one kind, and of one pool. */
 import { addTo, flattened, memoize } from "../../base/collections.ts";
-import { isNamedAtStart } from "../../view/ring.ts";
+import { isNamedAtStart } from "../../view/members/ringRoles.ts";
 import type { Member } from "../evidence/member.ts";
 import { isMemberList, type Pool, type Pools } from "./pools.ts";
 

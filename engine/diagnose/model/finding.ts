@@ -11,12 +11,12 @@ import {
   type FindingKind,
   type FirstStep,
   type MergeKind,
-} from "../../view/findingKinds.ts";
-import { KIND_LETTERS } from "../../view/publicNames.ts";
+} from "../../view/kinds/findingKinds.ts";
+import { KIND_LETTERS } from "../../view/kinds/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
-import type { Brief } from "../../view/report/parts.ts";
-import { datacentersIn, type Subject } from "../../view/subject.ts";
-import type { DeadInstance, PoolType, RaftPeer } from "../../view/view.ts";
+import type { Brief } from "../../view/kinds/reportParts.ts";
+import { datacentersIn, type Subject } from "../../view/kinds/subject.ts";
+import type { DeadInstance, PoolType, RaftPeer } from "../../view/pool/poolView.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { FailedStart, Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";

@@ -1,9 +1,9 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { flattened, groupBy, memoize } from "../../base/collections.ts";
 import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
-import { compareNames } from "../../view/nameOrder.ts";
-import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/ring.ts";
-import type { PoolType } from "../../view/view.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
+import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/members/ringRoles.ts";
+import type { PoolType } from "../../view/pool/poolView.ts";
 import { placeMembers, type PodAtAddress } from "../census/releases.ts";
 import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
 import { firstSeen } from "../evidence/arrivals.ts";

@@ -1,8 +1,8 @@
 /** Which program the evidence is about, and where it runs. */
 import { memoize } from "../../base/collections.ts";
 import { familyOf, hasRaft, productNamed, type ProductId } from "../../base/products.ts";
-import type { Facts } from "../../view/findingKinds.ts";
-import { isAlertmanager, RING_SYSTEMS, startOfPeer, systemOfName } from "../../view/ring.ts";
+import type { Facts } from "../../view/kinds/findingKinds.ts";
+import { isAlertmanager, RING_SYSTEMS, startOfPeer, systemOfName } from "../../view/members/ringRoles.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";

@@ -2,9 +2,9 @@
 import { groupBy } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
-import { isDown } from "../../view/memberStates.ts";
-import { compareNames } from "../../view/nameOrder.ts";
-import { peerName } from "../../view/peerName.ts";
+import { isDown } from "../../view/members/memberStates.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
+import { peerName } from "../../view/pool/peerName.ts";
 import { clusterName, memberByName } from "../evidence/member.ts";
 import {
   THIS_MACHINE,

@@ -1,7 +1,7 @@
 /** Formats names, counts and addresses for the sentences of findings. */
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, term, type Message } from "../../base/message.ts";
-import { isRandomName, peerName } from "../../view/peerName.ts";
+import { isRandomName, peerName } from "../../view/pool/peerName.ts";
 import type { Member } from "../evidence/member.ts";
 
 export const POOL_TYPES = { lan: term("LAN"), wan: term("WAN") } as const;

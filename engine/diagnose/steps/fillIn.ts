@@ -4,8 +4,8 @@ import { hasRaft, poolKindOf, type ProductId } from "../../base/products.ts";
 import type { CatalogEntry, Cause, Match } from "../catalog/entry.ts";
 import { isEffect } from "../evidence/failure.ts";
 import { membersPath } from "../evidence/pods.ts";
-import { ownReasonOf } from "../input/failures.ts";
-import type { MessageGroup } from "../input/messageGroups.ts";
+import { ownReasonOf } from "../input/logs/failures.ts";
+import type { MessageGroup } from "../input/logs/messageGroups.ts";
 import { inWordsOf, OF_PRODUCT, sentenceOf, usuallyOfError } from "./placeholders.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {

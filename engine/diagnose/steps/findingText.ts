@@ -1,11 +1,11 @@
 /** A finding with its evidence, as every command prints it. */
 import { rows, title, type Block, type Text } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
-import { CLI } from "../../view/commandWords.ts";
-import { capital, findingTitle } from "../../view/formatting.ts";
-import { mayBeOnePool } from "../../view/meant.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import { capital, findingTitle } from "../../view/text/formatting.ts";
+import { mayBeOnePool } from "../../view/separation/declaredPools.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
-import type { FindingRow } from "../../view/view.ts";
+import type { FindingRow } from "../../view/pool/poolView.ts";
 
 type PrintedFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "evidence" | "firstStep">;
 

@@ -10,10 +10,10 @@ import {
   type FindingKind,
   type FirstStep,
   type KindRow,
-} from "../../view/findingKinds.ts";
-import { compareNames } from "../../view/nameOrder.ts";
-import { peerName } from "../../view/peerName.ts";
-import type { Brief } from "../../view/report/parts.ts";
+} from "../../view/kinds/findingKinds.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
+import { peerName } from "../../view/pool/peerName.ts";
+import type { Brief } from "../../view/kinds/reportParts.ts";
 import { isServer } from "../evidence/member.ts";
 import {
   areElsewhere,

@@ -10,9 +10,15 @@ import {
   raftProductOf,
   type ProductId,
 } from "../../base/products.ts";
-import { CLI } from "../../view/commandWords.ts";
-import { gossipPort, compareSecret, reconnectPeers, startPeer, transportsOf } from "../../view/peerSteps.ts";
-import { asAlternative } from "../../view/report/parts.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import {
+  gossipPort,
+  compareSecret,
+  reconnectPeers,
+  startPeer,
+  transportsOf,
+} from "../../view/report/peerSteps.ts";
+import { asAlternative } from "../../view/kinds/reportParts.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
 import type { Situation } from "../model/finding.ts";

@@ -9,7 +9,7 @@ import {
   type ProductId,
 } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { urlPlaceholder } from "../../view/subject.ts";
+import { urlPlaceholder } from "../../view/kinds/subject.ts";
 import { isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "../model/checks.ts";
 import type { Situation } from "../model/finding.ts";

@@ -1,8 +1,8 @@
 /** Which traffic a step asks to let through, and between whom. */
 import { hasRaft, hasWanPool, poolKindOf } from "../../base/products.ts";
-import { HERE, type ClosedPath, type Traffic } from "../../view/closedPath.ts";
-import type { FirstStep } from "../../view/findingKinds.ts";
-import { fullName } from "../../view/subject.ts";
+import { HERE, type ClosedPath, type Traffic } from "../../view/kinds/closedPath.ts";
+import type { FirstStep } from "../../view/kinds/findingKinds.ts";
+import { fullName } from "../../view/kinds/subject.ts";
 import { clusterName } from "../evidence/member.ts";
 import type { Candidate } from "../model/finding.ts";
 

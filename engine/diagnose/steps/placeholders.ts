@@ -10,8 +10,8 @@ import {
   type ProductId,
   type RaftProduct,
 } from "../../base/products.ts";
-import { CLI } from "../../view/commandWords.ts";
-import { ringPageIn } from "../../view/ring.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import { ringPageIn } from "../../view/members/ringRoles.ts";
 import { USUAL_CAUSES } from "../catalog/usualCauses.ts";
 import type { FailureError } from "../evidence/failure.ts";
 import { listPeers } from "../model/checks.ts";

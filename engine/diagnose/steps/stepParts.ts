@@ -6,8 +6,8 @@
  */
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
-import type { Step, StepPart } from "../../view/report/parts.ts";
-import { datacentersIn } from "../../view/subject.ts";
+import type { Step, StepPart } from "../../view/kinds/reportParts.ts";
+import { datacentersIn } from "../../view/kinds/subject.ts";
 import type { Situation } from "../model/finding.ts";
 
 export interface Part extends StepPart {

@@ -1,13 +1,13 @@
 /**
- * The words of each first step. `view/findingKinds.ts` says when it is given. Source: test/netns, on real
+ * The words of each first step. `view/kinds/findingKinds.ts` says when it is given. Source: test/netns, on real
  * agents.
  */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { CLI } from "../../view/commandWords.ts";
-import type { FirstStep } from "../../view/findingKinds.ts";
-import type { DeadInstance } from "../../view/view.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import type { FirstStep } from "../../view/kinds/findingKinds.ts";
+import type { DeadInstance } from "../../view/pool/poolView.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { kubectlLine, membersPath, type RingPage } from "../evidence/pods.ts";

@@ -9,9 +9,9 @@ import { homedir } from "node:os";
 import path from "node:path";
 import type { Result } from "../../base/result.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
-import { accessArguments } from "../../remediate/runbook/access.ts";
-import { SIDES, type RunbookCase } from "../../remediate/runbook/case.ts";
-import type { Access } from "../../remediate/runbook/journal.ts";
+import { accessArguments } from "../../remediate/runbook/readings/access.ts";
+import { SIDES, type RunbookCase } from "../../remediate/runbook/state/case.ts";
+import type { Access } from "../../remediate/runbook/state/journal.ts";
 import { writeFiles, type WriteFailure } from "./writeFiles.ts";
 
 export function isAccessConfirmed(runbookId: string, access: Access): boolean {

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
-import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
+import { joinSummaries } from "../../diagnose/input/logs/messageGroups.ts";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
 import type { ReadText } from "../../diagnose/answer/diagnosis.ts";
 import { isPipe, openText, plainBytes, readText, textParts, UnreadableText, type Bytes } from "./readText.ts";

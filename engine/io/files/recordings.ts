@@ -10,7 +10,7 @@ import { Redactor } from "../../observe/recording/redact.ts";
 import type { UpdateSink, RecordedUpdate, WatchedSource } from "../../observe/recording/updateSink.ts";
 import type { RecordingRequest } from "../../observe/recording/recordingProtocol.ts";
 import { RECORDING_LENGTH_MAX, RecordingWriter } from "../../observe/recording/writer.ts";
-import type { PoolView } from "../../view/view.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { VERSION } from "../../base/version.ts";
 
 const TOOL = `lanekeeper ${VERSION}`;

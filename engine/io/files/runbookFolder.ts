@@ -12,8 +12,8 @@ import { withLock } from "./fileLock.ts";
 import { reasonOf } from "./fileReason.ts";
 import { generatedFile } from "./generatedFiles.ts";
 import { writeFiles, type OutputFile } from "./writeFiles.ts";
-import { isShortCure, otherSide } from "../../remediate/runbook/case.ts";
-import { correctClockSetback } from "../../remediate/runbook/clockSetback.ts";
+import { isShortCure, otherSide } from "../../remediate/runbook/state/case.ts";
+import { correctClockSetback } from "../../remediate/runbook/state/clockSetback.ts";
 import {
   DATA_STATES,
   fromStoredJournal,
@@ -23,10 +23,10 @@ import {
   type Access,
   type Journal,
   type StoredJournal,
-} from "../../remediate/runbook/journal.ts";
-import { RESTORE_SOURCES } from "../../remediate/runbook/shortCure/report.ts";
-import { MEMBER_STATES } from "../../view/view.ts";
-import { KIND_LETTERS } from "../../view/publicNames.ts";
+} from "../../remediate/runbook/state/journal.ts";
+import { RESTORE_SOURCES } from "../../remediate/runbook/state/serverReport.ts";
+import { MEMBER_STATES } from "../../view/pool/poolView.ts";
+import { KIND_LETTERS } from "../../view/kinds/publicNames.ts";
 
 const JOURNAL_FILE = "journal.json";
 const DOCUMENT_FILE = "runbook.md";

@@ -3,7 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { kubeProblem, noPools } from "../../observe/client/kubernetes/kubeProblems.ts";
 import { findPools, parseKubeTarget, type KubePool } from "../../observe/client/kubernetes/kubeTarget.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { Kubectl } from "./kubectl.ts";
 
 export interface KubePools {

@@ -4,7 +4,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import type { Instant } from "../../base/time.ts";
 import { membersPath, podName, proxyPath, type Pod, type SeenRing } from "../../diagnose/evidence/pods.ts";
-import { readEndpointSlices, type EndpointSlice } from "../../diagnose/input/podJson.ts";
+import { readEndpointSlices, type EndpointSlice } from "../../diagnose/input/lists/podJson.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { joinServices } from "../../observe/client/kubernetes/joinServices.ts";
 import {
@@ -21,15 +21,15 @@ import {
   unlistedPods,
   type KubePool,
 } from "../../observe/client/kubernetes/kubeTarget.ts";
-import type { KubeAccess } from "../../view/poolProtocol.ts";
-import { ALERTMANAGER, retriesMs, RING_SYSTEMS } from "../../view/ring.ts";
-import type { PoolKind, PoolProblem, PoolType } from "../../view/view.ts";
-import type { ApiAgent } from "../network/apiPool.ts";
-import { ConsulAgent } from "../network/consulAgent.ts";
-import { ConsulHttp } from "../network/consulHttp.ts";
-import { FailedRequests } from "../network/failedRequests.ts";
-import type { AgentClient } from "../network/http.ts";
-import { RingAgent } from "../network/ringAgent.ts";
+import type { KubeAccess } from "../../view/requests/poolProtocol.ts";
+import { ALERTMANAGER, retriesMs, RING_SYSTEMS } from "../../view/members/ringRoles.ts";
+import type { PoolKind, PoolProblem, PoolType } from "../../view/pool/poolView.ts";
+import type { ApiAgent } from "../network/api/apiPool.ts";
+import { ConsulAgent } from "../network/api/consulNomad/consulAgent.ts";
+import { ConsulHttp } from "../network/api/consulNomad/consulHttp.ts";
+import { FailedRequests } from "../network/api/consulNomad/failedRequests.ts";
+import type { AgentClient } from "../network/http/agentClient.ts";
+import { RingAgent } from "../network/api/ringAgent.ts";
 import { findKubePools } from "./discovery.ts";
 import { Kubectl } from "./kubectl.ts";
 import { OtherNamespaces } from "./otherNamespaces.ts";

@@ -1,8 +1,8 @@
 /** One context's login, shared by its pools: a `kubectl proxy`, or failing that, one `kubectl` run per request. */
 import { fail, ok, type Result } from "../../base/result.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { now } from "../clock.ts";
-import type { HttpAnswer } from "../network/http.ts";
+import type { HttpAnswer } from "../network/http/agentClient.ts";
 import { HAS_SOCKETS } from "../privateSocket.ts";
 import { KubectlProxy } from "./kubectlProxy.ts";
 import { getRaw, refusalOfRaw, type KubeRequest } from "./kubectlRuns.ts";

@@ -3,10 +3,10 @@ import { setMaxListeners } from "node:events";
 import { parseJson } from "../../base/foreignJson.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Pod } from "../../diagnose/evidence/pods.ts";
-import { readPods } from "../../diagnose/input/podJson.ts";
+import { readPods } from "../../diagnose/input/lists/podJson.ts";
 import { kubectlEnded, notPods } from "../../observe/client/kubernetes/kubeProblems.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import type { HttpAnswer } from "../network/http.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import type { HttpAnswer } from "../network/http/agentClient.ts";
 import { kubectlCall, runKubectl } from "./kubectlRuns.ts";
 import { KubeLogin } from "./kubeLogin.ts";
 

@@ -15,8 +15,8 @@ import {
   kubectlEnded,
   noAnswer,
 } from "../../observe/client/kubernetes/kubeProblems.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import { HttpClient, type HttpAnswer } from "../network/http.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { HttpClient, type HttpAnswer } from "../network/http/agentClient.ts";
 import { PrivateSocket } from "../privateSocket.ts";
 import { startWithTerminal, type Invocation } from "../programs.ts";
 import { KUBECTL_LIMITS, kubectlCall, type KubeRequest } from "./kubectlRuns.ts";

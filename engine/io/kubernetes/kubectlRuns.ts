@@ -8,8 +8,8 @@ import {
   pathIsDropped,
   tokenNeedsProxy,
 } from "../../observe/client/kubernetes/kubeProblems.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import type { HttpAnswer, HttpLimits } from "../network/http.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import type { HttpAnswer, HttpLimits } from "../network/http/agentClient.ts";
 import { runProgram, type Invocation, type ProgramOutput } from "../programs.ts";
 
 /** Enough for a list of about 20,000 pods. */

@@ -6,7 +6,7 @@ import type { Instant } from "../../base/time.ts";
 import type { Pod, PodList } from "../../diagnose/evidence/pods.ts";
 import { addressesUnseen } from "../../observe/client/kubernetes/kubeProblems.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { Kubectl } from "./kubectl.ts";
 
 /** The pause after a list of all pods keeps it below about 500 kB of JSON per second. */

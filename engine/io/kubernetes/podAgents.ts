@@ -6,8 +6,8 @@ import { podName, type Pod } from "../../diagnose/evidence/pods.ts";
 import type { AgentReading, AgentView } from "../../observe/client/members/answer.ts";
 import { noPools, podIsSlow } from "../../observe/client/kubernetes/kubeProblems.ts";
 import { podsToCompare, type KubePool } from "../../observe/client/kubernetes/kubeTarget.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import type { ApiAgent } from "../network/apiPool.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import type { ApiAgent } from "../network/api/apiPool.ts";
 
 /** Most pods that are tried until one answers. */
 const TRIES_MAX = 3;

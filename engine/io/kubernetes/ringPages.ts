@@ -7,8 +7,8 @@ import {
   readReplicas,
   ringNotRead,
 } from "../../observe/client/rings/membersPage.ts";
-import { ringsOfKeys, takesWrites } from "../../view/ring.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import { ringsOfKeys, takesWrites } from "../../view/members/ringRoles.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { Kubectl } from "./kubectl.ts";
 
 /** Most pods that are tried for one page. */

@@ -11,20 +11,20 @@ import { msg, t } from "../../base/message.ts";
 import { CONSUL, productOfRole, RAFT_KINDS } from "../../base/products.ts";
 import { raftProductsAt } from "../../observe/client/connection/usualPorts.ts";
 import { readKeysAgain } from "../files/secretFiles.ts";
-import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
-import { NodeAead } from "./aead.ts";
-import { ApiPool, type ApiAgent } from "./apiPool.ts";
+import { addressesToDial, addressTowards, freePort, resolveHost } from "./transport/addresses.ts";
+import { NodeAead } from "./gossip/aead.ts";
+import { ApiPool, type ApiAgent } from "./api/apiPool.ts";
 import { chooseSecret, type Choice, type HttpAccess } from "./chooseSecret.ts";
-import { ConsulAgent } from "./consulAgent.ts";
-import { ConsulHttp } from "./consulHttp.ts";
-import type { GuestPool } from "./guestPool.ts";
-import { tlsProblem } from "./http.ts";
-import type { MemberPool } from "./memberPool.ts";
-import { NomadAgent } from "./nomadAgent.ts";
-import { openTunnel } from "./openTunnel.ts";
-import { OtherServers } from "./otherServers.ts";
-import { proxyFor } from "./proxy.ts";
-import type { Tunnel } from "./tunnel.ts";
+import { ConsulAgent } from "./api/consulNomad/consulAgent.ts";
+import { ConsulHttp } from "./api/consulNomad/consulHttp.ts";
+import type { GuestPool } from "./gossip/guestPool.ts";
+import { tlsProblem } from "./http/agentClient.ts";
+import type { MemberPool } from "./gossip/memberPool.ts";
+import { NomadAgent } from "./api/consulNomad/nomadAgent.ts";
+import { openTunnel } from "./transport/openTunnel.ts";
+import { OtherServers } from "./api/consulNomad/otherServers.ts";
+import { proxyFor } from "./http/proxy.ts";
+import type { Tunnel } from "./transport/tunnel.ts";
 import {
   consequencesOfJoining,
   refusalOfPool,
@@ -37,7 +37,12 @@ import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/con
 import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
 import { contactable, coveringRanges, validCidrs } from "../../observe/client/connection/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/connection/tunnels.ts";
-import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
+import type {
+  ApiAccess,
+  AttachRequest,
+  HttpLogin,
+  PreflightReport,
+} from "../../view/requests/poolProtocol.ts";
 import {
   memberRow,
   type MemberRow,
@@ -45,7 +50,7 @@ import {
   type PoolKind,
   type PoolProblem,
   type PoolView,
-} from "../../view/view.ts";
+} from "../../view/pool/poolView.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
@@ -169,7 +174,7 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
       return agent.ok ? startPolling({ ...request, kind: agent.value.kind }, agent.value) : agent;
     }
     case "serfRpc": {
-      const { SerfAgent } = await import("./serfAgent.ts");
+      const { SerfAgent } = await import("./api/serfAgent.ts");
       const { port } = request.seed;
       return firstThatAnswers(request, async (ip) => {
         const choice = await chooseSecret(api, { port, ips: () => Promise.resolve([ip]), tunnel });
@@ -188,7 +193,7 @@ async function ringAgentAt(
   tunnel: Tunnel | undefined,
   ip?: string,
 ): Promise<ApiAgent> {
-  const { RingAgent } = await import("./ringAgent.ts");
+  const { RingAgent } = await import("./api/ringAgent.ts");
   return RingAgent.at(api, tunnel, ip);
 }
 
@@ -315,7 +320,7 @@ async function createGuestPool(
   tunnel: Tunnel | undefined,
   trace?: (line: string) => void,
 ): Promise<GuestPool> {
-  const { GuestPool } = await import("./guestPool.ts");
+  const { GuestPool } = await import("./gossip/guestPool.ts");
   return new GuestPool({
     keyFile: request.keyFile,
     info: poolInfo(request, request.keys.length > 0),
@@ -467,7 +472,7 @@ export async function attachMember(
   request: AttachRequest,
   { identity, seed, seen }: MemberPlan,
 ): Promise<Result<MemberPool, PoolProblem>> {
-  const { MemberPool } = await import("./memberPool.ts");
+  const { MemberPool } = await import("./gossip/memberPool.ts");
   const pool = new MemberPool({
     info: { ...infoOf(request), kind: seen.info.kind, encrypted: request.keys.length > 0 },
     identity,

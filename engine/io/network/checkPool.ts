@@ -10,14 +10,14 @@ import { needsUdp } from "../../observe/client/connection/tunnels.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { PoolCheck, type CheckOptions } from "../../observe/check/poolCheck.ts";
 import type { PingRun } from "../../observe/check/checkRun.ts";
-import type { AttachRequest } from "../../view/poolProtocol.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { systemRandom } from "../clock.ts";
-import { addressesToDial } from "./addresses.ts";
+import { addressesToDial } from "./transport/addresses.ts";
 import { guestSecurity, notBound } from "./attach.ts";
-import { Driver } from "./driver.ts";
-import { openTunnel } from "./openTunnel.ts";
-import { withTestSteps } from "../../view/testClusterSteps.ts";
+import { Driver } from "./gossip/driver.ts";
+import { openTunnel } from "./transport/openTunnel.ts";
+import { withTestSteps } from "../../view/testCluster/testClusterSteps.ts";
 
 export interface CheckRequest extends Pick<
   AttachRequest,

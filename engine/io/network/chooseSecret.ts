@@ -13,10 +13,10 @@ import { ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { isRefusal } from "../../observe/client/connection/apiProblems.ts";
 import { hasSecret, loginOfOwner, type Destination } from "../../observe/client/connection/secretOwners.ts";
-import type { ApiAccess, HttpLogin } from "../../view/poolProtocol.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./consulHttp.ts";
-import type { Tunnel } from "./tunnel.ts";
+import type { ApiAccess, HttpLogin } from "../../view/requests/poolProtocol.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
+import type { Tunnel } from "./transport/tunnel.ts";
 
 export type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
 type RpcAccess = Extract<ApiAccess, { kind: "serfRpc" }>;
@@ -97,7 +97,7 @@ async function askRpc({
   port,
   tunnel,
 }: Route): Promise<Answer<Omit<Destination, "ips"> | "needsNoKey">> {
-  const { SerfAgent } = await import("./serfAgent.ts");
+  const { SerfAgent } = await import("./api/serfAgent.ts");
   const address: Address = { ip: (await ips())[0] ?? "", port };
   const agent = new SerfAgent(address, undefined, tunnel);
   const reading = await agent.read();
@@ -108,7 +108,7 @@ async function askRpc({
 }
 
 async function isRing(api: HttpAccess, { tunnel }: Route): Promise<boolean> {
-  const { RingAgent } = await import("./ringAgent.ts");
+  const { RingAgent } = await import("./api/ringAgent.ts");
   const agent = RingAgent.at({ ...api, kind: "ringPage" }, tunnel);
   const reading = await agent.read();
   agent.end();

@@ -1,8 +1,8 @@
 /** Follows the addresses of the host that the user has named, and asks those that no listed member has. */
 import { parseIp } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
-import { runningPeers } from "../../view/namedPeers.ts";
-import type { NamedAddress, NamedHost, PoolProblem, PoolView } from "../../view/view.ts";
+import { runningPeers } from "../../view/members/namedPeers.ts";
+import type { NamedAddress, NamedHost, PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 
 const LOOK_EVERY_MS = 15_000;
 /** The most addresses that are asked in one round. */

@@ -5,10 +5,10 @@
 import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Observer } from "../../observe/client/observer.ts";
-import type { ViewDelta } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import type { OwnTraffic, PoolView } from "../../view/view.ts";
-import type { Vitals } from "../../view/vitals.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import type { OwnTraffic, PoolView } from "../../view/pool/poolView.ts";
+import type { Vitals } from "../../view/pool/vitals.ts";
 import { now, wallMs } from "../clock.ts";
 import { NameWatch, type NameAccess } from "./nameWatch.ts";
 

@@ -5,15 +5,15 @@ import { sideFinder } from "../../diagnose/census/sides.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { missingRanges } from "../../observe/client/connection/ranges.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
-import { hasSharedRaft, isLabelRunbook, wanCaseOf } from "../../remediate/runbook/case.ts";
-import { agentsToRead } from "../../remediate/runbook/checks.ts";
-import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
-import { areAddressesEnough, NOTHING_SEEN, observeView } from "../../remediate/runbook/observation.ts";
-import type { SourceReading } from "../../remediate/runbook/readings.ts";
-import { actionKey } from "../../remediate/runbook/step.ts";
-import type { AttachRequest } from "../../view/poolProtocol.ts";
-import type { PoolProblem, PoolView } from "../../view/view.ts";
-import { ApiPool } from "./apiPool.ts";
+import { hasSharedRaft, isLabelRunbook, wanCaseOf } from "../../remediate/runbook/state/case.ts";
+import { agentsToRead } from "../../remediate/runbook/readings/listChecks.ts";
+import { offeredAt, type Journal } from "../../remediate/runbook/state/journal.ts";
+import { areAddressesEnough, NOTHING_SEEN, observeView } from "../../remediate/runbook/state/observation.ts";
+import type { SourceReading } from "../../remediate/runbook/readings/readings.ts";
+import { actionKey } from "../../remediate/runbook/state/step.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
+import { ApiPool } from "./api/apiPool.ts";
 import { attachPool, waitUntil } from "./attach.ts";
 
 /** A `source` is the `poolId` of its request. */

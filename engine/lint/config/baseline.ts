@@ -6,7 +6,7 @@ import { jsonText } from "../../base/json.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { CLI } from "../../view/text/commandWords.ts";
 import type { LintFinding } from "../finding.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "./ruleNames.ts";
 

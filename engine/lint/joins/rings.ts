@@ -1,5 +1,5 @@
 /** Finds the joins of a ring whose address, by its name alone, belongs to another system. */
-import { RING_SYSTEMS } from "../../view/ring.ts";
+import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";

@@ -11,7 +11,7 @@ import { toMarkdown } from "../../base/markdown.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { clusterName, type Member } from "../../diagnose/evidence/member.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
-import { isActive } from "../../view/memberStates.ts";
+import { isActive } from "../../view/members/memberStates.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "../config/ruleNames.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -20,8 +20,8 @@ import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { known, type Source, type Location } from "../model/source.ts";
-import type { PoolType, PoolView } from "../../view/view.ts";
-import { durationText } from "../../view/formatting.ts";
+import type { PoolType, PoolView } from "../../view/pool/poolView.ts";
+import { durationText } from "../../view/text/formatting.ts";
 
 export interface LiveFact {
   readonly at: Location;

@@ -5,7 +5,7 @@
  */
 import { t } from "../../base/message.ts";
 import { PRODUCTS, type PoolKind } from "../../base/products.ts";
-import { capital } from "../../view/formatting.ts";
+import { capital } from "../../view/text/formatting.ts";
 import { readScalar, type Assignments } from "./assignments.ts";
 import type { GossipKey } from "./gossipKey.ts";
 import type { Join } from "./join.ts";

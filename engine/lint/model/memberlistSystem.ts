@@ -1,8 +1,8 @@
 /** Decides which memberlist configs (Loki, Tempo, Mimir, Cortex and others) belong to the same system. */
 import { withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
-import { capital } from "../../view/formatting.ts";
-import { RING_SYSTEMS } from "../../view/ring.ts";
+import { capital } from "../../view/text/formatting.ts";
+import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import type { Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
 import { namespaceIn } from "./namespaces.ts";

@@ -1,6 +1,6 @@
 /** GM1004: a join list that names another system's members. */
 import { msg, t } from "../../base/message.ts";
-import { capital } from "../../view/formatting.ts";
+import { capital } from "../../view/text/formatting.ts";
 import { crossingsFor } from "../joins/classify.ts";
 import { foreignNameOf, ringHostOf } from "../joins/rings.ts";
 import type { Agent } from "../model/agent.ts";

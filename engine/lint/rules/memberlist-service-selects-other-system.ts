@@ -1,6 +1,6 @@
 /** GM1005: a headless service that selects the pods of two systems. */
 import { msg, t } from "../../base/message.ts";
-import { capital } from "../../view/formatting.ts";
+import { capital } from "../../view/text/formatting.ts";
 import { maySelect, selects, type LabelledPods } from "../model/facts.ts";
 import type { Rule } from "../rule.ts";
 

@@ -5,7 +5,7 @@
 import { bytesFromBase64, textFromBytes } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { RING_SYSTEMS } from "../../view/ring.ts";
+import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress } from "../model/agent.ts";
 import { fileDocument, type Document } from "../model/assignments.ts";

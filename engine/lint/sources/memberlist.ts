@@ -1,7 +1,7 @@
 /**
  * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
  */
-import { RING_SYSTEMS } from "../../view/ring.ts";
+import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import { closestName } from "../config/ruleNames.ts";
 import { readAssignments, renamed, type Assignment, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";

@@ -2,7 +2,7 @@
 import { portIn } from "../../base/hostPort.ts";
 import { unreachable } from "../../base/assert.ts";
 import { CONSUL, NOMAD, PRODUCTS, SERF } from "../../base/products.ts";
-import { RING_SYSTEMS } from "../../view/ring.ts";
+import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import type { Agent, AgentAddress, AgentPorts } from "../model/agent.ts";
 import { Assignments, type Assignment } from "../model/assignments.ts";
 import { autoJoinOf } from "../model/autoJoin.ts";

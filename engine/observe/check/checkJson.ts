@@ -1,9 +1,9 @@
 /** A check and its report, as `check-pool` has them in JSON. */
 import { msg } from "../../base/message.ts";
 import { howToConfirm } from "../../diagnose/steps/findingText.ts";
-import { CLI } from "../../view/commandWords.ts";
-import type { FederatedDatacenter } from "../../view/federated.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import type { FederatedDatacenter } from "../../view/pool/otherDatacenters.ts";
+import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import { gapsIn, toAssessment, toCheckVerdict } from "../../view/report/released.ts";
 import { findingsIn, type Report } from "../../view/report/report.ts";

@@ -4,7 +4,7 @@ import { ALL_READ, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/ev
 import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
-import { isActive } from "../../view/memberStates.ts";
+import { isActive } from "../../view/members/memberStates.ts";
 import { type MemberList } from "../client/members/memberList.ts";
 import { storeOf } from "../client/rings/ringSummary.ts";
 import { missingSignals, refusalSignals } from "./namedSeeds.ts";

@@ -8,7 +8,7 @@ import {
   type TrialPing,
 } from "../../diagnose/evidence/linkTrial.ts";
 import { isWanSelf } from "../../diagnose/evidence/member.ts";
-import { isActive } from "../../view/memberStates.ts";
+import { isActive } from "../../view/members/memberStates.ts";
 import { LinkPlan, toTrialPing, type LinkPing } from "../client/guest/linkPlan.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
 import type { Request } from "./requests.ts";

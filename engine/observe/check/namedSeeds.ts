@@ -3,9 +3,9 @@ import { formatAddress } from "../../base/address.ts";
 import { hasForceLeave, hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Signal } from "../../diagnose/evidence/signals.ts";
-import type { Refused } from "../../view/kindRow.ts";
-import { refusedIn } from "../../view/namedPeers.ts";
-import { peerCount, type Seen } from "../../view/seen.ts";
+import type { Refused } from "../../view/kinds/kindRow.ts";
+import { refusedIn } from "../../view/members/namedPeers.ts";
+import { peerCount, type Seen } from "../../view/cluster/survey.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { Results, Seed } from "./results.ts";
 

@@ -18,12 +18,12 @@ import {
 import { isSameServer, peerName } from "../../diagnose/evidence/raft.ts";
 import { isFullSet } from "../../diagnose/health/clusterSize.ts";
 import { spareVotes } from "../../diagnose/health/servers.ts";
-import { isAnswering, mayLackMembers } from "../../view/poolFacts.ts";
+import { isAnswering, mayLackMembers } from "../../view/members/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../view/report/report.ts";
-import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/servers.ts";
-import { SETTLED_MS } from "../../view/timings.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/pool/raft.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 
 export interface StopAnswer {
   readonly verdict: "yes" | "no" | "unread";

@@ -2,7 +2,7 @@
 import { PRODUCTS } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
 import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
-import { isActive } from "../../view/memberStates.ts";
+import { isActive } from "../../view/members/memberStates.ts";
 import { doListsDiffer, type KnownMember } from "../client/members/memberList.ts";
 import { tryLinks } from "./linkSteps.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";

@@ -10,7 +10,7 @@ import type { Random } from "../../base/random.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
+import type { RaftAnswer } from "../../view/pool/raft.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guest/guestTransport.ts";
 import { RaftAnswers, withShared, type RaftReport } from "../client/raft/raftAnswers.ts";
 import { ServerPoll } from "../client/raft/serverPoll.ts";

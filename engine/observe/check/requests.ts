@@ -8,7 +8,7 @@ import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
 import { openPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { decodePushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { MemberPaces, ReadingAllowance } from "../client/guest/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guest/guestTransport.ts";
 import { isAboutKey, wireProblem } from "../client/connection/problems.ts";

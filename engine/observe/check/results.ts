@@ -6,9 +6,9 @@ import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isPresent, isServer } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { poolTypeOf } from "../../diagnose/model/pools.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
-import { timingsOf } from "../../view/timings.ts";
-import type { PoolKind, PoolType } from "../../view/view.ts";
+import type { RaftAnswer } from "../../view/pool/raft.ts";
+import { timingsOf } from "../../view/members/timings.ts";
+import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
 import { Endpoint, type GuestTransport } from "../client/guest/guestTransport.ts";
 import {
   combineLists,

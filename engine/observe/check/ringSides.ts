@@ -1,8 +1,13 @@
 /** Finds the other side of a split ring. Its pool has forgotten those members, but its rings still have their instances. */
 import { groupBy } from "../../base/collections.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
-import { hostOf } from "../../view/ring.ts";
-import { areOtherProducts, type RingCopy, type RingEntry, type RingReadings } from "../../view/ringCopy.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
+import {
+  areOtherProducts,
+  type RingCopy,
+  type RingEntry,
+  type RingReadings,
+} from "../../view/pool/ringCopy.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { MemberList } from "../client/members/memberList.ts";
 import { copyOf } from "../client/rings/ringSummary.ts";

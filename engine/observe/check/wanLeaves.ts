@@ -6,8 +6,8 @@
 import type { Instant } from "../../base/time.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
-import { SETTLED_MS } from "../../view/timings.ts";
-import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 
 export class WanLeaves {
   private leavingSince = new Map<string, Instant>();

@@ -10,15 +10,15 @@ import { msg } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
-import { listedState } from "../../diagnose/input/cells.ts";
+import { listedState } from "../../diagnose/input/text/cells.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import { isGone } from "../../view/memberStates.ts";
-import type { PoolMemory } from "../../view/poolProtocol.ts";
-import { areOtherProducts } from "../../view/ringCopy.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import { isGone } from "../../view/members/memberStates.ts";
+import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
+import { areOtherProducts } from "../../view/pool/ringCopy.ts";
 import {
   isTest,
   type Coordinate,
@@ -26,7 +26,7 @@ import {
   type MemberState,
   type PoolInfo,
   type PoolProblem,
-} from "../../view/view.ts";
+} from "../../view/pool/poolView.ts";
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import {

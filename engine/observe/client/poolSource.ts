@@ -2,14 +2,19 @@
  * The interface that all sources of a view share: live pools and test clusters. The sources that
  * open sockets are in `io/network` and `simulate/testCluster`.
  */
-import { MESSAGE_KINDS, type AgentMetricsAnswer, type MessageKind, type Vitals } from "../../view/vitals.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import type { KeyringAnswer } from "../../view/keyring.ts";
-import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
-import type { SharedRaft } from "../../view/sameCluster.ts";
-import type { PoolView } from "../../view/view.ts";
-import type { ViewDelta } from "../../view/delta.ts";
-import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
+import {
+  MESSAGE_KINDS,
+  type AgentMetricsAnswer,
+  type MessageKind,
+  type Vitals,
+} from "../../view/pool/vitals.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import type { KeyringAnswer } from "../../view/requests/keyring.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/requests/poolProtocol.ts";
+import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
+import type { WireAnswer, WireRequest } from "../../view/requests/wireMessages.ts";
 import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
 import type { MessageTally } from "../../protocol/wire/tally.ts";
 

@@ -1,10 +1,10 @@
 /** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. */
 import { PRODUCTS } from "../../base/products.ts";
-import { ownDatacenter } from "../../view/datacenters.ts";
-import { areLinked, serversOf } from "../../view/federation.ts";
-import { isObserver } from "../../view/role.ts";
-import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
-import { isReadFromMemory, type PoolView } from "../../view/view.ts";
+import { ownDatacenter } from "../../view/members/datacenters.ts";
+import { areLinked, serversOf } from "../../view/cluster/linkedPools.ts";
+import { isObserver } from "../../view/members/role.ts";
+import { isApiOf, isStrangerTo, showSamePool } from "../../view/cluster/sameCluster.ts";
+import { isReadFromMemory, type PoolView } from "../../view/pool/poolView.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { PeerGroups } from "./peerGroups.ts";
 import { PoolComparison } from "./poolComparison.ts";

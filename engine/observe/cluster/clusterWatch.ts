@@ -1,9 +1,9 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft and rings among them. */
 import { t } from "../../base/message.ts";
-import { serversOf } from "../../view/federation.ts";
-import { asOnePool } from "../../view/meant.ts";
-import { isByGossip } from "../../view/poolFacts.ts";
-import type { PoolTitle } from "../../view/poolStatus.ts";
+import { serversOf } from "../../view/cluster/linkedPools.ts";
+import { asOnePool } from "../../view/separation/declaredPools.ts";
+import { isByGossip } from "../../view/members/poolFacts.ts";
+import type { PoolTitle } from "../../incidents/poolStatus.ts";
 import type { LiveReadings } from "../../view/report/inputs.ts";
 import {
   failureFor,
@@ -12,9 +12,9 @@ import {
   leadersFor,
   raftFor,
   type SharedRaft,
-} from "../../view/sameCluster.ts";
-import { isFromRpcPort } from "../../view/servers.ts";
-import type { WholeCluster } from "../../view/wholeCluster.ts";
+} from "../../view/cluster/sameCluster.ts";
+import { isFromRpcPort } from "../../view/pool/raft.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, meantIn, rangesLeftOut } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";

@@ -3,11 +3,11 @@
  * key and IP ranges. Each is listed once it has answered.
  */
 import { t } from "../../base/message.ts";
-import { CLI, withValues } from "../../view/commandWords.ts";
-import { ownDatacenter } from "../../view/datacenters.ts";
-import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/federation.ts";
-import { roleOf } from "../../view/role.ts";
-import type { PoolProblem, PoolType, PoolView } from "../../view/view.ts";
+import { CLI, withValues } from "../../view/text/commandWords.ts";
+import { ownDatacenter } from "../../view/members/datacenters.ts";
+import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
+import { roleOf } from "../../view/members/role.ts";
+import type { PoolProblem, PoolType, PoolView } from "../../view/pool/poolView.ts";
 import { isRemembered } from "../client/connection/poolMemory.ts";
 import { waitsForUser } from "../client/connection/problems.ts";
 import { contactable, missingRanges } from "../client/connection/ranges.ts";

@@ -2,10 +2,10 @@
  * Decides which addresses of a product without Raft are peers of one cluster. Such members have no IDs, so a source's
  * first answer decides for good: peers that part later are a split, and clusters that meet later are a merge.
  */
-import { runningPeers, unnamedPeers } from "../../view/namedPeers.ts";
-import { looksMerged } from "../../view/poolFacts.ts";
-import { isRingView, productIn } from "../../view/ring.ts";
-import { showSamePool } from "../../view/sameCluster.ts";
+import { runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
+import { looksMerged } from "../../view/members/poolFacts.ts";
+import { isRingView, productIn } from "../../view/members/ringRoles.ts";
+import { showSamePool } from "../../view/cluster/sameCluster.ts";
 import { mayBeOne, type Session, type SessionHost } from "./session.ts";
 
 type Observation = Session["observation"];

@@ -4,8 +4,8 @@ import { NO_EVIDENCE, type NamedPool } from "../../diagnose/evidence/evidence.ts
 import { detect } from "../../diagnose/examine/detect.ts";
 import { toPlain, type Finding } from "../../diagnose/model/finding.ts";
 import { poolsOf } from "../../diagnose/model/pools.ts";
-import { ONE_POOL } from "../../view/publicNames.ts";
-import { countStates, type FindingRow } from "../../view/view.ts";
+import { ONE_POOL } from "../../view/kinds/publicNames.ts";
+import { countStates, type FindingRow } from "../../view/pool/poolView.ts";
 
 /** A pair is compared again after this time, or as soon as members come or go. */
 const COMPARE_EVERY_MS = 5_000;

@@ -1,11 +1,18 @@
 /** What a watch needs to know of one pool and its reader, whether that runs in this thread or in another. */
 import { t } from "../../base/message.ts";
 import { formatVia, type Via } from "../../base/via.ts";
-import type { Background } from "../../view/background.ts";
-import type { ApiAccess, PoolMemory } from "../../view/poolProtocol.ts";
-import type { MeantPool } from "../../view/meant.ts";
-import type { SharedRaft } from "../../view/sameCluster.ts";
-import type { FindingRow, PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
+import type { Background } from "../../view/report/background.ts";
+import type { ApiAccess, PoolMemory } from "../../view/requests/poolProtocol.ts";
+import type { MeantPool } from "../../view/separation/declaredPools.ts";
+import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
+import type {
+  FindingRow,
+  PoolInfo,
+  PoolKind,
+  PoolProblem,
+  PoolType,
+  PoolView,
+} from "../../view/pool/poolView.ts";
 
 /** Where a pool is asked. */
 export interface PoolAddress {

@@ -1,5 +1,5 @@
 /** A cluster has one set of rings, so each of its sources is told what the others have read. */
-import type { RingReadings } from "../../view/ringCopy.ts";
+import type { RingReadings } from "../../view/pool/ringCopy.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { Session } from "./session.ts";
 

@@ -1,12 +1,12 @@
 /** Turns the sources of a cluster into the input of its report. Each source is read, awaited, or has failed. */
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
-import { adviceWithFlags } from "../../view/commandWords.ts";
-import { refusedIn } from "../../view/namedPeers.ts";
+import { adviceWithFlags } from "../../view/text/commandWords.ts";
+import { refusedIn } from "../../view/members/namedPeers.ts";
 import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
-import type { Check } from "../../view/report/parts.ts";
-import type { PoolProblem } from "../../view/view.ts";
-import { WholeCluster, type ObservedPool } from "../../view/wholeCluster.ts";
+import type { Check } from "../../view/kinds/reportParts.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { WholeCluster, type ObservedPool } from "../../view/cluster/wholeCluster.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import { isNamed, type PoolAddress } from "./session.ts";
 

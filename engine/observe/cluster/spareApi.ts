@@ -1,11 +1,11 @@
 /** When a guest may take the leader from an API that the user didn't name for this pool. */
 import { productOfRole, PRODUCTS, type RaftKind } from "../../base/products.ts";
 import { agentFacts } from "../../protocol/products/agentFacts.ts";
-import { serversOf } from "../../view/federation.ts";
-import { isByGossip, leadershipIn } from "../../view/poolFacts.ts";
-import { isApiOf } from "../../view/sameCluster.ts";
-import { isLeaderRead } from "../../view/servers.ts";
-import type { PoolView } from "../../view/view.ts";
+import { serversOf } from "../../view/cluster/linkedPools.ts";
+import { isByGossip, leadershipIn } from "../../view/members/poolFacts.ts";
+import { isApiOf } from "../../view/cluster/sameCluster.ts";
+import { isLeaderRead } from "../../view/pool/raft.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 
 /** The product whose servers haven't said who leads, and may need TLS for it. Nomad's tags don't say whether they do. */
 export function productBehindTls(view: PoolView): RaftKind | undefined {

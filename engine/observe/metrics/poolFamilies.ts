@@ -5,14 +5,14 @@
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { MARKS } from "../../base/document.ts";
-import { EVENT_KINDS } from "../../view/event.ts";
-import { isAnswering, isSeenWhole } from "../../view/poolFacts.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { EVENT_KINDS } from "../../view/pool/event.ts";
+import { isAnswering, isSeenWhole } from "../../view/members/poolFacts.ts";
+import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { liveAmong } from "../../view/report/places.ts";
 import { outcomeOf, OUTCOMES } from "../../view/report/released.ts";
 import { hasProblem, mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
-import { datacentersIn } from "../../view/subject.ts";
-import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/view.ts";
+import { datacentersIn } from "../../view/kinds/subject.ts";
+import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/pool/poolView.ts";
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
 

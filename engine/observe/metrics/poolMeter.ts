@@ -3,8 +3,8 @@
  * bounded: a failed name is remembered for a minute, and at most `FAILED_KEPT_MAX` are.
  */
 import { unreachable } from "../../base/assert.ts";
-import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
-import { PoolMirror, type PoolUpdate } from "../../view/poolMirror.ts";
+import { EVENT_KINDS, type PoolEvent } from "../../view/pool/event.ts";
+import { PoolMirror, type PoolUpdate } from "../../view/pool/poolMirror.ts";
 import { numberText, type Labels, type Sample } from "./exposition.ts";
 
 /** The upper bounds of the round-trip buckets, seconds: from within one rack up to a probe's timeout. */

@@ -5,11 +5,11 @@
  *     finally state:failed dc:dc1 = 0      ever state:suspect >= 3      events memberRefuted > 0
  */
 import { fail, ok, type Result } from "../../base/result.ts";
-import { CERTAINTIES, FINDING_KINDS } from "../../view/findingKinds.ts";
-import { parseFilter } from "../../view/filter.ts";
-import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
-import type { PoolView } from "../../view/view.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { CERTAINTIES, FINDING_KINDS } from "../../view/kinds/findingKinds.ts";
+import { parseFilter } from "../../view/members/filter.ts";
+import { EVENT_KINDS, type PoolEvent } from "../../view/pool/event.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import { toPublicKind } from "../../view/kinds/publicNames.ts";
 
 const OPERATORS = {
   "=": (a: number, b: number): boolean => a === b,

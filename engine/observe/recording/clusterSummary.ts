@@ -3,11 +3,11 @@ import { literal, paragraph, section, subtitle } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { msg, t, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import { eventSentence } from "../../view/eventWords.ts";
-import { entryText, withStory, type StoryEntry } from "../../view/incidents/story.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import { eventSentence } from "../../view/text/eventWords.ts";
+import { entryText, withStory, type StoryEntry } from "../../incidents/story.ts";
 import { reportDocument, type Report } from "../../view/report/report.ts";
-import type { PoolView } from "../../view/view.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { withReadableNames } from "./readableNames.ts";
 import type { Redactor } from "./redact.ts";
 

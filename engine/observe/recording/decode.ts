@@ -1,11 +1,17 @@
 /** Decodes the lines of a recording into updates. Checks every index in them before it is used. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { type Sentence, t } from "../../base/message.ts";
-import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
-import type { ViewDelta } from "../../view/delta.ts";
-import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
-import type { ServerSummary } from "../../view/servers.ts";
-import { type FindingRow, NO_TRAFFIC, type PoolInfo, type PoolView, type Reporter } from "../../view/view.ts";
+import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/pool/columns.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
+import { EVENT_KINDS, type PoolEvent } from "../../view/pool/event.ts";
+import type { ServerSummary } from "../../view/pool/raft.ts";
+import {
+  type FindingRow,
+  NO_TRAFFIC,
+  type PoolInfo,
+  type PoolView,
+  type Reporter,
+} from "../../view/pool/poolView.ts";
 import {
   savedName,
   type DeltaLine,
@@ -17,7 +23,7 @@ import {
   type LineServers,
   type ViewLine,
 } from "./lineSchemas.ts";
-import { fromPublicKind, fromPublicFields } from "../../view/publicNames.ts";
+import { fromPublicKind, fromPublicFields } from "../../view/kinds/publicNames.ts";
 
 /** Remembers how many texts, tag sets and members there are so far, because later lines refer to them. */
 export class LineDecoder {

@@ -3,10 +3,10 @@
  * events. At the limit, the oldest segment is dropped.
  */
 import { assert } from "../../base/assert.ts";
-import { allocateColumns } from "../../view/columns.ts";
-import { ViewFold, type ViewDelta, type WholeParts } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import type { PoolView } from "../../view/view.ts";
+import { allocateColumns } from "../../view/pool/columns.ts";
+import { ViewFold, type ViewDelta, type WholeParts } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { timeOf, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 
 /** A whole view and the deltas that follow it. */

@@ -3,17 +3,17 @@ import { literal, paragraph, subtitle } from "../../base/document.ts";
 import { msg, t } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import { makeReport } from "../../judge/makeReport.ts";
-import { applyDelta } from "../../view/delta.ts";
+import { applyDelta } from "../../view/pool/delta.ts";
 import {
   countAlive,
   firstContact,
   incidentSummary,
   type MergeHistory,
   type Response,
-} from "../../view/mergeSummary.ts";
+} from "../../view/separation/mergeSummary.ts";
 import { mergesIn } from "../../view/report/report.ts";
-import type { PoolView } from "../../view/view.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { RecordedUpdate, UpdateSink } from "./updateSink.ts";
 
 /** A merge within this time of the last one, ms, belongs to the same incident. */

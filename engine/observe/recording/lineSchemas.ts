@@ -3,10 +3,10 @@
  * are untrusted input, so every line is validated, and the types are derived from the schemas.
  */
 import * as v from "valibot";
-import { PEERING_STATES, PROOF_OUTCOMES, UNREADY_REASONS } from "../../view/servers.ts";
+import { PEERING_STATES, PROOF_OUTCOMES, UNREADY_REASONS } from "../../view/pool/raft.ts";
 import { POOL_KINDS } from "../../base/products.ts";
-import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
-import { MEMBER_STATES } from "../../view/view.ts";
+import { COLUMN_LIST, type ColumnKind } from "../../view/pool/columns.ts";
+import { MEMBER_STATES } from "../../view/pool/poolView.ts";
 
 /** The version that we write; a reader refuses newer ones. */
 export const RECORDING_VERSION = 1;

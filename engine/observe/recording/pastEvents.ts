@@ -1,6 +1,6 @@
 /** The events of a recording: those up to a moment, the latest ones, and their marks on the time bar. */
-import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/event.ts";
-import { LATEST_MAX } from "../../view/playback.ts";
+import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/pool/event.ts";
+import { LATEST_MAX } from "../../view/requests/playback.ts";
 
 /** How many of a recording's events are kept when old ones are dropped. */
 const KEPT_MAX = 50_000;

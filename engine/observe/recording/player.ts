@@ -3,10 +3,10 @@
  * the index.
  */
 import { assert } from "../../base/assert.ts";
-import { ViewFold, type ViewDelta } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import { DENSITY_PARTS, type Playback } from "../../view/playback.ts";
-import type { PoolView } from "../../view/view.ts";
+import { ViewFold, type ViewDelta } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import { DENSITY_PARTS, type Playback } from "../../view/requests/playback.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import type { LatestEvents, Past } from "./pastEvents.ts";
 import type { RecordingReader } from "./reader.ts";
 import { timeOf, type RecordedUpdate } from "./updateSink.ts";

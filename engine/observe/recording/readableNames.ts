@@ -1,7 +1,7 @@
 /** Turns pseudonyms, which all look alike, into `‹dc 1›` or `‹server 2›`. It gets only what is redacted already. */
 import { t } from "../../base/message.ts";
-import { isServer, shownDatacenter } from "../../view/datacenters.ts";
-import { memberName, type PoolView } from "../../view/view.ts";
+import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
+import { memberName, type PoolView } from "../../view/pool/poolView.ts";
 
 const PSEUDONYM = /\bx[0-9a-f]{8}\b/g;
 

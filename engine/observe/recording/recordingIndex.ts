@@ -2,8 +2,8 @@
  * Reads a recording once and keeps what is needed to show any moment of it: the times of events, and full
  * views at checkpoints, within a memory limit. The file itself is never held in memory.
  */
-import { ViewFold } from "../../view/delta.ts";
-import type { PoolView } from "../../view/view.ts";
+import { ViewFold } from "../../view/pool/delta.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { EventTimes, LatestEvents, PastEvents } from "./pastEvents.ts";
 import { RecordingReader } from "./reader.ts";
 import { SizeMeter } from "./history.ts";

@@ -2,9 +2,9 @@
  * The messages between the extension and the thread of one recording. A thread either writes a file, or shows
  * one, or copies one. Structured-clone safe.
  */
-import type { Playback } from "../../view/playback.ts";
-import type { PoolView } from "../../view/view.ts";
-import type { WorkerReply } from "../../view/poolProtocol.ts";
+import type { Playback } from "../../view/requests/playback.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import type { WorkerReply } from "../../view/requests/poolProtocol.ts";
 import type { Past } from "./pastEvents.ts";
 import type { RecordedUpdate } from "./updateSink.ts";
 

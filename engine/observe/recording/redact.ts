@@ -6,12 +6,12 @@
 import { parseIp } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { mapArguments, type Message } from "../../base/message.ts";
-import { textColumns, type MemberColumns } from "../../view/columns.ts";
-import type { ViewDelta } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import type { ServerSummary } from "../../view/servers.ts";
-import type { Subject } from "../../view/subject.ts";
-import type { PoolInfo, PoolView, ReportedRaft } from "../../view/view.ts";
+import { textColumns, type MemberColumns } from "../../view/pool/columns.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import type { ServerSummary } from "../../view/pool/raft.ts";
+import type { Subject } from "../../view/kinds/subject.ts";
+import type { PoolInfo, PoolView, ReportedRaft } from "../../view/pool/poolView.ts";
 import { Pseudonyms } from "./pseudonyms.ts";
 import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
 

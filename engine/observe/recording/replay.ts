@@ -1,8 +1,8 @@
 /** Reads a recording from its start, as fast as the caller advances it. */
-import { ViewFold } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
+import { ViewFold } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
 
-import type { PoolView } from "../../view/view.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { timeOf, type RecordedUpdate } from "./updateSink.ts";
 
 export class Replay {

@@ -4,9 +4,9 @@
  */
 import type { Message } from "../../base/message.ts";
 import type { PoolSource } from "../client/poolSource.ts";
-import type { ViewDelta } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/view.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/pool/poolView.ts";
 
 export type RecordedUpdate =
   | { readonly kind: "view"; readonly view: PoolView }

@@ -3,10 +3,10 @@
  * go.
  */
 import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
-import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/columns.ts";
-import type { ViewDelta } from "../../view/delta.ts";
-import type { PoolEvent } from "../../view/event.ts";
-import type { FindingRow, PoolView, Reporter } from "../../view/view.ts";
+import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/pool/columns.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
+import type { FindingRow, PoolView, Reporter } from "../../view/pool/poolView.ts";
 import {
   RECORDING_VERSION,
   savedName,
@@ -21,7 +21,7 @@ import {
 } from "./lineSchemas.ts";
 import type { Redactor } from "./redact.ts";
 import { timeOf, mapMessages, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
-import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";
+import { toPublicKind, toPublicFields } from "../../view/kinds/publicNames.ts";
 
 /** Fields to omit from a line: `JSON.stringify` skips undefined values. The reader counts revisions itself. */
 const NOT_RECORDED = {

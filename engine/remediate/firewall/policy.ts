@@ -1,6 +1,6 @@
 /** The types of a firewall policy, independent of any format. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
-import type { PoolType, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
 import type { Widening } from "./cidrs.ts";
 import type { PortChoice, PortGroup, Traffic } from "./ports.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";

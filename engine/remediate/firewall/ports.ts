@@ -1,6 +1,6 @@
 /** The ports that a side listens on, from its members' tags, or else the product's defaults. */
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
-import type { PoolType, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
 import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 
 /** Ports to close besides the gossip port of the pool that was read. All are off by default. */

@@ -21,7 +21,7 @@ import { hasRaft, hasWanPool, isWanPool, PRODUCTS } from "../../base/products.ts
 import { lineText } from "./plainText.ts";
 import { sideChoices } from "./sideChoices.ts";
 import type { SidesRule, Split } from "../../diagnose/census/sides.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { CLI } from "../../view/text/commandWords.ts";
 import type { PolicyOptions } from "./policy.ts";
 
 export interface PolicyRefusal {

@@ -6,8 +6,8 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hasRaft } from "../../base/products.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/model/pools.ts";
-import { isIncomplete } from "../../view/poolFacts.ts";
-import type { MemberState, PoolKind, PoolType, PoolView } from "../../view/view.ts";
+import { isIncomplete } from "../../view/members/poolFacts.ts";
+import type { MemberState, PoolKind, PoolType, PoolView } from "../../view/pool/poolView.ts";
 
 export interface Roster {
   /** Shown name of the pool. */

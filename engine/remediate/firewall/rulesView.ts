@@ -3,11 +3,17 @@ import { formatCidr } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { series, t, textOf } from "../../base/message.ts";
 import { clusterName } from "../../diagnose/evidence/member.ts";
-import { isOver } from "../../view/poolFacts.ts";
-import { isIsolationNext } from "../../view/remediation.ts";
-import type { RulesAnswers, RuleScope, RulesQuestion, RulesSide, RulesView } from "../../view/rules.ts";
-import { isMerge } from "../../view/findingKinds.ts";
-import type { MemberId, PoolView } from "../../view/view.ts";
+import { isOver } from "../../view/members/poolFacts.ts";
+import { isIsolationNext } from "../../view/separation/remediation.ts";
+import type {
+  RulesAnswers,
+  RuleScope,
+  RulesQuestion,
+  RulesSide,
+  RulesView,
+} from "../../view/separation/firewallRules.ts";
+import { isMerge } from "../../view/kinds/findingKinds.ts";
+import type { MemberId, PoolView } from "../../view/pool/poolView.ts";
 import { buildPolicy } from "./buildPolicy.ts";
 import { setWarnings, stepsToApply, type FirewallFormat } from "./format.ts";
 import { FIREWALL_FORMATS } from "./formats/index.ts";

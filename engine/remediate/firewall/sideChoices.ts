@@ -3,9 +3,9 @@ import { hasForceLeave } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
 import { parseSides, type SidesRule } from "../../diagnose/census/sides.ts";
-import { hasTwoSides, isMerge } from "../../view/findingKinds.ts";
-import { isGone } from "../../view/memberStates.ts";
-import type { PoolView } from "../../view/view.ts";
+import { hasTwoSides, isMerge } from "../../view/kinds/findingKinds.ts";
+import { isGone } from "../../view/members/memberStates.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
 import { rosterOfView, type Roster } from "./roster.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 

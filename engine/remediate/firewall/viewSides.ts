@@ -1,8 +1,8 @@
 /** The two sides that an edge or a selection of a live view stands for. */
 import type { Group } from "../../diagnose/census/census.ts";
 import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
-import { hasLeft } from "../../view/memberStates.ts";
-import { memberName, type EdgeRow, type MemberId, type PoolView } from "../../view/view.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
+import { memberName, type EdgeRow, type MemberId, type PoolView } from "../../view/pool/poolView.ts";
 import { rosterOfView } from "./roster.ts";
 import {
   clusterSides,

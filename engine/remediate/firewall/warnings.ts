@@ -2,7 +2,7 @@
 import { cidrContains } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, t, textOf } from "../../base/message.ts";
-import { isAlertmanager } from "../../view/ring.ts";
+import { isAlertmanager } from "../../view/members/ringRoles.ts";
 import type { Roster } from "./roster.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";

@@ -5,16 +5,16 @@
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
-import type { Answer } from "../../view/remediation.ts";
-import { isLabelRunbook, isShortCure, withKind, type RunbookCase } from "./case.ts";
-import { correctClockSetback } from "./clockSetback.ts";
-import { commandsId, commandsOf, type ShownCommands } from "./commands.ts";
-import type { RoundResult } from "./isolation.ts";
-import { hasRollbackTimer, rowsOf } from "./isolationReport.ts";
-import { addToLog, hasStatement, type Journal, type StepId } from "./journal.ts";
-import { combineObservations, NOTHING_SEEN, observeEvidence, type Observation } from "./observation.ts";
-import { isMerged } from "./raftChecks.ts";
-import { forgetSources, recallReadings, rememberReadings, type SourceReading } from "./readings.ts";
+import type { Answer } from "../../view/separation/remediation.ts";
+import { isLabelRunbook, isShortCure, withKind, type RunbookCase } from "./state/case.ts";
+import { correctClockSetback } from "./state/clockSetback.ts";
+import { commandsId, commandsOf, type ShownCommands } from "./commands/commands.ts";
+import type { RoundResult } from "./isolation/isolation.ts";
+import { hasRollbackTimer, rowsOf } from "./isolation/isolationReport.ts";
+import { addToLog, hasStatement, type Journal, type StepId } from "./state/journal.ts";
+import { combineObservations, NOTHING_SEEN, observeEvidence, type Observation } from "./state/observation.ts";
+import { isMerged } from "./readings/raftChecks.ts";
+import { forgetSources, recallReadings, rememberReadings, type SourceReading } from "./readings/readings.ts";
 import {
   currentStep,
   observe,
@@ -26,13 +26,13 @@ import {
   usefulStatements,
   type RunbookStatus,
 } from "./runbook.ts";
-import { kindTitle } from "./runbookText.ts";
+import { kindTitle } from "./screens/runbookText.ts";
 import { savedReports } from "./shortCure/members.ts";
-import { readReports } from "./shortCure/report.ts";
+import { readReports } from "./state/serverReport.ts";
 import { withReports } from "./shortCure/steps.ts";
 import { removableStray } from "./shortCure/stray.ts";
-import { judgeData } from "./sideData.ts";
-import { actionKey, type Action, type Context } from "./step.ts";
+import { judgeData } from "./shortCure/sideData.ts";
+import { actionKey, type Action, type Context } from "./state/step.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 
 /** A runbook at one moment, with all that a screen shows of it. */

@@ -9,14 +9,21 @@
 import { assert } from "../../base/assert.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
-import type { CaseMember } from "./case.ts";
-import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./checks.ts";
-import { lastChangeMs, addToLog, withOffer, type Journal, type Statement, type StepId } from "./journal.ts";
-import { NOTHING_SEEN, type IsolationRow, type Observation } from "./observation.ts";
+import type { CaseMember } from "./state/case.ts";
+import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./readings/listChecks.ts";
+import {
+  lastChangeMs,
+  addToLog,
+  withOffer,
+  type Journal,
+  type Statement,
+  type StepId,
+} from "./state/journal.ts";
+import { NOTHING_SEEN, type IsolationRow, type Observation } from "./state/observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
-import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "./step.ts";
-import { waitText } from "./windows.ts";
+import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "./state/step.ts";
+import { waitText } from "../waitTimes.ts";
 
 export interface StepProgress {
   readonly step: Step;

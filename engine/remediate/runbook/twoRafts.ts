@@ -4,14 +4,14 @@
  */
 import { msg } from "../../base/message.ts";
 import { BETWEEN_RAFT_READINGS_MS, hasOneLeaderEach, soleSide } from "../../diagnose/census/raftState.ts";
-import { isShortCure, type CaseMember } from "./case.ts";
-import { memberNames } from "./checks.ts";
-import type { Journal, OwnLeader } from "./journal.ts";
-import type { RaftReading } from "./observation.ts";
-import { placedReading, raftSince, serversOf, stateOfReadings } from "./raftChecks.ts";
+import { isShortCure, type CaseMember } from "./state/case.ts";
+import { memberNames } from "./readings/listChecks.ts";
+import type { Journal, OwnLeader } from "./state/journal.ts";
+import type { RaftReading } from "./state/observation.ts";
+import { placedReading, raftSince, serversOf, stateOfReadings } from "./readings/raftChecks.ts";
 import { runningServers, savedReports } from "./shortCure/members.ts";
-import type { Check, Context } from "./step.ts";
-import { waitText } from "./windows.ts";
+import type { Check, Context } from "./state/step.ts";
+import { waitText } from "../waitTimes.ts";
 
 /** Without a time, a reading can't be told from a copy of an earlier one. */
 type Reading = Pick<RaftReading, "peers"> & { readonly server: number; readonly atMs: number | undefined };

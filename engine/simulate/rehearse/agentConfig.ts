@@ -8,7 +8,7 @@ import type { GossipEncryption } from "../../lint/model/gossip.ts";
 import { known } from "../../lint/model/source.ts";
 import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../../protocol/serf/config.ts";
 import { lan, local, wan, type SwimConfig } from "../../protocol/swim/config.ts";
-import type { PoolType, PoolKind } from "../../view/view.ts";
+import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
 import { Keyring, type Aead } from "../../protocol/wire/encryption.ts";
 import type { SimulatedMember } from "./plan.ts";
 

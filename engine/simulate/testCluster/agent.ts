@@ -11,8 +11,8 @@ import type { SerfSnapshot } from "../../protocol/serf/snapshot.ts";
 import type { Tags } from "../../protocol/serf/tags.ts";
 import type { NetworkEnd } from "../world/network.ts";
 import { lan, wan, type SwimConfig } from "../../protocol/swim/config.ts";
-import type { AgentStatus, ClusterSpec } from "../../view/cluster.ts";
-import type { PoolType } from "../../view/view.ts";
+import type { AgentStatus, ClusterSpec } from "../../view/testCluster/testCluster.ts";
+import type { PoolType } from "../../view/pool/poolView.ts";
 import type { RunningNode } from "./runtime.ts";
 import { sizeOf, type AgentPlan } from "./topology.ts";
 

@@ -2,14 +2,14 @@
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, textOf } from "../../base/message.ts";
-import type { Fault, FaultTargets, StopFault } from "../../view/cluster.ts";
+import type { Fault, FaultTargets, StopFault } from "../../view/testCluster/testCluster.ts";
 import type { Disturbance } from "../world/network.ts";
-import type { FaultNote } from "../../view/event.ts";
+import type { FaultNote } from "../../view/pool/event.ts";
 import type { ClusterAgent } from "./agent.ts";
 import type { Runtime } from "./runtime.ts";
 import type { AgentPlan } from "./topology.ts";
 import { agentsNamed, agentsToHit, namesOf, type FaultEffects, type Undo } from "./faults.ts";
-import { NO_RAFT } from "../../view/testClusterSteps.ts";
+import { NO_RAFT } from "../../view/testCluster/testClusterSteps.ts";
 
 /** The operations of the cluster that faults use. */
 export interface FaultTarget {

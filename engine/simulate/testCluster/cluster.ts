@@ -6,15 +6,20 @@ import { assert } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
-import { NodeAead } from "../../io/network/aead.ts";
+import { NodeAead } from "../../io/network/gossip/aead.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import { introduce } from "../../protocol/serf/node.ts";
 import type { JoinGossip } from "../../protocol/swim/membership.ts";
 import { Identities } from "../../protocol/swim/identities.ts";
-import { SERF_CLUSTER, type ActiveFault, type ClusterSpec, type FaultRequest } from "../../view/cluster.ts";
-import type { PoolType } from "../../view/view.ts";
+import {
+  SERF_CLUSTER,
+  type ActiveFault,
+  type ClusterSpec,
+  type FaultRequest,
+} from "../../view/testCluster/testCluster.ts";
+import type { PoolType } from "../../view/pool/poolView.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
-import type { FaultNote } from "../../view/event.ts";
+import type { FaultNote } from "../../view/pool/event.ts";
 import { ClusterAgent, nodeOptions } from "./agent.ts";
 import { ClusterPool } from "./clusterPool.ts";
 import { BuiltInFaults, type FaultTarget } from "./builtInFaults.ts";

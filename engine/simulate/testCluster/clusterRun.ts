@@ -18,14 +18,14 @@ import { isConverged, isDepartureKnown, isSomebodySuspect, throttleCondition } f
 import { sizeOf } from "./topology.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { followSuspicion } from "./slowMotion.ts";
-import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+import type { MemberProbe, ProbeAnswer } from "../../view/requests/poolProtocol.ts";
 import type {
   ClusterAnswer,
   ClusterCommand,
   ClusterSpec,
   ClusterStatus,
   ScenarioStatus,
-} from "../../view/cluster.ts";
+} from "../../view/testCluster/testCluster.ts";
 import path from "node:path";
 import { formatAddress } from "../../base/address.ts";
 

@@ -1,7 +1,7 @@
 /** Runs a test cluster of either kind so that other commands on this machine can find and control it. */
 import { ok, type Result } from "../../base/result.ts";
 import { announceCluster, listenForControl } from "../../io/clusterControl.ts";
-import type { ClusterAnswer, ClusterCommand, ClusterStatus } from "../../view/cluster.ts";
+import type { ClusterAnswer, ClusterCommand, ClusterStatus } from "../../view/testCluster/testCluster.ts";
 
 /** What `ClusterRun` and `RealRun` have in common. */
 interface Run {

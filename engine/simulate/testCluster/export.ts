@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { agentProductOf, PRODUCTS } from "../../base/products.ts";
 import { planTopology, type AgentPlan, type Topology } from "./topology.ts";
-import type { ClusterSpec } from "../../view/cluster.ts";
+import type { ClusterSpec } from "../../view/testCluster/testCluster.ts";
 
 export type ExportFormat = "compose" | "kubernetes";
 

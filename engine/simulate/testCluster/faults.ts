@@ -10,9 +10,9 @@ import {
   type FaultRequest,
   type FaultTargets,
   type StopFault,
-} from "../../view/cluster.ts";
-import type { FaultNote } from "../../view/event.ts";
-import { expectedOf, faultText } from "../../view/faultTexts.ts";
+} from "../../view/testCluster/testCluster.ts";
+import type { FaultNote } from "../../view/pool/event.ts";
+import { expectedOf, faultText } from "../../view/testCluster/faultTexts.ts";
 import type { Runtime } from "./runtime.ts";
 
 export type Undo = () => void;

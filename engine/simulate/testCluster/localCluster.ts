@@ -3,12 +3,12 @@ import { randomBytes } from "node:crypto";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
-import { occupy } from "../../io/network/listen.ts";
-import type { ClusterSpec } from "../../view/cluster.ts";
+import { occupy } from "../../io/network/transport/listen.ts";
+import type { ClusterSpec } from "../../view/testCluster/testCluster.ts";
 import { Cluster } from "./cluster.ts";
 import { SocketRuntime } from "./socketRuntime.ts";
 import { type Addressing, planTopology, type Topology } from "./topology.ts";
-import { SHARED_IP } from "../../view/testClusterInfo.ts";
+import { SHARED_IP } from "../../view/pool/testClusterInfo.ts";
 
 export interface LocalCluster {
   readonly cluster: Cluster;

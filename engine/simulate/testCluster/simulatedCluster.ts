@@ -6,7 +6,7 @@ import { ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { Network, plainLink } from "../world/network.ts";
 import { SerfWorld } from "../world/serfWorld.ts";
-import type { ClusterSpec } from "../../view/cluster.ts";
+import type { ClusterSpec } from "../../view/testCluster/testCluster.ts";
 import { Cluster } from "./cluster.ts";
 import { planTopology, sizeOf } from "./topology.ts";
 

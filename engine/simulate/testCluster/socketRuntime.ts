@@ -3,7 +3,7 @@ import { formatAddress, type Address } from "../../base/address.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
 import { now, systemRandom, wallMs } from "../../io/clock.ts";
-import { Driver } from "../../io/network/driver.ts";
+import { Driver } from "../../io/network/gossip/driver.ts";
 import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import { SerfNode } from "../../protocol/serf/node.ts";
 import { Network, type Delivery, type NetworkEnd } from "../world/network.ts";

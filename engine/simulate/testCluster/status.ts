@@ -5,7 +5,7 @@ import type { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
 import { agentProductOf, SERF } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";
+import type { ClusterStatus, ScenarioStatus } from "../../view/testCluster/testCluster.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Addressing } from "./topology.ts";
 

@@ -16,9 +16,9 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 import { CONSUL, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { splitList } from "../../base/shell.ts";
-import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
+import type { ClusterSpec, DatacenterSpec } from "../../view/testCluster/testCluster.ts";
 import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
-import { SHARED_IP } from "../../view/testClusterInfo.ts";
+import { SHARED_IP } from "../../view/pool/testClusterInfo.ts";
 
 /** The most agents in one cluster. On sockets, each node needs a UDP and a TCP socket. */
 export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {

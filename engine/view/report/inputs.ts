@@ -1,15 +1,15 @@
 /** What a source hands to `makeReport`. None of it is ranked yet. */
 import type { Message } from "../../base/message.ts";
-import type { Background } from "../background.ts";
-import type { SavedBlock } from "../closedPath.ts";
-import type { Refused } from "../kindRow.ts";
-import type { ProblemKind } from "../problemKinds.ts";
-import type { Seen } from "../seen.ts";
-import type { Subject } from "../subject.ts";
-import type { FindingRow, NamedHost, PoolProblem } from "../view.ts";
-import type { WholeCluster } from "../wholeCluster.ts";
-import type { Effect, Step } from "./parts.ts";
-import type { TestClusterInfo } from "../testClusterInfo.ts";
+import type { Background } from "./background.ts";
+import type { SavedBlock } from "../kinds/closedPath.ts";
+import type { Refused } from "../kinds/kindRow.ts";
+import type { ProblemKind } from "../kinds/problemKinds.ts";
+import type { Seen } from "../cluster/survey.ts";
+import type { Subject } from "../kinds/subject.ts";
+import type { FindingRow, NamedHost, PoolProblem } from "../pool/poolView.ts";
+import type { WholeCluster } from "../cluster/wholeCluster.ts";
+import type { Effect, Step } from "../kinds/reportParts.ts";
+import type { TestClusterInfo } from "../pool/testClusterInfo.ts";
 
 /** A finding with its members by name. */
 export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {

@@ -1,7 +1,7 @@
 /** What the report says about the link between two datacenters. A link is good only if something was seen to cross it. */
 import { t } from "../../base/message.ts";
-import { hasNature } from "../problemKinds.ts";
-import { leadershipOf, type Seen } from "../seen.ts";
+import { hasNature } from "../kinds/problemKinds.ts";
+import { leadershipOf, type Seen } from "../cluster/survey.ts";
 import { placesOf } from "./places.ts";
 import { hasProblem, toneOf, type Problem, type Report, type Tone } from "./report.ts";
 

@@ -1,17 +1,24 @@
 /** How each member looks on every screen: its state in the lists, coloured and worded by what the report says about it. */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { t, textOf } from "../../base/message.ts";
-import { shownDatacenter } from "../datacenters.ts";
-import { countsServers, hasTwoSides, titleOf } from "../findingKinds.ts";
-import { wholeText } from "../formatting.ts";
-import { isDown, STATE_NAMES } from "../memberStates.ts";
-import { hasCrashed, opposingReporters } from "../poolFacts.ts";
-import { isKind } from "../problemKinds.ts";
-import { hostOf } from "../ring.ts";
-import { isForeign } from "../role.ts";
-import { whereIs } from "../subject.ts";
-import { shownName, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view.ts";
-import { stateAt, type Place, type WholeCluster } from "../wholeCluster.ts";
+import { shownDatacenter } from "../members/datacenters.ts";
+import { countsServers, hasTwoSides, titleOf } from "../kinds/findingKinds.ts";
+import { wholeText } from "../text/formatting.ts";
+import { isDown, STATE_NAMES } from "../members/memberStates.ts";
+import { hasCrashed, opposingReporters } from "../members/poolFacts.ts";
+import { isKind } from "../kinds/problemKinds.ts";
+import { hostOf } from "../members/ringRoles.ts";
+import { isForeign } from "../members/role.ts";
+import { whereIs } from "../kinds/subject.ts";
+import {
+  shownName,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+} from "../pool/poolView.ts";
+import { stateAt, type Place, type WholeCluster } from "../cluster/wholeCluster.ts";
 import { rowsNamedBy } from "./places.ts";
 import {
   forbidsOpening,

@@ -1,14 +1,14 @@
 /** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a source that would show the trouble. */
 import { listed, t } from "../../base/message.ts";
-import { HERE, type ClosedPath } from "../closedPath.ts";
-import { endsOf, type Ends } from "../pathEnds.ts";
-import { isByGossip } from "../poolFacts.ts";
-import { isLeftovers } from "../problemKinds.ts";
-import { isServer, shownDatacenter } from "../datacenters.ts";
-import { leadershipOf } from "../seen.ts";
-import { areFollowersKnown } from "../servers.ts";
-import { shownName, stateOf, type MemberId } from "../view.ts";
-import type { WholeCluster } from "../wholeCluster.ts";
+import { HERE, type ClosedPath } from "../kinds/closedPath.ts";
+import { endsOf, type Ends } from "../cluster/pathEnds.ts";
+import { isByGossip } from "../members/poolFacts.ts";
+import { isLeftovers } from "../kinds/problemKinds.ts";
+import { isServer, shownDatacenter } from "../members/datacenters.ts";
+import { leadershipOf } from "../cluster/survey.ts";
+import { areFollowersKnown } from "../pool/raft.ts";
+import { shownName, stateOf, type MemberId } from "../pool/poolView.ts";
+import type { WholeCluster } from "../cluster/wholeCluster.ts";
 import { linkMark } from "./linkMarks.ts";
 import { placesOf, rowsNamedBy } from "./places.ts";
 import { isOnlyMissedHere, type Problem, type Report } from "./report.ts";

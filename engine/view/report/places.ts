@@ -1,10 +1,10 @@
 /** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
-import { ownDatacenter } from "../datacenters.ts";
-import type { Seen } from "../seen.ts";
-import { datacentersIn, whereIs, type Subject } from "../subject.ts";
-import { shownName, type MemberId, type PoolView } from "../view.ts";
-import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
-import type { Check } from "./parts.ts";
+import { ownDatacenter } from "../members/datacenters.ts";
+import type { Seen } from "../cluster/survey.ts";
+import { datacentersIn, whereIs, type Subject } from "../kinds/subject.ts";
+import { shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
+import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
+import type { Check } from "../kinds/reportParts.ts";
 import { divisionsIn, problemsIn, shareOf, type Problem, type Report } from "./report.ts";
 
 /** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */

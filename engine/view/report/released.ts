@@ -3,10 +3,10 @@
  * They are released, so they keep their meaning. An error isn't "can't tell", but for the one question of `diagnose`.
  */
 import { t, type Message } from "../../base/message.ts";
-import { isOnlyInformation } from "../findingKinds.ts";
-import { isListedDown } from "../problemKinds.ts";
-import { releasedKind, releasedName } from "../publicNames.ts";
-import { RELEASED_KINDS, type ReleasedKind } from "./parts.ts";
+import { isOnlyInformation } from "../kinds/findingKinds.ts";
+import { isListedDown } from "../kinds/problemKinds.ts";
+import { releasedKind, releasedName } from "../kinds/publicNames.ts";
+import { RELEASED_KINDS, type ReleasedKind } from "../kinds/reportParts.ts";
 import {
   hasMerge,
   hasProblem,

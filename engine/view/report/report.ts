@@ -18,16 +18,16 @@ import {
 } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import type { Condition } from "../background.ts";
-import type { ClosedPath } from "../closedPath.ts";
-import { isMerge } from "../findingKinds.ts";
-import { hasNature, isKind, type ProblemKind } from "../problemKinds.ts";
-import type { Seen } from "../seen.ts";
-import { datacentersIn, type Subject } from "../subject.ts";
-import type { PoolProblem, PoolView } from "../view.ts";
-import type { PoolFinding, WholeCluster } from "../wholeCluster.ts";
+import type { Condition } from "./background.ts";
+import type { ClosedPath } from "../kinds/closedPath.ts";
+import { isMerge } from "../kinds/findingKinds.ts";
+import { hasNature, isKind, type ProblemKind } from "../kinds/problemKinds.ts";
+import type { Seen } from "../cluster/survey.ts";
+import { datacentersIn, type Subject } from "../kinds/subject.ts";
+import type { PoolProblem, PoolView } from "../pool/poolView.ts";
+import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
-import type { Check, Effect, Step } from "./parts.ts";
+import type { Check, Effect, Step } from "../kinds/reportParts.ts";
 
 /** The lines below the rows, in their order. */
 const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
@@ -95,7 +95,7 @@ export interface Problem extends Effect {
   readonly finding?: PlainFinding;
   /** The same finding in the pool that shows it, if that is watched. Buttons and alarms need it. */
   readonly live?: PoolFinding;
-  /** The problem that causes this one, by the table in `judge/explanations.ts`. */
+  /** The problem that causes this one, by the table in `judge/explain/explanations.ts`. */
   readonly explainedBy?: Problem;
   /** Where a firewall may cause it. */
   readonly closed?: ClosedPath;

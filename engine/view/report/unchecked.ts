@@ -1,8 +1,8 @@
 /** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import { areAllNamed, hasUntriedLeader, isLeaderOwnWitness, type Seen } from "../seen.ts";
-import { isLeaderRead } from "../servers.ts";
+import { areAllNamed, hasUntriedLeader, isLeaderOwnWitness, type Seen } from "../cluster/survey.ts";
+import { isLeaderRead } from "../pool/raft.ts";
 
 function unreadLeaders({ kind, servers }: Seen): Message | false {
   if (!hasRaft(kind)) return false;

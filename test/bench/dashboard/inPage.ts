@@ -3,12 +3,12 @@
  * of the page, and how long a user waits.
  */
 import { makeReport } from "../../../engine/judge/makeReport.ts";
-import { parseFilter } from "../../../engine/view/filter.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import { parseFilter } from "../../../engine/view/members/filter.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { shownIds, sortIds } from "../../../webview/members/order.ts";
-import { pageHints } from "../../../webview/overview/hints.ts";
-import { pictureOf } from "../../../webview/overview/picture.ts";
-import { crowdPaths, gridFor } from "../../../webview/overview/shapes.ts";
+import { pageHints } from "../../../webview/overview/report/hints.ts";
+import { pictureOf } from "../../../webview/overview/picture/picture.ts";
+import { crowdPaths, gridFor } from "../../../webview/overview/picture/shapes.ts";
 import { wholeOf } from "../../engine/view/judged.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { waits, type WaitTimes } from "./waits.ts";

@@ -2,7 +2,7 @@
 import { concatBytes, EMPTY_BYTES } from "../../../engine/base/bytes.ts";
 import { readAgentMembers } from "../../../engine/protocol/products/agentJson.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
-import type { PoolInfo } from "../../../engine/view/view.ts";
+import type { PoolInfo } from "../../../engine/view/pool/poolView.ts";
 import { encodePushPull } from "../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../engine/protocol/wire/pushPullColumns.ts";
 import type { NodeState, PushPull } from "../../../engine/protocol/wire/messages.ts";

@@ -1,8 +1,8 @@
 /** Sending a snapshot and a delta from the extension to the page, as VS Code does it. */
-import { pickRows } from "../../../engine/view/columns.ts";
-import { applyDelta, type ViewDelta } from "../../../engine/view/delta.ts";
-import { NO_EVENTS } from "../../../engine/view/event.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import { pickRows } from "../../../engine/view/pool/columns.ts";
+import { applyDelta, type ViewDelta } from "../../../engine/view/pool/delta.ts";
+import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { decodeView, encodePush } from "../../../webview/channel.ts";
 import type { FromExtension } from "../../../webview/protocol.ts";
 import type { PostedPush } from "../../../webview/protocol.ts";

@@ -1,7 +1,7 @@
 /** How long a user waits in the dashboard's page with 10,000 members: for the first picture, changes, and the filter. */
-import { pickRows } from "../../../engine/view/columns.ts";
-import type { ViewDelta } from "../../../engine/view/delta.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import { pickRows } from "../../../engine/view/pool/columns.ts";
+import type { ViewDelta } from "../../../engine/view/pool/delta.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { post } from "../../support/vscode/stage/inPage.ts";
 import { samplePush } from "../../webview/sampleDay.ts";
 import { samplePool } from "../../webview/samplePool.ts";

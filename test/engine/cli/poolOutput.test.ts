@@ -4,7 +4,7 @@ import { toTerminal } from "../../../engine/base/terminal.ts";
 import { eventText, membersPart, poolJson } from "../../../engine/cli/poolOutput.ts";
 import { findingParts } from "../../../engine/diagnose/steps/findingText.ts";
 import { reportDocument } from "../../../engine/view/report/report.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { reportOn } from "../view/judged.ts";
 

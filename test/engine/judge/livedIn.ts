@@ -4,9 +4,9 @@ import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
-import { parseCondition, type Condition } from "../../../engine/view/background.ts";
-import { backgroundOf, inherit, startTracking, track } from "../../../engine/view/incidents/track.ts";
-import type { PoolType } from "../../../engine/view/view.ts";
+import { parseCondition, type Condition } from "../../../engine/view/report/background.ts";
+import { backgroundOf, inherit, startTracking, track } from "../../../engine/incidents/track.ts";
+import type { PoolType } from "../../../engine/view/pool/poolView.ts";
 import { wholeOf } from "../view/judged.ts";
 
 const ROUND_S = 10;

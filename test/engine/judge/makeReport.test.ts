@@ -6,7 +6,7 @@ import { rangesToType } from "../../../engine/observe/client/connection/ranges.t
 import type { Gap, Hints, PlainFinding } from "../../../engine/view/report/inputs.ts";
 import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/released.ts";
 import { reportDocument, type Report } from "../../../engine/view/report/report.ts";
-import { NOTHING_SEEN, type DownMember, type Seen } from "../../../engine/view/seen.ts";
+import { NOTHING_SEEN, type DownMember, type Seen } from "../../../engine/view/cluster/survey.ts";
 
 const FRA = { cluster: "fra", size: 3, running: 3, leader: "srv-2", mayFail: 1, areFollowersRead: true };
 const PROVED = { ...FRA, proof: "reached", isAutopilotRead: true } as const;

@@ -1,9 +1,9 @@
 /** Views as the outputs get them. */
 import { makeReport } from "../../../engine/judge/makeReport.ts";
-import { poolStatus, type PoolStatus, type PoolTitle } from "../../../engine/view/poolStatus.ts";
+import { poolStatus, type PoolStatus, type PoolTitle } from "../../../engine/incidents/poolStatus.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
-import { WholeCluster, type ObservedPool } from "../../../engine/view/wholeCluster.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
+import { WholeCluster, type ObservedPool } from "../../../engine/view/cluster/wholeCluster.ts";
 
 type Pool = PoolView | ObservedPool;
 

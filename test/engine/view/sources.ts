@@ -1,7 +1,7 @@
 /** One member list, as each source would gather it. */
 import { formatAddress } from "../../../engine/base/address.ts";
 import { textOf, type Message } from "../../../engine/base/message.ts";
-import { listedState } from "../../../engine/diagnose/input/cells.ts";
+import { listedState } from "../../../engine/diagnose/input/text/cells.ts";
 import { diagnose } from "../../../engine/diagnose/answer/diagnosis.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { checkJson } from "../../../engine/observe/check/checkJson.ts";
@@ -13,7 +13,7 @@ import { Observer } from "../../../engine/observe/client/observer.ts";
 import { agentFacts } from "../../../engine/protocol/products/agentFacts.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
 import { toAssessment, type Assessment } from "../../../engine/view/report/released.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
 import { reportOn, wholeOf } from "./judged.ts";
 

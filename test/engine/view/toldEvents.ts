@@ -1,7 +1,7 @@
 /** Events of members, written in one line, and the suspicions that they leave. */
-import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
-import { recentSuspicions, type RecentSuspicion } from "../../../engine/view/recentSuspicions.ts";
-import type { WholeCluster } from "../../../engine/view/wholeCluster.ts";
+import { NO_EVENTS, type PoolEvent } from "../../../engine/view/pool/event.ts";
+import { recentSuspicions, type RecentSuspicion } from "../../../engine/view/cluster/recentSuspicions.ts";
+import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { SAMPLE_MS } from "../../webview/samplePool.ts";
 
 /** `0 a-c1 Suspected a-s1, 2 a-c1 Refuted`: seconds after `SAMPLE_MS`, member, kind, and the accuser if it is known. */

@@ -8,7 +8,11 @@ import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { buildSync } from "esbuild";
 import { afterAll, expect, it } from "vitest";
-import type { AttachRequest, WorkerCommand, WorkerReply } from "../../../engine/view/poolProtocol.ts";
+import type {
+  AttachRequest,
+  WorkerCommand,
+  WorkerReply,
+} from "../../../engine/view/requests/poolProtocol.ts";
 import { LOOPBACK } from "../../support/agents/loopback.ts";
 
 const ip = `${LOOPBACK}.91.1`;

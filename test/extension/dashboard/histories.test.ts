@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { stateOf } from "../../../engine/view/view.ts";
+import { stateOf } from "../../../engine/view/pool/poolView.ts";
 import { PoolHistories } from "../../../extension/dashboard/histories.ts";
 import type { KnownPool } from "../../../extension/pools/pool.ts";
 import { idleSession } from "../samplePool.ts";

@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
-import { pickRows } from "../../../engine/view/columns.ts";
-import type { ViewDelta } from "../../../engine/view/delta.ts";
-import type { PoolEvent } from "../../../engine/view/event.ts";
-import type { WorkerCommand } from "../../../engine/view/poolProtocol.ts";
-import { stateCode, stateOf, type PoolView } from "../../../engine/view/view.ts";
+import { pickRows } from "../../../engine/view/pool/columns.ts";
+import type { ViewDelta } from "../../../engine/view/pool/delta.ts";
+import type { PoolEvent } from "../../../engine/view/pool/event.ts";
+import type { WorkerCommand } from "../../../engine/view/requests/poolProtocol.ts";
+import { stateCode, stateOf, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import { poolId, createAttachRequest, type KnownPool } from "../../../extension/pools/pool.ts";
 import { PoolSession, type SessionUpdate } from "../../../extension/pools/poolSession.ts";
 import { samplePool } from "../../webview/samplePool.ts";

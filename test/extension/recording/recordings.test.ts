@@ -3,7 +3,7 @@ import type {
   RecordingCommand,
   RecordingReply,
 } from "../../../engine/observe/recording/recordingProtocol.ts";
-import type { Playback } from "../../../engine/view/playback.ts";
+import type { Playback } from "../../../engine/view/requests/playback.ts";
 import type { PoolSession } from "../../../extension/pools/poolSession.ts";
 import {
   RecordingInEditor,

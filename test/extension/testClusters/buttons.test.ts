@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { AgentStatus } from "../../../engine/view/cluster.ts";
+import type { AgentStatus } from "../../../engine/view/testCluster/testCluster.ts";
 import { commandOfButton } from "../../../extension/testClusters/buttons.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 

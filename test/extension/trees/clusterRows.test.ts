@@ -1,6 +1,6 @@
 /** The row of a test cluster, made from its status. */
 import { expect, it } from "vitest";
-import type { ClusterStatus } from "../../../engine/view/cluster.ts";
+import type { ClusterStatus } from "../../../engine/view/testCluster/testCluster.ts";
 import { clusterRow } from "../../../extension/trees/clusterRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { poolOf } from "../../webview/overview/scenes.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { countStates, stateCode, type PoolView } from "../../../engine/view/view.ts";
+import { countStates, stateCode, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import { rangesLeftOut } from "../../../engine/observe/cluster/clusterFinder.ts";
 import { attentionCount, memberFacts, MEMBERS_MAX } from "../../../extension/trees/memberRows.ts";
 import { detachedRow, poolRow } from "../../../extension/trees/poolRows.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Playback } from "../../../engine/view/playback.ts";
+import type { Playback } from "../../../engine/view/requests/playback.ts";
 import { recordingRow } from "../../../extension/trees/recordingRows.ts";
 import { factsOf, rowFor } from "../samplePool.ts";
 import { samplePool } from "../../webview/samplePool.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { clockText } from "../../../engine/view/formatting.ts";
-import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
+import { clockText } from "../../../engine/view/text/formatting.ts";
+import { NOTHING_SEEN } from "../../../engine/remediate/runbook/state/observation.ts";
 import { runbookStatus, observe, recordStatement } from "../../../engine/remediate/runbook/runbook.ts";
 import { runbookRow, ruleSetRow } from "../../../extension/trees/remediationRows.ts";
 import type { RuleSetRecord } from "../../../extension/unmix/ruleSets.ts";

@@ -6,7 +6,7 @@ import { sampleJournal } from "./sampleJournal.ts";
 vi.mock("vscode", () => ({}));
 vi.mock("../../../extension/observe/observeDraft.ts", () => ({ startDraft: () => ({ tls: {} }) }));
 vi.mock("../../../extension/unmix/askTls.ts", () => ({}));
-vi.mock("../../../extension/quickInput.ts", () => ({
+vi.mock("../../../extension/workbench/quickInput.ts", () => ({
   typedPickStep: () => ({ kind: "next", value: { scheme: "http", port: 8500 } }),
   inputStep: () => ({ kind: "next", value: "typed" }),
   runSteps: async (_: string, steps: () => (() => Promise<unknown>)[]) => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Journal } from "../../../engine/remediate/runbook/journal.ts";
+import type { Journal } from "../../../engine/remediate/runbook/state/journal.ts";
 import { RunbookDriver } from "../../../engine/remediate/runbook/driver.ts";
-import { NOTHING_SEEN } from "../../../engine/remediate/runbook/observation.ts";
+import { NOTHING_SEEN } from "../../../engine/remediate/runbook/state/observation.ts";
 import { runbookStatus, observe, recordStatement } from "../../../engine/remediate/runbook/runbook.ts";
 import {
   reopenedNotice,

@@ -1,10 +1,10 @@
 /** A runbook of the sample pool, its datacenters on two sides. */
 import { RunbookDriver } from "../../../engine/remediate/runbook/driver.ts";
-import { runbookView, type RunbookFacts } from "../../../engine/remediate/runbook/runbookView.ts";
-import type { RunbookView } from "../../../engine/view/remediation.ts";
+import { runbookView, type RunbookFacts } from "../../../engine/remediate/runbook/screens/runbookView.ts";
+import type { RunbookView } from "../../../engine/view/separation/remediation.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
-import { openCase } from "../../../engine/remediate/runbook/case.ts";
-import { openJournal, type Journal } from "../../../engine/remediate/runbook/journal.ts";
+import { openCase } from "../../../engine/remediate/runbook/state/case.ts";
+import { openJournal, type Journal } from "../../../engine/remediate/runbook/state/journal.ts";
 import { onlyMerge } from "../../../extension/unmix/click.ts";
 import { assign, splitMembers } from "../../../engine/diagnose/census/sides.ts";
 import { samplePool } from "../../webview/samplePool.ts";

@@ -1,5 +1,5 @@
 /** The webhook. Like Alertmanager, it pages for an alert whose labels aren't firing yet. */
-import type { Symptom } from "../../../engine/view/incidents/symptom.ts";
+import type { Symptom } from "../../../engine/incidents/symptom.ts";
 import { json, type Reply } from "../model/reply.ts";
 
 /** What an alert says is wrong, and where. These fields are a stored format, so they outlast the product's own names. */

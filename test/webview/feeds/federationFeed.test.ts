@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { PoolMirror } from "../../../engine/view/poolMirror.ts";
+import { PoolMirror } from "../../../engine/view/pool/poolMirror.ts";
 import { FederationFeed } from "../../../webview/feeds/federationFeed.ts";
 import { poolOf } from "../overview/scenes.ts";
 import { samplePool } from "../samplePool.ts";

@@ -1,8 +1,8 @@
 import { assert, expect, it } from "vitest";
-import { copyColumns } from "../../../engine/view/columns.ts";
-import { EVENTS_SHOWN_MAX, NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
-import { PoolMirror } from "../../../engine/view/poolMirror.ts";
-import { stateCode, type PoolView } from "../../../engine/view/view.ts";
+import { copyColumns } from "../../../engine/view/pool/columns.ts";
+import { EVENTS_SHOWN_MAX, NO_EVENTS, type PoolEvent } from "../../../engine/view/pool/event.ts";
+import { PoolMirror } from "../../../engine/view/pool/poolMirror.ts";
+import { stateCode, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import { PoolFeed } from "../../../webview/feeds/poolFeed.ts";
 import { poolOf, withFinding } from "../overview/scenes.ts";
 

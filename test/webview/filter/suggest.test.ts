@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseFilter } from "../../../engine/view/filter.ts";
+import { parseFilter } from "../../../engine/view/members/filter.ts";
 import { suggestions } from "../../../webview/filter/suggest.ts";
 import { samplePool } from "../samplePool.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { PoolView } from "../../../engine/view/view.ts";
-import type { Vitals, VitalsSample } from "../../../engine/view/vitals.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
+import type { Vitals, VitalsSample } from "../../../engine/view/pool/vitals.ts";
 import { counterCharts } from "../../../webview/health/counterCharts.ts";
 import { chartSentence, valueText, type HealthChart } from "../../../webview/health/series.ts";
 import { sampleVitals } from "../sampleDay.ts";

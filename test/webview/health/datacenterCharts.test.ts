@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { PoolEvent } from "../../../engine/view/event.ts";
-import { PoolMirror } from "../../../engine/view/poolMirror.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import type { PoolEvent } from "../../../engine/view/pool/event.ts";
+import { PoolMirror } from "../../../engine/view/pool/poolMirror.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import {
   datacenterCharts,
   datacentersIn,

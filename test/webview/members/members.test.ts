@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { PoolView } from "../../../engine/view/view.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { gridOf, TABLE_COLUMNS, tagRows } from "../../../webview/members/columns.ts";
 import { membersText } from "../../../webview/members/copies.ts";
 import { samplePool } from "../samplePool.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { parseFilter } from "../../../engine/view/filter.ts";
-import { memberRow, stateOf } from "../../../engine/view/view.ts";
+import { parseFilter } from "../../../engine/view/members/filter.ts";
+import { memberRow, stateOf } from "../../../engine/view/pool/poolView.ts";
 import { shownIds, sortedBy, sortIds } from "../../../webview/members/order.ts";
 import { samplePool } from "../samplePool.ts";
 

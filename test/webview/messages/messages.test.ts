@@ -1,5 +1,10 @@
 import { expect, it } from "vitest";
-import type { WireAnswer, WireMessage, WirePart, WireRequest } from "../../../engine/view/wireMessages.ts";
+import type {
+  WireAnswer,
+  WireMessage,
+  WirePart,
+  WireRequest,
+} from "../../../engine/view/requests/wireMessages.ts";
 import {
   chosenLines,
   Endpoints,

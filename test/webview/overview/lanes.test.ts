@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
-import type { Lead } from "../../../engine/view/incidents/lead.ts";
+import { NO_EVENTS, type PoolEvent } from "../../../engine/view/pool/event.ts";
+import type { Lead } from "../../../engine/incidents/lead.ts";
 import { asInHeadline, lanesWithin } from "../../../webview/overview/lanes.ts";
 import { happened, logOf } from "../timeline/sampleLog.ts";
 

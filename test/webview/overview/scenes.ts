@@ -1,5 +1,5 @@
 /** Made-up Consul pools for tests of the picture, written as a few lines each. */
-import { allocateColumns } from "../../../engine/view/columns.ts";
+import { allocateColumns } from "../../../engine/view/pool/columns.ts";
 import {
   findMember,
   memberName,
@@ -11,7 +11,7 @@ import {
   type PoolType,
   type PoolView,
   type Reporter,
-} from "../../../engine/view/view.ts";
+} from "../../../engine/view/pool/poolView.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 
 /** By datacenter, members such as `east-s1` (a server), `east-c1`, and `east-c2:failed`. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { type PoolStatus } from "../../../engine/view/poolStatus.ts";
-import type { PoolView } from "../../../engine/view/view.ts";
+import { type PoolStatus } from "../../../engine/incidents/poolStatus.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { nextStepOf, summaryOf } from "../../../webview/pools/rows.ts";
 import { SAMPLE_MS, samplePool } from "../samplePool.ts";
 import { statusAt } from "../../engine/view/judged.ts";

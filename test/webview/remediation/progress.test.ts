@@ -1,9 +1,9 @@
 /** What the Separate page computes, and the data of a runbook that is sent to it. */
 import { expect, it } from "vitest";
-import { NOTHING_SEEN, type IsolationRow } from "../../../engine/remediate/runbook/observation.ts";
+import { NOTHING_SEEN, type IsolationRow } from "../../../engine/remediate/runbook/state/observation.ts";
 import { recordVerification } from "../../../engine/remediate/runbook/runbook.ts";
-import { casePlan } from "../../../engine/remediate/runbook/verification.ts";
-import type { IsolationView, NowView } from "../../../engine/view/remediation.ts";
+import { casePlan } from "../../../engine/remediate/runbook/isolation/verification.ts";
+import type { IsolationView, NowView } from "../../../engine/view/separation/remediation.ts";
 import {
   CELLS_MAX,
   matricesOf,

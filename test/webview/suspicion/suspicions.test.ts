@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { stateCode, type PoolView } from "../../../engine/view/view.ts";
+import { stateCode, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import { accusedRows, readings } from "../../../webview/suspicion/suspicions.ts";
 import { samplePool } from "../samplePool.ts";
 

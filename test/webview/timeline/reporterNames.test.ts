@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { addressOf, type PoolView } from "../../../engine/view/view.ts";
+import { addressOf, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import { withReporterNames } from "../../../webview/timeline/reporterNames.ts";
 import { poolOf } from "../overview/scenes.ts";
 import { happened, logOf } from "./sampleLog.ts";

@@ -1,5 +1,5 @@
 /** Short ways to write events and logs in tests. */
-import type { EventLog, PoolEvent, StateBefore } from "../../../engine/view/event.ts";
+import type { EventLog, PoolEvent, StateBefore } from "../../../engine/view/pool/event.ts";
 
 export function happened(atMs: number, kind: PoolEvent["kind"], member = "web-1", detail = ""): PoolEvent {
   return { atMs, kind, member, by: "srv-1", incarnation: 1, detail };

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { EVENT_KINDS } from "../../../engine/view/event.ts";
+import { EVENT_KINDS } from "../../../engine/view/pool/event.ts";
 import {
   swimlanesOf,
   swimlanesWithin,
@@ -13,7 +13,7 @@ import {
   type Swimlane,
 } from "../../../webview/timeline/swimlanes.ts";
 import { confirmed, faulted, happened, logOf } from "./sampleLog.ts";
-import { clockText } from "../../../engine/view/formatting.ts";
+import { clockText } from "../../../engine/view/text/formatting.ts";
 
 const KILLED = [
   faulted(100, 2, "kill web-1"),

@@ -2,9 +2,9 @@
 import { CONSUL, NOMAD } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { statusOfCluster } from "../../../io/clusterControl.ts";
-import { entryAgent } from "../../../view/testClusterInfo.ts";
+import { entryAgent } from "../../../view/pool/testClusterInfo.ts";
 import { exitWith, streams } from "../../terminal.ts";
-import { runningAgents } from "../../../view/cluster.ts";
+import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 
 /** Stands in for `--name`, so that `consul` and `lanekeeper cluster` mean the same cluster in one shell. */
 export const CLUSTER_VARIABLE = "LANEKEEPER_CLUSTER";

@@ -2,7 +2,7 @@
 import { unreachable } from "../../../base/assert.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { durationMs } from "../../../protocol/products/reconnectTimeout.ts";
-import { USUAL_TURNS, type FaultKind, type FaultRequest } from "../../../view/cluster.ts";
+import { USUAL_TURNS, type FaultKind, type FaultRequest } from "../../../view/testCluster/testCluster.ts";
 
 export const FAULT_KINDS = [
   "kill",

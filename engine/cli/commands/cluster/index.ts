@@ -8,7 +8,11 @@ import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts
 import { exitWith, warn, untilStopped } from "../../terminal.ts";
 import { generatedFile } from "../../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
-import { REAL_DATACENTERS, type ClusterCommand, type FaultKind } from "../../../view/cluster.ts";
+import {
+  REAL_DATACENTERS,
+  type ClusterCommand,
+  type FaultKind,
+} from "../../../view/testCluster/testCluster.ts";
 import { sendToCluster, statusOfCluster } from "../../../io/clusterControl.ts";
 import { CLUSTER_VARIABLE, printEnv } from "./env.ts";
 import { parseSeed, parseClusterSpec, startCluster, type StartOptions } from "./start.ts";

@@ -1,8 +1,8 @@
 /** `lanekeeper cluster start --real`: runs real agents until it is told to stop, and observes them like any cluster. */
 import { startControlled } from "../../../simulate/testCluster/controlledRun.ts";
 import { RealRun } from "../../../simulate/testCluster/real/realRun.ts";
-import type { ClusterSpec } from "../../../view/cluster.ts";
-import { clusterCommand, entryAddresses, entryAgent, SHARED_IP } from "../../../view/testClusterInfo.ts";
+import type { ClusterSpec } from "../../../view/testCluster/testCluster.ts";
+import { clusterCommand, entryAddresses, entryAgent, SHARED_IP } from "../../../view/pool/testClusterInfo.ts";
 import { exitWith, warn } from "../../terminal.ts";
 
 export async function startRealCluster(

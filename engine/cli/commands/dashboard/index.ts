@@ -1,11 +1,11 @@
 /** `lanekeeper dashboard HOST:PORT`: shows the dashboard of VS Code in a plain browser. Adds nobody to the pool. */
 import { formatAddress } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import type { Condition } from "../../../view/background.ts";
+import type { Condition } from "../../../view/report/background.ts";
 import { statusOfCluster } from "../../../io/clusterControl.ts";
 import { PoolPages } from "./poolPages.ts";
-import { parseClusterAccess, type PoolAccess } from "../../../io/network/clusterAccess.ts";
-import { apiOf } from "../../../io/network/apiAccess.ts";
+import { parseClusterAccess, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
+import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
@@ -14,8 +14,8 @@ import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
 import { acceptOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
-import { entryAddresses } from "../../../view/testClusterInfo.ts";
-import { runningAgents } from "../../../view/cluster.ts";
+import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
+import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 
 export interface DashboardOptions extends PoolAccess {
   readonly port: string;

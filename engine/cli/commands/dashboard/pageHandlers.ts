@@ -1,26 +1,26 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { isWanPool } from "../../../base/products.ts";
-import { ownDatacenter } from "../../../view/datacenters.ts";
-import { urlPlaceholder } from "../../../view/subject.ts";
-import { LENGTH_MAX } from "../../../view/filter.ts";
-import { NO_KEYRING } from "../../../view/keyring.ts";
-import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
+import { ownDatacenter } from "../../../view/members/datacenters.ts";
+import { urlPlaceholder } from "../../../view/kinds/subject.ts";
+import { LENGTH_MAX } from "../../../view/members/filter.ts";
+import { NO_KEYRING } from "../../../view/requests/keyring.ts";
+import { memberRow, type MemberId, type PoolView } from "../../../view/pool/poolView.ts";
 import { selectorFor } from "../../../diagnose/census/selectorFor.ts";
 import { CAREFUL } from "../../../remediate/firewall/buildPolicy.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../../remediate/firewall/formats/index.ts";
 import { previewRules, requestedSides } from "../../../remediate/firewall/rulesView.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { portsSheet } from "../../../remediate/firewall/allow/liveSheet.ts";
-import { cleanUpSheet } from "../../../remediate/runbook/cleanUp.ts";
+import { cleanUpSheet } from "../../../remediate/forceLeave/cleanUp.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, Params, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
-import { entryAgent } from "../../../view/testClusterInfo.ts";
-import { addressTowards } from "../../../io/network/addresses.ts";
-import { ALLOW_FORMATS, type AllowFormat } from "../../../view/commandSheet.ts";
+import { entryAgent } from "../../../view/pool/testClusterInfo.ts";
+import { addressTowards } from "../../../io/network/transport/addresses.ts";
+import { ALLOW_FORMATS, type AllowFormat } from "../../../view/separation/commandSheet.ts";
 
 export interface ShownPool {
   readonly view: PoolView;

@@ -8,7 +8,7 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { parseJson } from "../../../base/foreignJson.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { closeServer, listen } from "../../../io/network/listen.ts";
+import { closeServer, listen } from "../../../io/network/transport/listen.ts";
 import { browserPage, PAGE_HEADERS } from "./browserPage.ts";
 
 /** Files that the page loads; they are next to this bundle. */

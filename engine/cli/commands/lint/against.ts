@@ -5,7 +5,7 @@ import type { LintFinding } from "../../../lint/finding.ts";
 import { liveFindings, livePool, type LivePool } from "../../../lint/live/comparison.ts";
 import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { attachGuest } from "../../../io/network/attach.ts";
-import { attachRequest } from "../../../io/network/clusterAccess.ts";
+import { attachRequest } from "../../../io/network/access/clusterAccess.ts";
 import { problemText } from "../../terminal.ts";
 import { refusalOfApi } from "../../input/poolArguments.ts";
 

@@ -168,7 +168,7 @@ async function resolveNames(
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const { resolveHost } = await import("../../../io/network/addresses.ts");
+  const { resolveHost } = await import("../../../io/network/transport/addresses.ts");
   const names = [...resolvableNames(createSession(texts, { ...options, rules: [] }).fleet)];
   const answers = new Map<string, readonly string[]>();
   const ask = async (): Promise<void> => {

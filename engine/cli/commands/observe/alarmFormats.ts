@@ -1,10 +1,10 @@
 /** The body of an alarm, for each kind of receiver. */
 import { jsonText } from "../../../base/json.ts";
 import { msg } from "../../../base/message.ts";
-import { isMerge } from "../../../view/findingKinds.ts";
-import { type Incident, type Tracked } from "../../../view/incidents/incident.ts";
-import { sentenceOf, stepOf } from "../../../view/incidents/words.ts";
-import { alarmKind, fromPublicKind } from "../../../view/publicNames.ts";
+import { isMerge } from "../../../view/kinds/findingKinds.ts";
+import { type Incident, type Tracked } from "../../../incidents/incident.ts";
+import { sentenceOf, stepOf } from "../../../incidents/words.ts";
+import { alarmKind, fromPublicKind } from "../../../view/kinds/publicNames.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";

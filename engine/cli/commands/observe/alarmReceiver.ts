@@ -7,7 +7,7 @@ import {
   postJson,
   type Webhook,
   type WebhookFailure,
-} from "../../../io/network/webhook.ts";
+} from "../../../io/network/http/webhook.ts";
 import { exitWith } from "../../terminal.ts";
 import { ALARM_FORMATS, ALERT_NAMES, type Alarm, type AlarmFormat } from "./alarmFormats.ts";
 

@@ -3,8 +3,8 @@
  * `127.0.0.1:8500`, with a dc1 and a consul-server-0.
  */
 import { createHash } from "node:crypto";
-import { ownDatacenter } from "../../../view/datacenters.ts";
-import { serversOf } from "../../../view/federation.ts";
+import { ownDatacenter } from "../../../view/members/datacenters.ts";
+import { serversOf } from "../../../view/cluster/linkedPools.ts";
 import { mergesIn, type Report } from "../../../view/report/report.ts";
 import {
   addressOf,
@@ -13,7 +13,7 @@ import {
   memberName,
   stateCode,
   type PoolView,
-} from "../../../view/view.ts";
+} from "../../../view/pool/poolView.ts";
 
 /** What an alert says about its cluster. If the label has changed, a restarted watcher knows its alerts by the rest. */
 export interface Owner {

@@ -2,10 +2,10 @@
 import * as v from "valibot";
 import { asList } from "../../../base/foreignJson.ts";
 import { subject } from "../../../observe/recording/lineSchemas.ts";
-import type { Incident } from "../../../view/incidents/incident.ts";
-import { FACTS } from "../../../view/incidents/recovery.ts";
-import { TOPICS } from "../../../view/incidents/symptom.ts";
-import { fromStoredKind } from "../../../view/publicNames.ts";
+import type { Incident } from "../../../incidents/incident.ts";
+import { FACTS } from "../../../incidents/recovery.ts";
+import { TOPICS } from "../../../incidents/symptom.ts";
+import { fromStoredKind } from "../../../view/kinds/publicNames.ts";
 import { ALERT_NAMES, type Alarm } from "./alarmFormats.ts";
 import type { Owner } from "./clusterIdentity.ts";
 

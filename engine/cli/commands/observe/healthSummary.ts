@@ -3,10 +3,10 @@
  */
 import { rows, title, type Document } from "../../../base/document.ts";
 import { joinMessages, t, textOf } from "../../../base/message.ts";
-import { durationText } from "../../../view/formatting.ts";
-import { isAboutHealth } from "../../../view/findingKinds.ts";
-import { isRingView } from "../../../view/ring.ts";
-import { memberName, stateOf, type FindingRow, type PoolView } from "../../../view/view.ts";
+import { durationText } from "../../../view/text/formatting.ts";
+import { isAboutHealth } from "../../../view/kinds/findingKinds.ts";
+import { isRingView } from "../../../view/members/ringRoles.ts";
+import { memberName, stateOf, type FindingRow, type PoolView } from "../../../view/pool/poolView.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import type { Report } from "../../../view/report/report.ts";

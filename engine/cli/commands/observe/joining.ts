@@ -4,8 +4,8 @@ import { parseHostPort } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { attachMember, planMember } from "../../../io/network/attach.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
-import type { AttachRequest } from "../../../view/poolProtocol.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { warn } from "../../terminal.ts";
 
 /** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */

@@ -2,7 +2,7 @@
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { findKubePools } from "../../../io/kubernetes/discovery.ts";
 import { kubeTarget } from "../../../io/kubernetes/kubeFlags.ts";
-import type { ApiFlags } from "../../../io/network/apiAccess.ts";
+import type { ApiFlags } from "../../../io/network/access/apiAccess.ts";
 import { problemText, type CommandProblem } from "../../terminal.ts";
 
 /** One set of flags per pool, even if several targets match the same pool. */

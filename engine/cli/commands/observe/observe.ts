@@ -3,8 +3,8 @@
  * Adds nobody to it.
  */
 import { ok } from "../../../base/result.ts";
-import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
-import { parseClusterAccess } from "../../../io/network/clusterAccess.ts";
+import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
+import { parseClusterAccess } from "../../../io/network/access/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";

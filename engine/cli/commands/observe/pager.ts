@@ -1,9 +1,9 @@
 /** Delivers incidents to one webhook. An alarm counts as sent only when the receiver has accepted it. */
 import { t, type Message } from "../../../base/message.ts";
-import type { WebhookFailure } from "../../../io/network/webhook.ts";
-import type { Incident, IncidentEvent } from "../../../view/incidents/incident.ts";
-import { problemOf } from "../../../view/incidents/track.ts";
-import { endSentence, unreadSentence, withStep } from "../../../view/incidents/words.ts";
+import type { WebhookFailure } from "../../../io/network/http/webhook.ts";
+import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
+import { problemOf } from "../../../incidents/track.ts";
+import { endSentence, unreadSentence, withStep } from "../../../incidents/words.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";

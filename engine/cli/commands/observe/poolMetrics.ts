@@ -1,7 +1,7 @@
 /** Serves the metrics of all pools that one command watches, and of the process itself. */
 import { addressRange, parseHostPort, parseIp } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { serveMetrics, type MetricsServer } from "../../../io/network/metricsServer.ts";
+import { serveMetrics, type MetricsServer } from "../../../io/network/http/metricsServer.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { expositionText, type MetricFamily } from "../../../observe/metrics/exposition.ts";
 import { poolFamilies, type PoolReading } from "../../../observe/metrics/poolFamilies.ts";

@@ -6,17 +6,17 @@ import { t, textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/updateSink.ts";
-import { ownDatacenter } from "../../../view/datacenters.ts";
-import type { ViewDelta } from "../../../view/delta.ts";
-import type { PoolEvent } from "../../../view/event.ts";
-import { eventSentence } from "../../../view/eventWords.ts";
-import { isMerge } from "../../../view/findingKinds.ts";
-import { clockText } from "../../../view/formatting.ts";
-import type { IncidentEvent } from "../../../view/incidents/incident.ts";
-import { opensIncident } from "../../../view/incidents/track.ts";
-import { incidentSentence } from "../../../view/incidents/words.ts";
-import { leadershipIn } from "../../../view/poolFacts.ts";
-import { publicKindOf } from "../../../view/publicNames.ts";
+import { ownDatacenter } from "../../../view/members/datacenters.ts";
+import type { ViewDelta } from "../../../view/pool/delta.ts";
+import type { PoolEvent } from "../../../view/pool/event.ts";
+import { eventSentence } from "../../../view/text/eventWords.ts";
+import { isMerge } from "../../../view/kinds/findingKinds.ts";
+import { clockText } from "../../../view/text/formatting.ts";
+import type { IncidentEvent } from "../../../incidents/incident.ts";
+import { opensIncident } from "../../../incidents/track.ts";
+import { incidentSentence } from "../../../incidents/words.ts";
+import { leadershipIn } from "../../../view/members/poolFacts.ts";
+import { publicKindOf } from "../../../view/kinds/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
 import {
@@ -28,10 +28,10 @@ import {
   shareOf,
   type Report,
 } from "../../../view/report/report.ts";
-import { isRingView } from "../../../view/ring.ts";
-import { isLastElected } from "../../../view/role.ts";
-import { isLeaderRead, leaderSentences } from "../../../view/servers.ts";
-import { memberName, type FindingRow, type PoolView } from "../../../view/view.ts";
+import { isRingView } from "../../../view/members/ringRoles.ts";
+import { isLastElected } from "../../../view/members/role.ts";
+import { isLeaderRead, leaderSentences } from "../../../view/pool/raft.ts";
+import { memberName, type FindingRow, type PoolView } from "../../../view/pool/poolView.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import {
   censusPart,

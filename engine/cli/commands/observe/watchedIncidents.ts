@@ -1,12 +1,12 @@
 /** Tracks the incidents of each cluster that `observe` watches, for the terminal and the webhooks. */
 import { hostname } from "node:os";
-import type { Incident } from "../../../view/incidents/incident.ts";
-import { inherit, track, type Tracking } from "../../../view/incidents/track.ts";
-import { isActive } from "../../../view/memberStates.ts";
+import type { Incident } from "../../../incidents/incident.ts";
+import { inherit, track, type Tracking } from "../../../incidents/track.ts";
+import { isActive } from "../../../view/members/memberStates.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import { mergesIn, type Report } from "../../../view/report/report.ts";
-import { findMember, type PoolView } from "../../../view/view.ts";
-import { stateAt } from "../../../view/wholeCluster.ts";
+import { findMember, type PoolView } from "../../../view/pool/poolView.ts";
+import { stateAt } from "../../../view/cluster/wholeCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { warn } from "../../terminal.ts";

@@ -1,5 +1,5 @@
 /** All webhooks of one run. Each has a pager of its own, so one that is down delays no other. */
-import type { Incident, IncidentEvent } from "../../../view/incidents/incident.ts";
+import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { warn } from "../../terminal.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";

@@ -9,18 +9,18 @@ import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { confirmAccess, isAccessConfirmed } from "../../../io/files/confirmedAccess.ts";
 import { Kubectl } from "../../../io/kubernetes/kubectl.ts";
-import { ownAddresses } from "../../../io/network/addresses.ts";
+import { ownAddresses } from "../../../io/network/transport/addresses.ts";
 import {
   resolveApiTarget,
   withoutCredentials,
   type ApiFlags,
   type RepeatedApis,
-} from "../../../io/network/apiAccess.ts";
-import { attachRequest, NO_VIA } from "../../../io/network/clusterAccess.ts";
-import { hasAddress, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/access.ts";
-import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
-import type { AttachRequest } from "../../../view/poolProtocol.ts";
-import { isAlertmanager } from "../../../view/ring.ts";
+} from "../../../io/network/access/apiAccess.ts";
+import { attachRequest, NO_VIA } from "../../../io/network/access/clusterAccess.ts";
+import { hasAddress, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/readings/access.ts";
+import type { Access, Journal } from "../../../remediate/runbook/state/journal.ts";
+import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
+import { isAlertmanager } from "../../../view/members/ringRoles.ts";
 import { warn } from "../../terminal.ts";
 import { addressVariables, withSideSecrets } from "./sideSecrets.ts";
 

@@ -18,13 +18,13 @@ import {
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
-import type { Answer } from "../../../view/remediation.ts";
+import type { Answer } from "../../../view/separation/remediation.ts";
 import type { PlanOptions } from "./plan.ts";
 import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
 import type { VerifyOptions } from "./verify.ts";
-import { MERGE_KINDS } from "../../../view/findingKinds.ts";
-import { fromPublicKind } from "../../../view/publicNames.ts";
+import { MERGE_KINDS } from "../../../view/kinds/findingKinds.ts";
+import { fromPublicKind } from "../../../view/kinds/publicNames.ts";
 
 export function addCommand(program: Command): void {
   const unmix = program

@@ -6,7 +6,7 @@ import { listed, t, textOf, type Message } from "../../../base/message.ts";
 import { membersCommandOf, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { listPeers } from "../../../diagnose/model/checks.ts";
-import { isTlsForced } from "../../../io/network/apiAccess.ts";
+import { isTlsForced } from "../../../io/network/access/apiAccess.ts";
 import { splitLogin } from "../../../protocol/products/apiUrl.ts";
 import {
   accessArguments,
@@ -16,14 +16,14 @@ import {
   suggestAccess,
   withApiSettings,
   withoutLoopback,
-} from "../../../remediate/runbook/access.ts";
-import { onEach } from "../../../remediate/runbook/agentText.ts";
-import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
-import { agentsToRead } from "../../../remediate/runbook/checks.ts";
+} from "../../../remediate/runbook/readings/access.ts";
+import { onEach } from "../../../remediate/runbook/commands/agentText.ts";
+import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import { agentsToRead } from "../../../remediate/runbook/readings/listChecks.ts";
 import type { RunbookState } from "../../../remediate/runbook/driver.ts";
-import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
-import { NOTHING_SEEN, type Observation } from "../../../remediate/runbook/observation.ts";
-import { recallReadings } from "../../../remediate/runbook/readings.ts";
+import type { Access, Journal } from "../../../remediate/runbook/state/journal.ts";
+import { NOTHING_SEEN, type Observation } from "../../../remediate/runbook/state/observation.ts";
+import { recallReadings } from "../../../remediate/runbook/readings/readings.ts";
 import {
   isIsolationStep,
   isOptional,
@@ -32,7 +32,7 @@ import {
   recordStatement,
   stepNumber,
 } from "../../../remediate/runbook/runbook.ts";
-import { hasOptionalReport, type ActionCommands } from "../../../remediate/runbook/step.ts";
+import { hasOptionalReport, type ActionCommands } from "../../../remediate/runbook/state/step.ts";
 import { confirmedAccess, confirmedTunnels } from "./access.ts";
 import { sideSecretsHint } from "./sideSecrets.ts";
 

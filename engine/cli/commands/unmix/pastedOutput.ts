@@ -9,7 +9,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
-import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
+import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/state/case.ts";
 import type { Pasted } from "../../../remediate/runbook/driver.ts";
 import { readWhole } from "../../input/rosterSource.ts";
 

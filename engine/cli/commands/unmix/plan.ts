@@ -4,15 +4,15 @@
  */
 import { t } from "../../../base/message.ts";
 import { createRunbook, hasRunbook } from "../../../io/files/runbookFolder.ts";
-import { hasSharedRaft } from "../../../remediate/runbook/case.ts";
+import { hasSharedRaft } from "../../../remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
-import { addToLog, openJournal, withOffer, type Journal } from "../../../remediate/runbook/journal.ts";
-import { isOnOneLoopbackAddress } from "../../../remediate/runbook/practiceCommands.ts";
-import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/ruleSet.ts";
-import { kindTitle } from "../../../remediate/runbook/runbookText.ts";
-import { actionKey } from "../../../remediate/runbook/step.ts";
+import { addToLog, openJournal, withOffer, type Journal } from "../../../remediate/runbook/state/journal.ts";
+import { isOnOneLoopbackAddress } from "../../../remediate/runbook/commands/practiceCommands.ts";
+import { ruleSetOf, type CaseRuleSet } from "../../../remediate/runbook/commands/ruleSet.ts";
+import { kindTitle } from "../../../remediate/runbook/screens/runbookText.ts";
+import { actionKey } from "../../../remediate/runbook/state/step.ts";
 import { runbookOf } from "../../../remediate/runbook/steps/index.ts";
-import { openingText } from "../../../remediate/runbook/stepText.ts";
+import { openingText } from "../../../remediate/runbook/screens/stepText.ts";
 import { readCase, sourcesOf, type CaseSourceOptions } from "../../input/rosterSource.ts";
 import { exitWith, terminalOf, warn } from "../../terminal.ts";
 import { rememberAccess, typedAccess, withKubeContext } from "./access.ts";

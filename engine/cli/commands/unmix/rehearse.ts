@@ -7,7 +7,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { splitList } from "../../../base/shell.ts";
 import type { FirewallFormatId } from "../../../remediate/firewall/format.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import type { MergeKind } from "../../../view/findingKinds.ts";
+import type { MergeKind } from "../../../view/kinds/findingKinds.ts";
 import { FleetSession } from "../../../lint/session.ts";
 import { rehearseUnmix } from "../../../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalJson, unmixRehearsalText } from "../../../simulate/rehearse/unmix/report.ts";
@@ -18,9 +18,9 @@ import {
   type RetryLoop,
   type WhatIf,
 } from "../../../simulate/rehearse/unmix/selection.ts";
-import type { RunbookCase } from "../../../remediate/runbook/case.ts";
-import { ruleSetOf } from "../../../remediate/runbook/ruleSet.ts";
-import type { PoolType } from "../../../view/view.ts";
+import type { RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import { ruleSetOf } from "../../../remediate/runbook/commands/ruleSet.ts";
+import type { PoolType } from "../../../view/pool/poolView.ts";
 import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
 import { readCase } from "../../input/rosterSource.ts";

@@ -6,20 +6,20 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { ownSide } from "../../../io/files/confirmedAccess.ts";
-import { resolveHost } from "../../../io/network/addresses.ts";
-import { apiOf, loginInFile, resolveApiTarget } from "../../../io/network/apiAccess.ts";
-import { NO_VIA } from "../../../io/network/clusterAccess.ts";
+import { resolveHost } from "../../../io/network/transport/addresses.ts";
+import { apiOf, loginInFile, resolveApiTarget } from "../../../io/network/access/apiAccess.ts";
+import { NO_VIA } from "../../../io/network/access/clusterAccess.ts";
 import { hasSecret } from "../../../observe/client/connection/secretOwners.ts";
-import { ACCESS_OPTIONS, ownerOfSide } from "../../../remediate/runbook/access.ts";
-import { SIDES, type CaseMember, type RunbookCase } from "../../../remediate/runbook/case.ts";
-import type { Access } from "../../../remediate/runbook/journal.ts";
+import { ACCESS_OPTIONS, ownerOfSide } from "../../../remediate/runbook/readings/access.ts";
+import { SIDES, type CaseMember, type RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import type { Access } from "../../../remediate/runbook/state/journal.ts";
 import type {
   ApiAccess,
   AskFirst,
   AttachRequest,
   HttpLogin,
   SecretOwner,
-} from "../../../view/poolProtocol.ts";
+} from "../../../view/requests/poolProtocol.ts";
 
 type Way = "http" | "rpc";
 

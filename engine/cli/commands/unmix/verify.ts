@@ -8,31 +8,31 @@ import { t, type Message } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { formatVia, type Via } from "../../../base/via.ts";
 import { needsUdp } from "../../../observe/client/connection/tunnels.ts";
-import { agentsToRead } from "../../../remediate/runbook/checks.ts";
-import { ruleFileName } from "../../../remediate/runbook/ruleSet.ts";
+import { agentsToRead } from "../../../remediate/runbook/readings/listChecks.ts";
+import { ruleFileName } from "../../../remediate/runbook/commands/ruleSet.ts";
 import { hasRuleScripts } from "../../../remediate/runbook/steps/productText.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { splitMembers } from "../../../diagnose/census/sides.ts";
-import type { GuestPool } from "../../../io/network/guestPool.ts";
+import type { GuestPool } from "../../../io/network/gossip/guestPool.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
-import type { RoundResult } from "../../../remediate/runbook/isolation.ts";
-import type { Journal } from "../../../remediate/runbook/journal.ts";
+import type { RoundResult } from "../../../remediate/runbook/isolation/isolation.ts";
+import type { Journal } from "../../../remediate/runbook/state/journal.ts";
 import { currentStep } from "../../../remediate/runbook/runbook.ts";
 import {
   poolVerification,
   runbookVerification,
   verify,
   type Verification,
-} from "../../../remediate/runbook/verification.ts";
-import { waitText } from "../../../remediate/runbook/windows.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+} from "../../../remediate/runbook/isolation/verification.ts";
+import { waitText } from "../../../remediate/waitTimes.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { attachGuest, waitUntil } from "../../../io/network/attach.ts";
-import { attachRequest, type PoolAccess } from "../../../io/network/clusterAccess.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
-import { isLabelRunbook } from "../../../remediate/runbook/case.ts";
+import { isLabelRunbook } from "../../../remediate/runbook/state/case.ts";
 import { readSides } from "../../input/rosterSource.ts";
 import { confirmedAccess } from "./access.ts";
 import { screenOf } from "./screen.ts";

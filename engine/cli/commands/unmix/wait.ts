@@ -4,12 +4,12 @@
  */
 import { t } from "../../../base/message.ts";
 import type { RunbookState } from "../../../remediate/runbook/driver.ts";
-import { offeredAt, type Journal } from "../../../remediate/runbook/journal.ts";
-import type { Observation } from "../../../remediate/runbook/observation.ts";
+import { offeredAt, type Journal } from "../../../remediate/runbook/state/journal.ts";
+import type { Observation } from "../../../remediate/runbook/state/observation.ts";
 import { currentStep, isOptional, neededReadings, stepNumber } from "../../../remediate/runbook/runbook.ts";
-import { actionKey, type Action, type Step } from "../../../remediate/runbook/step.ts";
-import { progressText } from "../../../remediate/runbook/stepText.ts";
-import { freshMs } from "../../../remediate/runbook/windows.ts";
+import { actionKey, type Action, type Step } from "../../../remediate/runbook/state/step.ts";
+import { progressText } from "../../../remediate/runbook/screens/stepText.ts";
+import { freshMs } from "../../../remediate/waitTimes.ts";
 import { warn } from "../../terminal.ts";
 import type { Screen } from "./screen.ts";
 

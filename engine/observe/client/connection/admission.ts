@@ -8,14 +8,14 @@ import { agentProductOf, productOfRole, PRODUCTS } from "../../../base/products.
 import { isConsulServer, type PoolLane } from "../../../protocol/products/mergeGuards.ts";
 import { nodeOfWanName } from "../../../protocol/products/wanNames.ts";
 import { isObserver } from "../../../protocol/products/tags.ts";
-import { ownDatacenter } from "../../../view/datacenters.ts";
+import { ownDatacenter } from "../../../view/members/datacenters.ts";
 import {
   memberRow,
   type MemberRow,
   type PoolInfo,
   type PoolProblem,
   type PoolView,
-} from "../../../view/view.ts";
+} from "../../../view/pool/poolView.ts";
 
 /** The name and address under which an observer wants to join. */
 export interface JoinIdentity {

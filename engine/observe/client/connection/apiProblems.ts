@@ -3,8 +3,8 @@
 import { portIn } from "../../../base/hostPort.ts";
 import { joinMessages, listed, msg, technical, term, type Message } from "../../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
-import type { PathFault } from "../../../view/servers.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { PathFault } from "../../../view/pool/raft.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import {
   asksForToken,
   checkServerPort,

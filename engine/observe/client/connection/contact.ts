@@ -6,7 +6,7 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { utcText } from "../../../base/time.ts";
 import type { Pause } from "../../../diagnose/evidence/evidence.ts";
-import type { PoolInfo, PoolProblem } from "../../../view/view.ts";
+import type { PoolInfo, PoolProblem } from "../../../view/pool/poolView.ts";
 import { READ_INTERVAL_MS_DEFAULT, readScale } from "../guest/budget.ts";
 import { waitsForUser } from "./problems.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";

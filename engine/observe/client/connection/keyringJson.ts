@@ -7,8 +7,8 @@ import { keyFingerprint } from "../../../base/secret.ts";
 import { t } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { asList, asRecord, asText, field, parseJson, type JsonRecord } from "../../../base/foreignJson.ts";
-import type { KeyringReport, KeyringAnswer } from "../../../view/keyring.ts";
-import type { PoolType } from "../../../view/view.ts";
+import type { KeyringReport, KeyringAnswer } from "../../../view/requests/keyring.ts";
+import type { PoolType } from "../../../view/pool/poolView.ts";
 
 /** An answer with more pools than this, or more keys in one pool, is rejected. */
 const COUNT_MAX = 100;

@@ -1,8 +1,8 @@
 /** What a watch keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
 import { ipOf } from "../../../base/hostPort.ts";
-import { ORIGINS } from "../../../view/columns.ts";
-import type { PoolMemory } from "../../../view/poolProtocol.ts";
-import { isForeign, isObserver, roleOf } from "../../../view/role.ts";
+import { ORIGINS } from "../../../view/pool/columns.ts";
+import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
+import { isForeign, isObserver, roleOf } from "../../../view/members/role.ts";
 import {
   addressOf,
   findMember,
@@ -13,7 +13,7 @@ import {
   stateCode,
   type MemberId,
   type PoolView,
-} from "../../../view/view.ts";
+} from "../../../view/pool/poolView.ts";
 import { contactable } from "./ranges.ts";
 
 /** The most groups to keep, and the most members per group. One datacenter's servers tend to fail together. */

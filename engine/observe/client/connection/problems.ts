@@ -5,10 +5,10 @@ import { hideSecrets } from "../../../base/hideSecrets.ts";
 import type { Outbox, StreamEnd } from "../../../base/machine.ts";
 import { joinMessages, listed, mapArguments, msg, term, type Message } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import type { WireError } from "../../../protocol/wire/error.ts";
 import type { Framing } from "../../../protocol/wire/packet.ts";
-import { CLI } from "../../../view/commandWords.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
 import { keyFingerprint } from "../../../base/secret.ts";
 import { checkGossipPort } from "./usualPorts.ts";
 

@@ -9,8 +9,8 @@ import type {
   HttpLogin,
   SecretOwner,
   SecretOwners,
-} from "../../../view/poolProtocol.ts";
-import type { PoolKind, PoolProblem } from "../../../view/view.ts";
+} from "../../../view/requests/poolProtocol.ts";
+import type { PoolKind, PoolProblem } from "../../../view/pool/poolView.ts";
 import { problem } from "./problems.ts";
 
 /** What is known of an address before it gets a secret. */

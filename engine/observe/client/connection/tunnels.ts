@@ -6,7 +6,7 @@ import { formatAddress, isLoopback, type Address } from "../../../base/address.t
 import { msg, type Message } from "../../../base/message.ts";
 import { formatVia, sshCommand, type Via } from "../../../base/via.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { lastWords, outOfReach, problem } from "./problems.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Tracks member names for which reporters list different addresses, for as long as they disagree. */
 import { msg } from "../../../base/message.ts";
 import type { NameClaim } from "../../../diagnose/evidence/evidence.ts";
-import type { MemberId } from "../../../view/view.ts";
+import type { MemberId } from "../../../view/pool/poolView.ts";
 
 /** An address that a reporter lists for a member but the table doesn't, and for how long. */
 interface Claim {

@@ -6,8 +6,8 @@
  *     alive, suspect or failed, left         crashed
  *     alive, leaving for 30 s, left          crashed: Autopilot removed it before the WAN pool missed it
  */
-import type { PoolEvent } from "../../../view/event.ts";
-import type { MemberState } from "../../../view/view.ts";
+import type { PoolEvent } from "../../../view/pool/event.ts";
+import type { MemberState } from "../../../view/pool/poolView.ts";
 import type { Contact } from "../connection/contact.ts";
 import { LEAVE_MS_MAX } from "../members/belief.ts";
 

@@ -1,9 +1,9 @@
 /** Turns disagreements between reporters' member lists into signals, because the view shows only one side. */
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { Doubts, Listing, Signal } from "../../../diagnose/evidence/signals.ts";
-import { isDown, isGone } from "../../../view/memberStates.ts";
-import { opposingReporters, unjoinedReporters } from "../../../view/poolFacts.ts";
-import { SETTLED_MS } from "../../../view/timings.ts";
+import { isDown, isGone } from "../../../view/members/memberStates.ts";
+import { opposingReporters, unjoinedReporters } from "../../../view/members/poolFacts.ts";
+import { SETTLED_MS } from "../../../view/members/timings.ts";
 import {
   isTest,
   stateOf,
@@ -11,7 +11,7 @@ import {
   type MemberState,
   type PoolInfo,
   type Reporter,
-} from "../../../view/view.ts";
+} from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** Only the latest answers are compared with each other. */

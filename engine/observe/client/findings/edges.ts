@@ -7,9 +7,9 @@ import { PRODUCTS } from "../../../base/products.ts";
 import { isWanSelf, sidesByOrigin, type Member } from "../../../diagnose/evidence/member.ts";
 import { isInLane, laneAmong, parseLane } from "../../../diagnose/census/sides.ts";
 import { byCluster, grouped, ownDatacenter, type Pool } from "../../../diagnose/model/pools.ts";
-import type { CensusView } from "../../../view/census.ts";
-import { isInPool } from "../../../view/memberStates.ts";
-import type { EdgeRow, PoolType } from "../../../view/view.ts";
+import type { CensusView } from "../../../view/pool/census.ts";
+import { isInPool } from "../../../view/members/memberStates.ts";
+import type { EdgeRow, PoolType } from "../../../view/pool/poolView.ts";
 
 /** Most edges in one view. */
 const EDGES_MAX = 500;

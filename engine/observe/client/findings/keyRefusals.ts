@@ -2,7 +2,7 @@
  * Decides whether a member that refuses our gossip key lacks the pool's key, or we do. The first to refuse may only be
  * the first that was asked after a rotation, so most others must have accepted the same key since.
  */
-import type { PoolProblem, Reporter } from "../../../view/view.ts";
+import type { PoolProblem, Reporter } from "../../../view/pool/poolView.ts";
 import { isAboutKey } from "../connection/problems.ts";
 
 /** In a large pool, more than this many members that accept our key stand for most. */

@@ -13,10 +13,10 @@ import { outagesAfter } from "../../../diagnose/health/outages.ts";
 import { examine } from "../../../diagnose/examine/examine.ts";
 import { isWanCut } from "../../../diagnose/model/finding.ts";
 import { poolsOf } from "../../../diagnose/model/pools.ts";
-import { hasTwoSides } from "../../../view/findingKinds.ts";
-import { isOnePartition } from "../../../view/poolFacts.ts";
-import { NO_RINGS, type RingCopy } from "../../../view/ringCopy.ts";
-import type { MemberId, NamedHost, PoolView } from "../../../view/view.ts";
+import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
+import { isOnePartition } from "../../../view/members/poolFacts.ts";
+import { NO_RINGS, type RingCopy } from "../../../view/pool/ringCopy.ts";
+import type { MemberId, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
@@ -28,7 +28,7 @@ import { podReporters, separatePools } from "./disagreements.ts";
 import { edgesOf, withMemberIds } from "./edges.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Returns } from "./returningNames.ts";
-import { withTestSteps } from "../../../view/testClusterSteps.ts";
+import { withTestSteps } from "../../../view/testCluster/testClusterSteps.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
 function pauseMs(count: number): number {

@@ -17,12 +17,12 @@ import {
 import type { Finding } from "../../../diagnose/model/finding.ts";
 import { allWithoutUdp } from "../../../diagnose/health/blockedPorts.ts";
 import type { Complaint } from "../../../diagnose/model/tally.ts";
-import type { PoolEvent } from "../../../view/event.ts";
-import { isRaftOnly, mayLackMembers } from "../../../view/poolFacts.ts";
-import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";
-import type { ServerSummary } from "../../../view/servers.ts";
-import { SETTLED_MS, timingsOf } from "../../../view/timings.ts";
-import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
+import type { PoolEvent } from "../../../view/pool/event.ts";
+import { isRaftOnly, mayLackMembers } from "../../../view/members/poolFacts.ts";
+import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/members/ringRoles.ts";
+import type { ServerSummary } from "../../../view/pool/raft.ts";
+import { SETTLED_MS, timingsOf } from "../../../view/members/timings.ts";
+import type { MemberId, MemberState, PoolKind } from "../../../view/pool/poolView.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Departures } from "./departures.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";

@@ -10,9 +10,9 @@
 import { formatAddress } from "../../../base/address.ts";
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Signal } from "../../../diagnose/evidence/signals.ts";
-import { RESTART_MS } from "../../../view/namedPeers.ts";
-import { ALERTMANAGER } from "../../../view/ring.ts";
-import type { NamedAddress } from "../../../view/view.ts";
+import { RESTART_MS } from "../../../view/members/namedPeers.ts";
+import { ALERTMANAGER } from "../../../view/members/ringRoles.ts";
+import type { NamedAddress } from "../../../view/pool/poolView.ts";
 
 const LOSSES_MAX = 1_000;
 

@@ -1,7 +1,7 @@
 /** Finds dead members' names that reporters dropped and now list again, and who spread them. */
 import { t } from "../../../base/message.ts";
 import type { Return } from "../../../diagnose/evidence/evidence.ts";
-import { stateOf, type MemberId } from "../../../view/view.ts";
+import { stateOf, type MemberId } from "../../../view/pool/poolView.ts";
 
 /**
  * A name that reporters have dropped. If it comes back, a member that never dropped it has spread it again by

@@ -1,9 +1,9 @@
 /** The findings of an observed pool over time: which are shown, and the events when one begins or ends. */
 import { msg } from "../../../base/message.ts";
 import { areElsewhere, isWanCut, toPlain, type Finding } from "../../../diagnose/model/finding.ts";
-import type { PoolEvent } from "../../../view/event.ts";
-import { isAboutHealth, isMerge, isOnlyInformation, kindRow } from "../../../view/findingKinds.ts";
-import type { FindingRow } from "../../../view/view.ts";
+import type { PoolEvent } from "../../../view/pool/event.ts";
+import { isAboutHealth, isMerge, isOnlyInformation, kindRow } from "../../../view/kinds/findingKinds.ts";
+import type { FindingRow } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** A finding about health outlasts its signals by this long, ms, so that it doesn't come and go. */

@@ -3,7 +3,7 @@
  * keeps sending it to the leader, so one that stands still no longer arrives.
  */
 import { groupBy } from "../../../base/collections.ts";
-import { isActive } from "../../../view/memberStates.ts";
+import { isActive } from "../../../view/members/memberStates.ts";
 import type { AgentReading } from "../members/answer.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 

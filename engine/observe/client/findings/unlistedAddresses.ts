@@ -1,8 +1,8 @@
 /** The addresses of the user's host name that no running member has: a peer runs apart there, or nothing answers. */
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Signal } from "../../../diagnose/evidence/signals.ts";
-import { SETTLED_MS } from "../../../view/timings.ts";
-import type { NamedHost } from "../../../view/view.ts";
+import { SETTLED_MS } from "../../../view/members/timings.ts";
+import type { NamedHost } from "../../../view/pool/poolView.ts";
 
 export class UnlistedAddresses {
   /** Since when each address has answered as a peer without being listed. Undefined before the first look. */

@@ -12,7 +12,7 @@ import type { Secret } from "../../../base/secret.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
 import { MESSAGE_TYPE } from "../../../protocol/wire/messages.ts";
 import { openPacket } from "../../../protocol/wire/packet.ts";
-import type { MemberProbe } from "../../../view/poolProtocol.ts";
+import type { MemberProbe } from "../../../view/requests/poolProtocol.ts";
 import { MemberPaces, ReadingAllowance } from "./budget.ts";
 import { GuestContext, type GuestOptions } from "./guestContext.ts";
 import { GuestPings, type PingEvent } from "./guestPings.ts";

@@ -7,7 +7,7 @@ import { MESSAGE_TYPE } from "../../../protocol/wire/messages.ts";
 import type { Framing } from "../../../protocol/wire/packet.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import { decodeRingStore } from "../../../protocol/wire/ringStore.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import type { GuestContext, Missed } from "./guestContext.ts";
 import type { GuestPings } from "./guestPings.ts";
 import type { Endpoint } from "./guestTransport.ts";

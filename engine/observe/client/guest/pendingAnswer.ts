@@ -7,7 +7,7 @@ import type { WireError } from "../../../protocol/wire/error.ts";
 import type { Framing, PacketSecurity } from "../../../protocol/wire/packet.ts";
 import { StreamOpener } from "../../../protocol/wire/stream.ts";
 import { decodeStreamMessage } from "../../../protocol/wire/streamMessage.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { notGossip, peerProblem, streamProblem, wireProblem } from "../connection/problems.ts";
 import type { Endpoint } from "./guestTransport.ts";
 

@@ -11,7 +11,7 @@ import type { Outbox, StreamId } from "../../../base/machine.ts";
 import { t } from "../../../base/message.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
 import { formatVia, type Via } from "../../../base/via.ts";
-import type { MemberProbe, ProbeAnswer } from "../../../view/poolProtocol.ts";
+import type { MemberProbe, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
 import type { PacketMessage } from "../../../protocol/wire/messages.ts";
 import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
 import { StreamReader } from "../../../protocol/wire/stream.ts";

@@ -4,7 +4,7 @@
  * A turn that is lost on a member that is down adds one too. Extra reads never move a turn.
  */
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
-import { isActive } from "../../../view/memberStates.ts";
+import { isActive } from "../../../view/members/memberStates.ts";
 import { bulkScale, ExtraReadAllowance, readScale, type GuestBudget } from "./budget.ts";
 import { UNANSWERED_MAX } from "../connection/contact.ts";
 import type { Endpoint } from "./guestTransport.ts";

@@ -6,7 +6,7 @@ import { formatAddress, type Address } from "../../../base/address.ts";
 import type { Random } from "../../../base/random.ts";
 import { t } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
-import { hostOf } from "../../../view/ring.ts";
+import { hostOf } from "../../../view/members/ringRoles.ts";
 import { agentFacts } from "../../../protocol/products/agentFacts.ts";
 import { decodeTags } from "../../../protocol/serf/tags.ts";
 import type { ReceivedAlive, Suspect } from "../../../protocol/wire/messages.ts";

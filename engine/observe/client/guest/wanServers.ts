@@ -2,7 +2,7 @@
 import type { Instant } from "../../../base/time.ts";
 import { isWanSelf, type Member } from "../../../diagnose/evidence/member.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
-import { isActive } from "../../../view/memberStates.ts";
+import { isActive } from "../../../view/members/memberStates.ts";
 import { listsAsActive, readMemberList, type MemberList } from "../members/memberList.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
 import { LinkPlan, type Admitted, type WanServer } from "./linkPlan.ts";

@@ -2,7 +2,7 @@
 import { groupBy } from "../../../base/collections.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import { installationOf, type JoinService, type Pod } from "../../../diagnose/evidence/pods.ts";
-import type { EndpointSlice } from "../../../diagnose/input/podJson.ts";
+import type { EndpointSlice } from "../../../diagnose/input/lists/podJson.ts";
 import { alwaysMembers, type KubePool } from "./kubeTarget.ts";
 
 const GOSSIP_NAME = /memberlist|gossip|serf-?lan|mesh|cluster(?:peer)?-(?:tcp|udp)/;

@@ -1,7 +1,7 @@
 /** A message for each way in which reading a pool through `kubectl` fails, or sees less than it should. */
 import { asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
 import { listed, msg, series, textOf, type Message } from "../../../base/message.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { lastWords, problem } from "../connection/problems.ts";
 
 /** `reason` is a whole sentence, such as that `kubectl` is missing. */

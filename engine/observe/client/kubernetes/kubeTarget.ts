@@ -6,7 +6,7 @@ import { splitList } from "../../../base/shell.ts";
 import { isIngester } from "../../../diagnose/census/names.ts";
 import { installationOf, podName, type Pod } from "../../../diagnose/evidence/pods.ts";
 import type { ListedMember } from "../../../protocol/serf/tags.ts";
-import { ALERTMANAGER, hostOf } from "../../../view/ring.ts";
+import { ALERTMANAGER, hostOf } from "../../../view/members/ringRoles.ts";
 
 export interface KubeTarget {
   readonly namespace: string;

@@ -2,8 +2,14 @@
 import { parseHostPort } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
 import type { SerfState } from "../../../protocol/serf/pushPullMessage.ts";
-import { stateCode, stateOf, type MemberId, type MemberState, type PoolProblem } from "../../../view/view.ts";
-import type { RingCopy } from "../../../view/ringCopy.ts";
+import {
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolProblem,
+} from "../../../view/pool/poolView.ts";
+import type { RingCopy } from "../../../view/pool/ringCopy.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";

@@ -5,9 +5,9 @@
 import { unreachable } from "../../../base/assert.ts";
 import { msg, term } from "../../../base/message.ts";
 import type { Dead, Suspect } from "../../../protocol/wire/messages.ts";
-import type { PoolEvent } from "../../../view/event.ts";
-import { isActive, isGone } from "../../../view/memberStates.ts";
-import type { MemberState } from "../../../view/view.ts";
+import type { PoolEvent } from "../../../view/pool/event.ts";
+import { isActive, isGone } from "../../../view/members/memberStates.ts";
+import type { MemberState } from "../../../view/pool/poolView.ts";
 
 export interface Belief {
   readonly state: MemberState;

@@ -2,9 +2,9 @@
  * Rings and Alertmanager drop a failed member from their lists within a minute, where Serf keeps it. In a split, each
  * side's list then looks whole. So a member that still answers us counts as failed in the lists that lack it.
  */
-import { hasLeft } from "../../../view/memberStates.ts";
-import { SETTLED_MS } from "../../../view/timings.ts";
-import type { MemberId } from "../../../view/view.ts";
+import { hasLeft } from "../../../view/members/memberStates.ts";
+import { SETTLED_MS } from "../../../view/members/timings.ts";
+import type { MemberId } from "../../../view/pool/poolView.ts";
 import { memberAt, type ListedStates } from "./answer.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 

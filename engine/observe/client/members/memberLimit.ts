@@ -1,7 +1,7 @@
 /** Limits how many members a view takes in, and reports those that are left out. */
 import { msg, type Message } from "../../../base/message.ts";
-import { stateCode, type PoolProblem } from "../../../view/view.ts";
-import { wholeText } from "../../../view/formatting.ts";
+import { stateCode, type PoolProblem } from "../../../view/pool/poolView.ts";
+import { wholeText } from "../../../view/text/formatting.ts";
 import type { ViewTable } from "./viewTable.ts";
 
 /** The default limit on members. One is needed because names come from the network. */

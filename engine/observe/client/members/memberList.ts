@@ -8,8 +8,8 @@ import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts"
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import { agentFacts, NO_FACTS } from "../../../protocol/products/agentFacts.ts";
 import { decodeRingStore } from "../../../protocol/wire/ringStore.ts";
-import { isActive } from "../../../view/memberStates.ts";
-import type { PoolKind } from "../../../view/view.ts";
+import { isActive } from "../../../view/members/memberStates.ts";
+import type { PoolKind } from "../../../view/pool/poolView.ts";
 import { stateOfRow } from "./answer.ts";
 import { ringFacts, summarizeRings, type RingSummary } from "../rings/ringSummary.ts";
 

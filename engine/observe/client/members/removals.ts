@@ -6,7 +6,7 @@
  *     it had left                                      removed
  *     the agent or the leader has restarted            forgotten: it may still be down
  */
-import { stateOf, type MemberId } from "../../../view/view.ts";
+import { stateOf, type MemberId } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
 export class Removals {

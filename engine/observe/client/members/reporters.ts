@@ -2,7 +2,7 @@
  * The last answer of each reporter (a member that was asked), kept separately because members may disagree.
  */
 import type { Message } from "../../../base/message.ts";
-import { listedState } from "../../../diagnose/input/cells.ts";
+import { listedState } from "../../../diagnose/input/text/cells.ts";
 import {
   stateCode,
   stateOf,
@@ -10,7 +10,7 @@ import {
   type MemberState,
   type PoolProblem,
   type Reporter,
-} from "../../../view/view.ts";
+} from "../../../view/pool/poolView.ts";
 import type { AgentView } from "./answer.ts";
 import { waitsForUser } from "../connection/problems.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";

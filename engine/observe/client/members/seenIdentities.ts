@@ -1,7 +1,7 @@
 /**
  * Remembers the raw address, versions and tags of each member, so that unchanged rows aren't decoded again.
  */
-import type { MemberId } from "../../../view/view.ts";
+import type { MemberId } from "../../../view/pool/poolView.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 
 const BYTES_FIRST = 16_384;

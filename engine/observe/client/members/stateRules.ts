@@ -2,8 +2,8 @@
  * What an observer remembers besides its beliefs: which side of a partition is shown, who accuses a member, and how
  * long a member has been missing from all lists.
  */
-import { isDown, isGone } from "../../../view/memberStates.ts";
-import { stateOf, type MemberId, type MemberState } from "../../../view/view.ts";
+import { isDown, isGone } from "../../../view/members/memberStates.ts";
+import { stateOf, type MemberId, type MemberState } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Reporters } from "./reporters.ts";
 import type { ListedStates } from "./answer.ts";

@@ -3,11 +3,11 @@
  * Changes are tracked only if they go through the setters here.
  */
 import { formatAddress, type Address } from "../../../base/address.ts";
-import { isDown } from "../../../view/memberStates.ts";
-import type { PoolEvent } from "../../../view/event.ts";
-import { copyColumns, ORIGINS, pickRows, type Origin } from "../../../view/columns.ts";
-import type { ViewDelta, WholeParts } from "../../../view/delta.ts";
-import { RETURNED_WITHIN_MS } from "../../../view/poolFacts.ts";
+import { isDown } from "../../../view/members/memberStates.ts";
+import type { PoolEvent } from "../../../view/pool/event.ts";
+import { copyColumns, ORIGINS, pickRows, type Origin } from "../../../view/pool/columns.ts";
+import type { ViewDelta, WholeParts } from "../../../view/pool/delta.ts";
+import { RETURNED_WITHIN_MS } from "../../../view/members/poolFacts.ts";
 import {
   NO_TRAFFIC,
   stateCode,
@@ -17,8 +17,8 @@ import {
   type MemberState,
   type PoolInfo,
   type PoolView,
-} from "../../../view/view.ts";
-import { RTT_BUCKETS, rttBucket } from "../../../view/vitals.ts";
+} from "../../../view/pool/poolView.ts";
+import { RTT_BUCKETS, rttBucket } from "../../../view/pool/vitals.ts";
 import type { HeldBelief } from "./belief.ts";
 import { EVENTS_KEPT_MAX } from "../poolSource.ts";
 import { ViewTable } from "./viewTable.ts";

@@ -2,9 +2,9 @@
 import { hideIn } from "../../../base/hideSecrets.ts";
 import { NOMAD } from "../../../base/products.ts";
 import type { Tags } from "../../../protocol/serf/tags.ts";
-import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../../view/columns.ts";
-import { compareSortKeys } from "../../../view/nameOrder.ts";
-import type { MemberId, PoolInfo, StringId, TagSet } from "../../../view/view.ts";
+import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../../view/pool/columns.ts";
+import { compareSortKeys } from "../../../view/members/nameOrder.ts";
+import type { MemberId, PoolInfo, StringId, TagSet } from "../../../view/pool/poolView.ts";
 
 const CAPACITY_FIRST = 64;
 /** With less text and fewer tag sets than this, it is not worth removing the unused ones. */

@@ -3,7 +3,7 @@
  * but no join times. Each join and leave moves the clock by one, so a larger jump shows that the newcomers
  * brought the clock of another pool.
  */
-import type { MemberId } from "../../../view/view.ts";
+import type { MemberId } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 interface Reading {

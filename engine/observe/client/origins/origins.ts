@@ -8,10 +8,10 @@ import { isAfterPause } from "../../../diagnose/evidence/arrivals.ts";
 import type { Pause } from "../../../diagnose/evidence/evidence.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
 import type { SerfState } from "../../../protocol/serf/pushPullMessage.ts";
-import type { Origin } from "../../../view/columns.ts";
-import { isGone } from "../../../view/memberStates.ts";
-import type { PoolMemory } from "../../../view/poolProtocol.ts";
-import type { MemberId, MemberState } from "../../../view/view.ts";
+import type { Origin } from "../../../view/pool/columns.ts";
+import { isGone } from "../../../view/members/memberStates.ts";
+import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
+import type { MemberId, MemberState } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 import { ApiOrigins } from "./apiOrigins.ts";
 import {

@@ -1,5 +1,5 @@
 /** Dates the failures of another datacenter's clients, which its catalog doesn't. */
-import type { Federated, FederatedDatacenter } from "../../../view/federated.ts";
+import type { Federated, FederatedDatacenter } from "../../../view/pool/otherDatacenters.ts";
 
 export class FailureDates {
   /** By datacenter, and then by client. */

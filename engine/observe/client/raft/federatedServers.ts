@@ -8,11 +8,11 @@
  */
 import type { Instant } from "../../../base/time.ts";
 import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
-import { NEWS_MS } from "../../../view/background.ts";
-import type { FederatedServer } from "../../../view/federated.ts";
-import { compareNames } from "../../../view/nameOrder.ts";
-import type { RaftPeer } from "../../../view/servers.ts";
-import { LISTED_MS, SETTLED_MS } from "../../../view/timings.ts";
+import { NEWS_MS } from "../../../view/report/background.ts";
+import type { FederatedServer } from "../../../view/pool/otherDatacenters.ts";
+import { compareNames } from "../../../view/members/nameOrder.ts";
+import type { RaftPeer } from "../../../view/pool/raft.ts";
+import { LISTED_MS, SETTLED_MS } from "../../../view/members/timings.ts";
 
 export class FederatedServers {
   servers: readonly FederatedServer[] = [];

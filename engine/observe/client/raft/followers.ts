@@ -11,8 +11,8 @@
  */
 import type { Instant } from "../../../base/time.ts";
 import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
-import type { PeerHealth, RaftPeer } from "../../../view/servers.ts";
-import { SETTLED_MS } from "../../../view/timings.ts";
+import type { PeerHealth, RaftPeer } from "../../../view/pool/raft.ts";
+import { SETTLED_MS } from "../../../view/members/timings.ts";
 
 /** Autopilot renews its figures every two seconds. */
 export const SECOND_READING_MS = 3_000;

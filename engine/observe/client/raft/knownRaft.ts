@@ -2,7 +2,7 @@
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import { lastElection } from "../../../protocol/products/agentFacts.ts";
 import { decodeSerfPushPull } from "../../../protocol/serf/pushPullMessage.ts";
-import type { SharedRaft } from "../../../view/sameCluster.ts";
+import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
 import type { LiveFindings } from "../findings/liveFindings.ts";
 import { FailureDates } from "./failureDates.ts";
 import { RaftAnswers, withShared, type RaftReport } from "./raftAnswers.ts";

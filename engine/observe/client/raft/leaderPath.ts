@@ -1,8 +1,8 @@
 /** Tells from a series of requests whether the path from one agent to one leader works. */
 import { msg } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
-import type { LeaderProof } from "../../../view/servers.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import type { LeaderProof } from "../../../view/pool/raft.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { isFailure } from "../connection/apiProblems.ts";
 
 /** A follower names a dead leader for up to three heartbeat timeouts of 5 s. Source: raft raft.go, runFollower. */

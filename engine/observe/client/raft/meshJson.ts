@@ -2,7 +2,7 @@
 import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import type { Peering } from "../../../view/servers.ts";
+import type { Peering } from "../../../view/pool/raft.ts";
 
 export interface ListedPeering extends Peering {
   /** This leader has dialled it, and has never had an answer. */

@@ -3,7 +3,7 @@
  * lost peer "establishing", however often its dials fail.
  */
 import type { Instant } from "../../../base/time.ts";
-import type { Peering } from "../../../view/servers.ts";
+import type { Peering } from "../../../view/pool/raft.ts";
 import type { ListedPeering } from "./meshJson.ts";
 
 /** A peer that runs answers within moments. */

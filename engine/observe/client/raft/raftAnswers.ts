@@ -9,9 +9,9 @@ import {
 } from "../../../diagnose/evidence/member.ts";
 import { leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../../../diagnose/evidence/raft.ts";
 import type { RaftStatus } from "../../../protocol/products/statusCalls.ts";
-import type { Federated } from "../../../view/federated.ts";
-import { isAnswered, type RaftAnswer, type RaftPeer } from "../../../view/servers.ts";
-import { SETTLED_MS } from "../../../view/timings.ts";
+import type { Federated } from "../../../view/pool/otherDatacenters.ts";
+import { isAnswered, type RaftAnswer, type RaftPeer } from "../../../view/pool/raft.ts";
+import { SETTLED_MS } from "../../../view/members/timings.ts";
 import { Elections } from "./elections.ts";
 
 /** What one agent was asked about Raft. Each part is undefined if it wasn't read. */

@@ -5,12 +5,12 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { isoMs } from "../../../base/time.ts";
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import { isOutOfRing } from "../../../diagnose/evidence/pods.ts";
-import { NO_COMMAND, type Found } from "../../../diagnose/input/block.ts";
+import { NO_COMMAND, type Found } from "../../../diagnose/input/text/block.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
-import { findRecords } from "../../../diagnose/input/records.ts";
-import { hostOf, ringBit, takesWrites } from "../../../view/ring.ts";
-import type { CopiedRing, RingEntry } from "../../../view/ringCopy.ts";
-import type { PoolProblem } from "../../../view/view.ts";
+import { findRecords } from "../../../diagnose/input/lists/records.ts";
+import { hostOf, ringBit, takesWrites } from "../../../view/members/ringRoles.ts";
+import type { CopiedRing, RingEntry } from "../../../view/pool/ringCopy.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import type { AgentReading } from "../members/answer.ts";
 import { problem } from "../connection/problems.ts";
 

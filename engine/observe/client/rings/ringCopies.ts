@@ -1,6 +1,6 @@
 /** The current copies of the rings: those that this source has read, and those that the cluster's other sources share. */
-import { NO_RINGS, type RingCopy, type RingReadings } from "../../../view/ringCopy.ts";
-import type { Reporter } from "../../../view/view.ts";
+import { NO_RINGS, type RingCopy, type RingReadings } from "../../../view/pool/ringCopy.ts";
+import type { Reporter } from "../../../view/pool/poolView.ts";
 import { withoutPort } from "../../../base/hostPort.ts";
 import { isTransient } from "../connection/problems.ts";
 

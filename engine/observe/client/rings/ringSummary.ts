@@ -7,11 +7,18 @@ import { portIn, withoutPort } from "../../../base/hostPort.ts";
 import { parseIp } from "../../../base/address.ts";
 import { addTo, groupBy } from "../../../base/collections.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
-import type { Origin } from "../../../view/columns.ts";
-import { RESTART_MS } from "../../../view/namedPeers.ts";
-import { hostOf, ringBit, ringRoles, startOfPeer, systemOfRings, takesWrites } from "../../../view/ring.ts";
-import type { RingCopy, RingEntry, RingMember } from "../../../view/ringCopy.ts";
-import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/view.ts";
+import type { Origin } from "../../../view/pool/columns.ts";
+import { RESTART_MS } from "../../../view/members/namedPeers.ts";
+import {
+  hostOf,
+  ringBit,
+  ringRoles,
+  startOfPeer,
+  systemOfRings,
+  takesWrites,
+} from "../../../view/members/ringRoles.ts";
+import type { RingCopy, RingEntry, RingMember } from "../../../view/pool/ringCopy.ts";
+import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/pool/poolView.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { RingInstance, RingStore } from "../../../protocol/wire/ringStore.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
@@ -27,7 +34,7 @@ const STRAYS_MAX = 1_000;
 interface RunningMember {
   ip: string;
   isSuspect?: boolean;
-  /** As bits of `view/ring.ts`. */
+  /** As bits of `view/members/ringRoles.ts`. */
   rings: number;
   /** How long ago it entered its first ring, ms; 0 if that is unknown. */
   ageMs: number;

@@ -9,7 +9,7 @@
  */
 import { formatCidr } from "../../../base/address.ts";
 import { msg, term, type Message } from "../../../base/message.ts";
-import type { AllowFormat } from "../../../view/commandSheet.ts";
+import type { AllowFormat } from "../../../view/separation/commandSheet.ts";
 import { familyOf } from "../cidrs.ts";
 import { fingerprint } from "../plainText.ts";
 import type { Opening } from "./openings.ts";

@@ -4,15 +4,15 @@ import { listed, t } from "../../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool, productNamed, type ProductId } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { clusterName, isServer, type RosterMember } from "../../../diagnose/evidence/member.ts";
-import { endName, type Ends } from "../../../view/pathEnds.ts";
-import { CLI } from "../../../view/commandWords.ts";
-import { shownDatacenter } from "../../../view/datacenters.ts";
-import { hasMeshGateways } from "../../../view/federation.ts";
-import { isActive } from "../../../view/memberStates.ts";
-import { mayLackMembers } from "../../../view/poolFacts.ts";
+import { endName, type Ends } from "../../../view/cluster/pathEnds.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
+import { shownDatacenter } from "../../../view/members/datacenters.ts";
+import { hasMeshGateways } from "../../../view/cluster/linkedPools.ts";
+import { isActive } from "../../../view/members/memberStates.ts";
+import { mayLackMembers } from "../../../view/members/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../../view/report/report.ts";
-import { memberName, stateOf, type MemberId } from "../../../view/view.ts";
-import type { WholeCluster } from "../../../view/wholeCluster.ts";
+import { memberName, stateOf, type MemberId } from "../../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
 import { rosterOfView } from "../roster.ts";
 import {
   throughGateways,

@@ -2,18 +2,18 @@
 import type { Address } from "../../../base/address.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { HERE, type ClosedPath, type SavedBlock } from "../../../view/closedPath.ts";
-import { BLOCKED_ON_PURPOSE, crossesBlock, endsOf, type Ends } from "../../../view/pathEnds.ts";
+import { HERE, type ClosedPath, type SavedBlock } from "../../../view/kinds/closedPath.ts";
+import { BLOCKED_ON_PURPOSE, crossesBlock, endsOf, type Ends } from "../../../view/cluster/pathEnds.ts";
 import {
   refusedSheet,
   type AllowFormat,
   type PortsRequest,
   type PortsSheet,
-} from "../../../view/commandSheet.ts";
-import { hasMeshGateways } from "../../../view/federation.ts";
-import { isByGossip } from "../../../view/poolFacts.ts";
+} from "../../../view/separation/commandSheet.ts";
+import { hasMeshGateways } from "../../../view/cluster/linkedPools.ts";
+import { isByGossip } from "../../../view/members/poolFacts.ts";
 import { forbidsOpening, type Report } from "../../../view/report/report.ts";
-import type { WholeCluster } from "../../../view/wholeCluster.ts";
+import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
 import { coverAddresses } from "../cidrs.ts";
 import { allowSheet, pathSheet, type AllowSheet } from "./allowSheet.ts";
 import { throughGateways, type AllowedSources, type Layout } from "./layout.ts";

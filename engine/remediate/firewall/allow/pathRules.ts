@@ -3,7 +3,7 @@ import { rangesContain, type Cidr } from "../../../base/address.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { listed, t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
-import { HERE, isOneWay, type ClosedPath, type Traffic } from "../../../view/closedPath.ts";
+import { HERE, isOneWay, type ClosedPath, type Traffic } from "../../../view/kinds/closedPath.ts";
 import { coverAddresses } from "../cidrs.ts";
 import { lineText } from "../plainText.ts";
 import type { Host, Layout, Listener } from "./layout.ts";

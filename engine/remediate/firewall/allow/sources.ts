@@ -5,7 +5,7 @@ import { listed, t } from "../../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { splitList } from "../../../base/shell.ts";
-import { CLI } from "../../../view/commandWords.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
 import { coverAddresses } from "../cidrs.ts";
 import type { AllowedSources, Datacenter, Layout } from "./layout.ts";
 

@@ -1,7 +1,7 @@
 /** AWS network ACL as Terraform: numbered, stateless deny rules, one per range, protocol and run of ports. */
 import { formatCidr } from "../../../base/address.ts";
 import { msg, t } from "../../../base/message.ts";
-import { CLI } from "../../../view/commandWords.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
 import { familyOf } from "../cidrs.ts";
 import type { FirewallFormat } from "../format.ts";
 import { closedPorts, type Policy, type Side } from "../policy.ts";

@@ -6,7 +6,7 @@
  */
 import { chunks } from "../../../base/collections.ts";
 import { t } from "../../../base/message.ts";
-import { isAlertmanager, RING_PAGES } from "../../../view/ring.ts";
+import { isAlertmanager, RING_PAGES } from "../../../view/members/ringRoles.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { mayRun } from "../roster.ts";
 import { lineText } from "../plainText.ts";

@@ -6,7 +6,7 @@
  * whatever the other side sends looks like a reply while a pod may still send to it. Both directions must be denied.
  * Source: Calico's felix/rules/endpoints.go; Cilium's bpf/bpf_lxc.c.
  */
-import { isAlertmanager } from "../../../view/ring.ts";
+import { isAlertmanager } from "../../../view/members/ringRoles.ts";
 import { closedPorts, type ClosedPorts, type Policy, type Side } from "../policy.ts";
 
 export const SIDE_LABEL = "lanekeeper-side";

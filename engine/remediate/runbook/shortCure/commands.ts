@@ -3,10 +3,10 @@ import { t } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/steps/steps.ts";
-import { copyKeystore, onEach, startLine, stopLine } from "../agentText.ts";
-import { otherSide, straySide, type CaseMember } from "../case.ts";
-import type { Decision, Journal, Snapshot } from "../journal.ts";
-import type { ActionCommands, CureTask } from "../step.ts";
+import { copyKeystore, onEach, startLine, stopLine } from "../commands/agentText.ts";
+import { otherSide, straySide, type CaseMember } from "../state/case.ts";
+import type { Decision, Journal, Snapshot } from "../state/journal.ts";
+import type { ActionCommands, CureTask } from "../state/step.ts";
 import {
   cureMembers,
   holderOf,

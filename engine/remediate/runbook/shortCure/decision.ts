@@ -7,12 +7,12 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, otherSide, SIDES, type CaseMember } from "../case.ts";
-import { memberNames } from "../checks.ts";
-import type { DataState, Decision, Journal } from "../journal.ts";
-import { dataOn, judgeData, marksDoubt } from "../sideData.ts";
+import { caseSplit, otherSide, SIDES, type CaseMember } from "../state/case.ts";
+import { memberNames } from "../readings/listChecks.ts";
+import type { DataState, Decision, Journal } from "../state/journal.ts";
+import { dataOn, judgeData, marksDoubt } from "./sideData.ts";
 import { runningServers, runningVoters } from "./members.ts";
-import { currentFile, replicasIn, reportsOn, type ServerReport } from "./report.ts";
+import { currentFile, replicasIn, reportsOn, type ServerReport } from "../state/serverReport.ts";
 import { choiceAmong, ownSnapshots } from "./snapshots.ts";
 
 /** The error says why no agent may be stopped. Every running server must have reported. */

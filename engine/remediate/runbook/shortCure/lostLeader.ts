@@ -2,12 +2,12 @@
 import { rpcPortOf } from "../../../base/products.ts";
 import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import { isShared } from "../../../diagnose/census/raftState.ts";
-import { SIDES } from "../case.ts";
-import { memberNames } from "../checks.ts";
-import type { Journal } from "../journal.ts";
-import { placedReading } from "../raftChecks.ts";
+import { SIDES } from "../state/case.ts";
+import { memberNames } from "../readings/listChecks.ts";
+import type { Journal } from "../state/journal.ts";
+import { placedReading } from "../readings/raftChecks.ts";
 import { runningServers } from "./members.ts";
-import { leaderIn, type ServerReport } from "./report.ts";
+import { leaderIn, type ServerReport } from "../state/serverReport.ts";
 import { ownSnapshots } from "./snapshots.ts";
 
 /** What to do if no server has a leader. Undefined if one has, or if nothing shows that Raft is shared. */

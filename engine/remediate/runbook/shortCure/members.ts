@@ -1,10 +1,10 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../case.ts";
-import { downMembers, type Decision, type Journal, type Snapshot } from "../journal.ts";
+import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { downMembers, type Decision, type Journal, type Snapshot } from "../state/journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
-import { reportsOn, type ServerReport } from "./report.ts";
+import { reportsOn, type ServerReport } from "../state/serverReport.ts";
 import { offeredFiles } from "./snapshots.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */

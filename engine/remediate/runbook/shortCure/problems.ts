@@ -1,10 +1,10 @@
 /** What the servers' reports show to be wrong, and what to do about it. */
 import { msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { otherSide, type CaseMember } from "../case.ts";
-import { memberNames } from "../checks.ts";
-import type { Decision, Journal, Snapshot } from "../journal.ts";
-import type { Check } from "../step.ts";
+import { otherSide, type CaseMember } from "../state/case.ts";
+import { memberNames } from "../readings/listChecks.ts";
+import type { Decision, Journal, Snapshot } from "../state/journal.ts";
+import type { Check } from "../state/step.ts";
 import {
   leaveLine,
   RESTART_LINE,
@@ -14,7 +14,7 @@ import {
   type Leaving,
 } from "./commands.ts";
 import { holderOf, runningMembers, runningServers, runningVoters, stayingSide } from "./members.ts";
-import { leaderIn, type ServerReport } from "./report.ts";
+import { leaderIn, type ServerReport } from "../state/serverReport.ts";
 
 export function awaiting(servers: readonly CaseMember[]): Check {
   return { isDone: false, progress: msg`waiting for the output of ${memberNames(servers)}`, missing: [] };

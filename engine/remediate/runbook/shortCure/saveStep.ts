@@ -1,10 +1,10 @@
 /** Step 2 of the short cure: the servers save and report their data, and that decides how the runbook goes on. */
 import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import { raftProductOf } from "../../../base/products.ts";
-import { otherSide, straySide, type RunbookCase } from "../case.ts";
-import { hasStatement, type Decision, type Journal } from "../journal.ts";
-import { judgeData } from "../sideData.ts";
-import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
+import { otherSide, straySide, type RunbookCase } from "../state/case.ts";
+import { hasStatement, type Decision, type Journal } from "../state/journal.ts";
+import { judgeData } from "./sideData.ts";
+import { confirmationCheck, type Check, type Context, type Step } from "../state/step.ts";
 import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
 import { decide } from "./decision.ts";
 import { cutOffText, lostLeaderText } from "./lostLeader.ts";

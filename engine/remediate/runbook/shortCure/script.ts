@@ -12,9 +12,9 @@ import { raftProductOf, rpcPortOf, type RaftProduct } from "../../../base/produc
 import { shellWord } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { RuleFile } from "../../firewall/format.ts";
-import { serverFolder } from "../agentText.ts";
-import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
-import type { Journal, Snapshot } from "../journal.ts";
+import { serverFolder } from "../commands/agentText.ts";
+import { otherSide, type CaseMember, type RunbookCase } from "../state/case.ts";
+import type { Journal, Snapshot } from "../state/journal.ts";
 import { cureMembers, holderOf, skipsLeave, stayingSide } from "./members.ts";
 import check from "./tasks/check.sh?raw" with { type: "text" };
 import consul from "./tasks/consul.sh?raw" with { type: "text" };

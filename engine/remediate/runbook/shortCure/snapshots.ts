@@ -6,10 +6,10 @@ import { msg, t, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { otherSide, type RunbookCase } from "../case.ts";
-import type { Decision, Journal, Snapshot } from "../journal.ts";
-import { waitText } from "../windows.ts";
-import { reportsOn, type ServerReport, type SavedFile } from "./report.ts";
+import { otherSide, type RunbookCase } from "../state/case.ts";
+import type { Decision, Journal, Snapshot } from "../state/journal.ts";
+import { waitText } from "../../waitTimes.ts";
+import { reportsOn, type ServerReport, type SavedFile } from "../state/serverReport.ts";
 
 export type Choice = Pick<Decision, "file" | "cleanFile">;
 

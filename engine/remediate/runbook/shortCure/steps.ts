@@ -14,11 +14,11 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { namesText } from "../../firewall/refusal.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { SECRETS_SEEN } from "../aftermath.ts";
-import { otherSide, type RunbookCase } from "../case.ts";
-import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
-import { mayGainFromSaving, withEarlierFreezes } from "../sideData.ts";
-import { confirmationCheck, type CureTask, type Runbook, type Step } from "../step.ts";
+import { SECRETS_SEEN } from "../steps/aftermath.ts";
+import { otherSide, type RunbookCase } from "../state/case.ts";
+import { hasStatement, type Decision, type Journal, type StepId } from "../state/journal.ts";
+import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
+import { confirmationCheck, type CureTask, type Runbook, type Step } from "../state/step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
 import { cureCommands, saveLine } from "./commands.ts";
@@ -35,7 +35,7 @@ import {
   withReturnedServers,
 } from "./members.ts";
 import { awaiting, failing, notRestoredText, serverProblems, sideProblems } from "./problems.ts";
-import type { ServerReport } from "./report.ts";
+import type { ServerReport } from "../state/serverReport.ts";
 import { save } from "./saveStep.ts";
 import { KEY_FILE, PAUSE_FILE } from "./script.ts";
 import { costText, dataTime, isFrozenFile, restoredFile, withNewerFiles } from "./snapshots.ts";

@@ -10,10 +10,10 @@
 import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import { fail, type Result } from "../../../base/result.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { otherSide, straySide, type RunbookCase } from "../case.ts";
-import { hasStatement, type Decision, type Journal } from "../journal.ts";
-import { hasFrozen } from "../sideData.ts";
-import { confirmationCheck, type Check, type Step } from "../step.ts";
+import { otherSide, straySide, type RunbookCase } from "../state/case.ts";
+import { hasStatement, type Decision, type Journal } from "../state/journal.ts";
+import { hasFrozen } from "./sideData.ts";
+import { confirmationCheck, type Check, type Step } from "../state/step.ts";
 import { decideFor } from "./decision.ts";
 import { cureMembers, runningServers, savedReports, unsavedServers, withRunning } from "./members.ts";
 import { goneForGoodText, lostWritesText, strayName } from "./stray.ts";

@@ -7,12 +7,12 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { rotationText } from "../aftermath.ts";
-import { otherSide, straySide, type RunbookCase, type Stray } from "../case.ts";
-import { memberNames } from "../checks.ts";
-import type { Journal } from "../journal.ts";
-import { hasFrozen, judgeData } from "../sideData.ts";
-import type { Remaining, Step } from "../step.ts";
+import { rotationText } from "../steps/aftermath.ts";
+import { otherSide, straySide, type RunbookCase, type Stray } from "../state/case.ts";
+import { memberNames } from "../readings/listChecks.ts";
+import type { Journal } from "../state/journal.ts";
+import { hasFrozen, judgeData } from "./sideData.ts";
+import type { Remaining, Step } from "../state/step.ts";
 import {
   checkReportsOn,
   cureMembers,
@@ -23,7 +23,7 @@ import {
   unsavedServers,
 } from "./members.ts";
 import { awaiting, failing, serverProblems, sideProblems } from "./problems.ts";
-import { leaderIn, replicasIn, reportsOn, type ServerReport } from "./report.ts";
+import { leaderIn, replicasIn, reportsOn, type ServerReport } from "../state/serverReport.ts";
 import { choiceAmong, dataTime, ownSnapshots } from "./snapshots.ts";
 
 /**

@@ -3,9 +3,9 @@
  * test/netns/consulFederation.
  */
 import { msg } from "../../../base/message.ts";
-import { knowsWanFlag } from "../forceLeave.ts";
-import type { RunbookCase } from "../case.ts";
-import { manualStep, type Runbook, type Step } from "../step.ts";
+import { knowsWanFlag } from "../../forceLeave/leavePlan.ts";
+import type { RunbookCase } from "../state/case.ts";
+import { manualStep, type Runbook, type Step } from "../state/step.ts";
 import { cause, watch } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";

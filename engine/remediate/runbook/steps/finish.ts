@@ -1,10 +1,10 @@
 /** The last steps of a runbook: fix the cause, remove the rules, and watch that the pools stay separate. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import { hasLeft } from "../../../view/memberStates.ts";
-import { everyAgentShows, missingAgents, memberNames } from "../checks.ts";
-import { hasStatement } from "../journal.ts";
-import { confirmationCheck, type Context, type Step } from "../step.ts";
-import { HOLD_MS, waitText, WATCH_MS } from "../windows.ts";
+import { hasLeft } from "../../../view/members/memberStates.ts";
+import { everyAgentShows, missingAgents, memberNames } from "../readings/listChecks.ts";
+import { hasStatement } from "../state/journal.ts";
+import { confirmationCheck, type Context, type Step } from "../state/step.ts";
+import { HOLD_MS, waitText, WATCH_MS } from "../../waitTimes.ts";
 import { freshOf } from "./prepare.ts";
 
 export const cause: Step = {

@@ -1,11 +1,11 @@
 /** Chooses the runbook of a case: its steps, in the words of its product. */
 import { memoize } from "../../../base/collections.ts";
 import { PRODUCTS } from "../../../base/products.ts";
-import type { MergeKind } from "../../../view/findingKinds.ts";
-import { isAlertmanager } from "../../../view/ring.ts";
-import { isLabelRunbook, isShortCure, type RunbookCase } from "../case.ts";
+import type { MergeKind } from "../../../view/kinds/findingKinds.ts";
+import { isAlertmanager } from "../../../view/members/ringRoles.ts";
+import { isLabelRunbook, isShortCure, type RunbookCase } from "../state/case.ts";
 import { shortCure } from "../shortCure/steps.ts";
-import type { Runbook } from "../step.ts";
+import type { Runbook } from "../state/step.ts";
 import { bridgeRunbook } from "./bridge.ts";
 import { federationRunbook } from "./federation.ts";
 import { alertmanagerLabels, ringLabels } from "./labels.ts";

@@ -1,12 +1,12 @@
 /** The step that applies the firewall rules, and the problems that show that they block too little or too much. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { takesPart } from "../../../view/memberStates.ts";
-import type { RunbookCase } from "../case.ts";
-import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../checks.ts";
-import { hasStatement, offeredAt, type Journal } from "../journal.ts";
-import { ruleFileName } from "../ruleSet.ts";
-import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "../step.ts";
+import { takesPart } from "../../../view/members/memberStates.ts";
+import type { RunbookCase } from "../state/case.ts";
+import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../readings/listChecks.ts";
+import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
+import { ruleFileName } from "../commands/ruleSet.ts";
+import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "../state/step.ts";
 import { hasRuleScripts, undoRulesText } from "./productText.ts";
 import { neverFailed } from "./waitFailed.ts";
 import { isolationOutage } from "./outages.ts";

@@ -8,11 +8,11 @@ import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { sideFinder, type SideKey } from "../../../diagnose/census/sides.ts";
 
-import { hostOf, isNamedAtStart } from "../../../view/ring.ts";
-import type { StrayInstance } from "../../../view/view.ts";
-import { otherSide } from "../case.ts";
-import { downMembers, hasStatement, type Journal } from "../journal.ts";
-import { addressCount, type RingList } from "../ringLists.ts";
+import { hostOf, isNamedAtStart } from "../../../view/members/ringRoles.ts";
+import type { StrayInstance } from "../../../view/pool/poolView.ts";
+import { otherSide } from "../state/case.ts";
+import { downMembers, hasStatement, type Journal } from "../state/journal.ts";
+import { addressCount, type RingList } from "../state/ringLists.ts";
 import {
   manualStep,
   type Action,
@@ -22,7 +22,7 @@ import {
   type RestartRound,
   type Runbook,
   type Step,
-} from "../step.ts";
+} from "../state/step.ts";
 
 const SIDES = ["a", "b"] as const;
 /** An instance whose heartbeats no longer arrive is unhealthy after this time. */

@@ -4,12 +4,12 @@
  * a short time instead. Tested in test/netns/consulLanWan.
  */
 import { msg } from "../../../base/message.ts";
-import { takesPart } from "../../../view/memberStates.ts";
-import { wanAliases, type RunbookCase } from "../case.ts";
-import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
-import { hasStatement, offeredAt } from "../journal.ts";
-import type { MemberState } from "../../../view/view.ts";
-import { ownPeersOnly, raftSince, serversOf } from "../raftChecks.ts";
+import { takesPart } from "../../../view/members/memberStates.ts";
+import { wanAliases, type RunbookCase } from "../state/case.ts";
+import { agentsToRead, memberNames, readingsSince, unreadText } from "../readings/listChecks.ts";
+import { hasStatement, offeredAt } from "../state/journal.ts";
+import type { MemberState } from "../../../view/pool/poolView.ts";
+import { ownPeersOnly, raftSince, serversOf } from "../readings/raftChecks.ts";
 import {
   confirmationCheck,
   type Check,
@@ -17,7 +17,7 @@ import {
   type Relapse,
   type Runbook,
   type Step,
-} from "../step.ts";
+} from "../state/step.ts";
 import { watch } from "./finish.ts";
 import { evidence } from "./prepare.ts";
 

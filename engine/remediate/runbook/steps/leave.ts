@@ -4,8 +4,8 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { hasLeft, takesPart } from "../../../view/memberStates.ts";
-import { largerFirst, ambiguousMembers } from "../case.ts";
+import { hasLeft, takesPart } from "../../../view/members/memberStates.ts";
+import { largerFirst, ambiguousMembers } from "../state/case.ts";
 import {
   everyAgentShows,
   otherSideSightings,
@@ -13,11 +13,11 @@ import {
   ownSideSightings,
   readingsSince,
   sightingText,
-} from "../checks.ts";
-import { LEAVE_DEFAULTS } from "../forceLeave.ts";
-import { offeredAt, type Journal, type StepId } from "../journal.ts";
-import { actionKey, type Action, type Context, type Relapse, type Step } from "../step.ts";
-import { settleMs, type Window } from "../windows.ts";
+} from "../readings/listChecks.ts";
+import { LEAVE_DEFAULTS } from "../../forceLeave/leavePlan.ts";
+import { offeredAt, type Journal, type StepId } from "../state/journal.ts";
+import { actionKey, type Action, type Context, type Relapse, type Step } from "../state/step.ts";
+import { settleMs, type Window } from "../../waitTimes.ts";
 import { freshOf } from "./prepare.ts";
 
 export interface LeaveStepOptions {

@@ -4,9 +4,9 @@
  */
 import { msg, type Message } from "../../../base/message.ts";
 import { agentProductOf } from "../../../base/products.ts";
-import { CLI } from "../../../view/commandWords.ts";
-import { isInKubernetes, type RunbookCase } from "../case.ts";
-import { manualStep, type Runbook } from "../step.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
+import { isInKubernetes, type RunbookCase } from "../state/case.ts";
+import { manualStep, type Runbook } from "../state/step.ts";
 import { cause, watch } from "./finish.ts";
 import { evidence, freeze, lanes } from "./prepare.ts";
 import { leaveStep } from "./leave.ts";

@@ -1,9 +1,9 @@
 /** The warnings about which side loses service during a step. */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
-import { otherSide, sideKinds } from "../case.ts";
-import type { Journal } from "../journal.ts";
-import { serversOf } from "../raftChecks.ts";
+import { otherSide, sideKinds } from "../state/case.ts";
+import type { Journal } from "../state/journal.ts";
+import { serversOf } from "../readings/raftChecks.ts";
 
 /** Who loses service once gossip between the sides is blocked. */
 export function isolationOutage({ case: runbookCase, survivor }: Journal): Message | undefined {

@@ -4,12 +4,12 @@
  */
 import { msg, type Message } from "../../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../../base/products.ts";
-import { CLI } from "../../../view/commandWords.ts";
-import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "../aftermath.ts";
-import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
-import type { Journal } from "../journal.ts";
-import { isMerged, raftState, serversOf } from "../raftChecks.ts";
-import type { Check, Context, Relapse, Remaining, Runbook, Step } from "../step.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
+import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "./aftermath.ts";
+import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../state/case.ts";
+import type { Journal } from "../state/journal.ts";
+import { isMerged, raftState, serversOf } from "../readings/raftChecks.ts";
+import type { Check, Context, Relapse, Remaining, Runbook, Step } from "../state/step.ts";
 import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";

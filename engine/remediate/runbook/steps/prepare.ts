@@ -3,12 +3,12 @@ import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { membersCommandOf } from "../../../base/products.ts";
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { copyFirst } from "../../../diagnose/steps/steps.ts";
-import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
-import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
-import { hasStatement } from "../journal.ts";
-import { raftSince, serversOf } from "../raftChecks.ts";
-import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
-import { freshMs } from "../windows.ts";
+import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../state/case.ts";
+import { agentsToRead, memberNames, readingsSince, unreadText } from "../readings/listChecks.ts";
+import { hasStatement } from "../state/journal.ts";
+import { raftSince, serversOf } from "../readings/raftChecks.ts";
+import { confirmationCheck, type Check, type Context, type Step } from "../state/step.ts";
+import { freshMs } from "../../waitTimes.ts";
 import { findJoinsCommand, joinSettingsText, listMembersCommand, WHICH_TOKEN } from "./productText.ts";
 
 export function freeze(runbookCase: RunbookCase): Step {

@@ -3,8 +3,8 @@ import { either, msg, type Message } from "../../../base/message.ts";
 import { agentProductOf, isWanPool } from "../../../base/products.ts";
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { firewallFormatOf } from "../../firewall/formats/index.ts";
-import { sideKinds, type RunbookCase } from "../case.ts";
-import { isOnOneLoopbackAddress } from "../practiceCommands.ts";
+import { sideKinds, type RunbookCase } from "../state/case.ts";
+import { isOnOneLoopbackAddress } from "../commands/practiceCommands.ts";
 
 function joinSettings({ poolKind, poolType }: RunbookCase): string[] {
   const suffix = isWanPool(poolKind, poolType) ? "_wan" : "";

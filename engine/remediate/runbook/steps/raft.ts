@@ -8,11 +8,11 @@ import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { NEVER_RETURN } from "../../../diagnose/steps/layerSteps.ts";
-import { takesPart } from "../../../view/memberStates.ts";
-import { damageNotes } from "../aftermath.ts";
-import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
-import { otherSideSightings } from "../checks.ts";
-import { hasStatement, offeredAt, type Journal } from "../journal.ts";
+import { takesPart } from "../../../view/members/memberStates.ts";
+import { damageNotes } from "./aftermath.ts";
+import { otherSide, ambiguousMembers, type RunbookCase } from "../state/case.ts";
+import { otherSideSightings } from "../readings/listChecks.ts";
+import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
 import {
   agreedLeader,
   otherSidePeers,
@@ -20,9 +20,9 @@ import {
   ownPeersOnly,
   raftSince,
   serversOf,
-} from "../raftChecks.ts";
-import { reviewAfterRestore, undoRestoreCommand } from "../raftCommands.ts";
-import { mayGainFromSaving } from "../sideData.ts";
+} from "../readings/raftChecks.ts";
+import { reviewAfterRestore, undoRestoreCommand } from "../commands/raftCommands.ts";
+import { mayGainFromSaving } from "../shortCure/sideData.ts";
 import {
   actionKey,
   confirmationCheck,
@@ -33,7 +33,7 @@ import {
   type Relapse,
   type Runbook,
   type Step,
-} from "../step.ts";
+} from "../state/step.ts";
 import { cause, lift, watch } from "./finish.ts";
 import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";

@@ -6,11 +6,18 @@ import { msg } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { NEVER_RETURN } from "../../../diagnose/steps/layerSteps.ts";
 import { copyFirst } from "../../../diagnose/steps/steps.ts";
-import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
-import { memberNames } from "../checks.ts";
-import { hasStatement, offeredAt, type Journal } from "../journal.ts";
-import { agreedLeader, isLeaderless, isOn, raftSince, serversOf, stalledServers } from "../raftChecks.ts";
-import { confirmationCheck, type Check, type Context, type Relapse, type Step } from "../step.ts";
+import { otherSide, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { memberNames } from "../readings/listChecks.ts";
+import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
+import {
+  agreedLeader,
+  isLeaderless,
+  isOn,
+  raftSince,
+  serversOf,
+  stalledServers,
+} from "../readings/raftChecks.ts";
+import { confirmationCheck, type Check, type Context, type Relapse, type Step } from "../state/step.ts";
 import { secondReading } from "../twoRafts.ts";
 import { readRaftText } from "./productText.ts";
 

@@ -1,11 +1,11 @@
 /** The step that waits, after the rules were applied, until each side shows the other one as failed. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import { takesPart } from "../../../view/memberStates.ts";
-import { STILL_HEARD } from "../isolationFaults.ts";
-import { largerFirst, type RunbookCase } from "../case.ts";
-import { everyAgentShows, otherSideSightings, sightingText } from "../checks.ts";
-import type { Check, Context, Step } from "../step.ts";
-import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../windows.ts";
+import { takesPart } from "../../../view/members/memberStates.ts";
+import { STILL_HEARD } from "../isolation/isolationFaults.ts";
+import { largerFirst, type RunbookCase } from "../state/case.ts";
+import { everyAgentShows, otherSideSightings, sightingText } from "../readings/listChecks.ts";
+import type { Check, Context, Step } from "../state/step.ts";
+import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../../waitTimes.ts";
 import { undoRulesText } from "./productText.ts";
 
 export const waitFailed = (runbookCase: RunbookCase): Step => ({

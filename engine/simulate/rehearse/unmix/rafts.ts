@@ -7,8 +7,8 @@
  */
 import { rpcPortOf } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
-import type { RaftReading } from "../../../remediate/runbook/observation.ts";
+import type { CaseMember, RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import type { RaftReading } from "../../../remediate/runbook/state/observation.ts";
 import type { SimulatedPool } from "./simulatedPool.ts";
 import { clusterName } from "../../../diagnose/evidence/member.ts";
 

@@ -5,12 +5,12 @@
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
-import { CLI } from "../../../view/commandWords.ts";
-import { isShortCure, largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
-import { otherSideSightings, sightingText } from "../../../remediate/runbook/checks.ts";
-import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
-import type { Observation } from "../../../remediate/runbook/observation.ts";
-import { isMerged } from "../../../remediate/runbook/raftChecks.ts";
+import { CLI } from "../../../view/text/commandWords.ts";
+import { isShortCure, largerFirst, type RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import { otherSideSightings, sightingText } from "../../../remediate/runbook/readings/listChecks.ts";
+import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/state/journal.ts";
+import type { Observation } from "../../../remediate/runbook/state/observation.ts";
+import { isMerged } from "../../../remediate/runbook/readings/raftChecks.ts";
 import {
   runbookStatus,
   recordVerification,
@@ -19,9 +19,9 @@ import {
   recordStatement,
   type RunbookStatus,
 } from "../../../remediate/runbook/runbook.ts";
-import { actionKey } from "../../../remediate/runbook/step.ts";
-import { failureLimitMs, HOLD_MS, settleMs, waitText, WATCH_MS } from "../../../remediate/runbook/windows.ts";
-import { takesPart } from "../../../view/memberStates.ts";
+import { actionKey } from "../../../remediate/runbook/state/step.ts";
+import { failureLimitMs, HOLD_MS, settleMs, waitText, WATCH_MS } from "../../../remediate/waitTimes.ts";
+import { takesPart } from "../../../view/members/memberStates.ts";
 import { RunbookOperator } from "./operator.ts";
 import {
   AS_ASKED,

@@ -3,11 +3,11 @@ import { list, pageTitle, paragraph, script, section, stressed, title } from "..
 import { toMarkdown } from "../../../base/markdown.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import { t } from "../../../base/message.ts";
-import { CLI, withValues } from "../../../view/commandWords.ts";
+import { CLI, withValues } from "../../../view/text/commandWords.ts";
 import { lineText } from "../../../remediate/firewall/plainText.ts";
-import { waitText } from "../../../remediate/runbook/windows.ts";
+import { waitText } from "../../../remediate/waitTimes.ts";
 import type { UnmixRehearsal } from "./rehearseUnmix.ts";
-import { toPublicKind } from "../../../view/publicNames.ts";
+import { toPublicKind } from "../../../view/kinds/publicNames.ts";
 
 export function unmixRehearsalText(rehearsal: UnmixRehearsal): string {
   return toTerminal([

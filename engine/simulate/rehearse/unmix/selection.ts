@@ -18,10 +18,10 @@ import {
   ambiguousMembers,
   type CaseMember,
   type RunbookCase,
-} from "../../../remediate/runbook/case.ts";
-import { isInPool } from "../../../view/memberStates.ts";
-import type { PoolKind } from "../../../view/view.ts";
-import { isOnOneLoopbackAddress } from "../../../remediate/runbook/practiceCommands.ts";
+} from "../../../remediate/runbook/state/case.ts";
+import { isInPool } from "../../../view/members/memberStates.ts";
+import type { PoolKind } from "../../../view/pool/poolView.ts";
+import { isOnOneLoopbackAddress } from "../../../remediate/runbook/commands/practiceCommands.ts";
 
 export interface RehearsalCase {
   /** The case with only the members that take part, which get new ids. */

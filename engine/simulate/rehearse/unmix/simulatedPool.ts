@@ -10,8 +10,8 @@ import type { Tags } from "../../../protocol/serf/tags.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { Network, plainLink, type Delivery, type NetworkEnd, type NetworkLink } from "../../world/network.ts";
 import { SerfWorld, type SerfProcess } from "../../world/serfWorld.ts";
-import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
-import type { MemberState } from "../../../view/view.ts";
+import type { CaseMember, RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import type { MemberState } from "../../../view/pool/poolView.ts";
 
 const LINK = plainLink({ kind: "uniform", minMs: 0.2, maxMs: 2 });
 const JOIN_EVERY_MS = 20;

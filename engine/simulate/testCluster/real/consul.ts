@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { SHARED_IP, type RealAgent } from "../../../view/testClusterInfo.ts";
+import { SHARED_IP, type RealAgent } from "../../../view/pool/testClusterInfo.ts";
 
 export interface Consul {
   readonly program: string;

@@ -3,8 +3,8 @@ import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { occupy } from "../../../io/network/listen.ts";
-import { SHARED_IP, type RealAgent } from "../../../view/testClusterInfo.ts";
+import { occupy } from "../../../io/network/transport/listen.ts";
+import { SHARED_IP, type RealAgent } from "../../../view/pool/testClusterInfo.ts";
 
 /**
  * Each cluster gets a block of ports. They lie above Consul's defaults, and below the ephemeral range, where any

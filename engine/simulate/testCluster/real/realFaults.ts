@@ -1,7 +1,7 @@
 /** What faults do to real agents. Processes take time to stop and start, so each agent has a queue of changes. */
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import type { FaultTargets, StopFault } from "../../../view/cluster.ts";
+import type { FaultTargets, StopFault } from "../../../view/testCluster/testCluster.ts";
 import { namesOf, type FaultEffects } from "../faults.ts";
 import type { AgentProcess } from "./agentProcess.ts";
 

@@ -7,13 +7,13 @@ import type {
   ClusterSpec,
   ClusterStatus,
   FaultRequest,
-} from "../../../view/cluster.ts";
-import { expectedOf } from "../../../view/faultTexts.ts";
+} from "../../../view/testCluster/testCluster.ts";
+import { expectedOf } from "../../../view/testCluster/faultTexts.ts";
 import { answerTo, Faults } from "../faults.ts";
 import type { AgentProcess } from "./agentProcess.ts";
 import { launch, type Launched, type LaunchOptions } from "./launch.ts";
 import { RealFaults } from "./realFaults.ts";
-import { SHARED_IP } from "../../../view/testClusterInfo.ts";
+import { SHARED_IP } from "../../../view/pool/testClusterInfo.ts";
 
 const WALL_CLOCK = {
   get wallMs() {

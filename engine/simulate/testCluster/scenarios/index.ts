@@ -7,7 +7,7 @@ import type { ClusterScenario } from "./scenario.ts";
 import { sickAccuser } from "./sick-accuser.ts";
 import { staleSnapshot } from "./stale-snapshot.ts";
 import { twoNetworks } from "./two-networks.ts";
-import type { ScenarioChoice } from "../../../view/cluster.ts";
+import type { ScenarioChoice } from "../../../view/testCluster/testCluster.ts";
 
 export const SCENARIOS: readonly ClusterScenario[] = [
   accidentalJoin,

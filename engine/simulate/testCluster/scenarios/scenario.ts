@@ -3,15 +3,15 @@
  * the conditions it waits for, so that it can run instantly in tests and at a watchable speed in the editor.
  */
 import { assert } from "../../../base/assert.ts";
-import type { ClusterSpec, DatacenterSpec, Fault } from "../../../view/cluster.ts";
+import type { ClusterSpec, DatacenterSpec, Fault } from "../../../view/testCluster/testCluster.ts";
 import { simulateCluster } from "../simulatedCluster.ts";
 import { t, textOf, type Message } from "../../../base/message.ts";
 import type { SerfStatus } from "../../../protocol/serf/tags.ts";
 import type { ClusterAgent } from "../agent.ts";
 import type { Cluster } from "../cluster.ts";
-import type { MergeKind } from "../../../view/findingKinds.ts";
-import type { FindingRow } from "../../../view/view.ts";
-import { faultText } from "../../../view/faultTexts.ts";
+import type { MergeKind } from "../../../view/kinds/findingKinds.ts";
+import type { FindingRow } from "../../../view/pool/poolView.ts";
+import { faultText } from "../../../view/testCluster/faultTexts.ts";
 
 export interface ClusterScenario {
   readonly id: string;

@@ -6,7 +6,7 @@ import {
   startLocalCluster,
   type LocalCluster,
 } from "../../../../engine/simulate/testCluster/localCluster.ts";
-import type { ClusterSpec, Fault } from "../../../../engine/view/cluster.ts";
+import type { ClusterSpec, Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import { eventually } from "../../../support/agents/agents.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { misfits } from "../../../support/misfits.ts";

@@ -5,7 +5,7 @@ import path from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
 import * as v from "valibot";
-import { LINES_MAX } from "../../../../engine/diagnose/input/decode.ts";
+import { LINES_MAX } from "../../../../engine/diagnose/input/cleanup/decode.ts";
 import { runDiagnose, type DiagnoseOptions } from "../../../../engine/cli/commands/diagnose.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 

@@ -1,7 +1,7 @@
 /** With which words a printed command reaches the pool that is watched. */
 import { expect, it } from "vitest";
 import { PoolWords } from "../../../../engine/cli/input/accessArguments.ts";
-import type { PoolView, Reporter } from "../../../../engine/view/view.ts";
+import type { PoolView, Reporter } from "../../../../engine/view/pool/poolView.ts";
 
 const listing = (address: string, names: number, isDown = false): Reporter => ({
   address,

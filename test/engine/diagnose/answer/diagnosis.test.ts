@@ -7,7 +7,7 @@ import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.t
 import { checksText, checkText } from "../../../../engine/diagnose/model/checks.ts";
 import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
-import { isMerge } from "../../../../engine/view/findingKinds.ts";
+import { isMerge } from "../../../../engine/view/kinds/findingKinds.ts";
 import { outcomeOf } from "../../../../engine/view/report/released.ts";
 import { runsOf } from "../../../support/longRun.ts";
 import { worded } from "../../../support/worded.ts";

@@ -1,6 +1,6 @@
 /** People paste a line or two, often truncated or without a level. Such a text gets what it shows, and no more. */
 import { expect, it } from "vitest";
-import { LINES_MAX } from "../../../../engine/diagnose/input/decode.ts";
+import { LINES_MAX } from "../../../../engine/diagnose/input/cleanup/decode.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
 import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { inOneWord, repeating } from "./answer.ts";

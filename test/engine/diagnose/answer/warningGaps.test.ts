@@ -5,7 +5,7 @@ import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { CAUSES } from "../../../../engine/diagnose/catalog/causes.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
-import { isMerge } from "../../../../engine/view/findingKinds.ts";
+import { isMerge } from "../../../../engine/view/kinds/findingKinds.ts";
 import { diagnose } from "./answer.ts";
 
 const diagnosed = (...texts: string[]) => diagnose(texts.map((text, at) => ({ name: `${at}.log`, text })));

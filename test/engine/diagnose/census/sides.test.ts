@@ -12,8 +12,8 @@ import { mayShareRaft, sharedCluster } from "../../../../engine/diagnose/evidenc
 import { poolsOf } from "../../../../engine/diagnose/model/pools.ts";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
 import { isFederation } from "../../../../engine/remediate/firewall/refusal.ts";
-import { caseSplit, openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { openJournal, toStoredJournal } from "../../../../engine/remediate/runbook/journal.ts";
+import { caseSplit, openCase } from "../../../../engine/remediate/runbook/state/case.ts";
+import { openJournal, toStoredJournal } from "../../../../engine/remediate/runbook/state/journal.ts";
 import { roster } from "../../remediate/firewall/rosters.ts";
 import { lanesOf, list, member, server } from "../answer/lists.ts";
 

@@ -8,13 +8,13 @@ import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
-import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { everyAgentShows } from "../../../../engine/remediate/runbook/checks.ts";
-import { openJournal } from "../../../../engine/remediate/runbook/journal.ts";
-import { observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
+import { openCase } from "../../../../engine/remediate/runbook/state/case.ts";
+import { everyAgentShows } from "../../../../engine/remediate/runbook/readings/listChecks.ts";
+import { openJournal } from "../../../../engine/remediate/runbook/state/journal.ts";
+import { observeEvidence } from "../../../../engine/remediate/runbook/state/observation.ts";
 import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/prepare.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
-import { hasLeft } from "../../../../engine/view/memberStates.ts";
+import { hasLeft } from "../../../../engine/view/members/memberStates.ts";
 import { runsOf } from "../../../support/longRun.ts";
 
 const NOW = 1_790_000_000_000;

@@ -12,7 +12,7 @@ import {
   KINDS,
   type FindingKind,
   type KindRow,
-} from "../../../../engine/view/findingKinds.ts";
+} from "../../../../engine/view/kinds/findingKinds.ts";
 import { client, evidence, findingsIn, server } from "../answer/lists.ts";
 
 function candidatesIn(datacenter: string): Candidate[] {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { summarizeCensus } from "../../../../engine/diagnose/examine/censusSummary.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { toPool } from "../../../../engine/diagnose/model/pools.ts";
-import { isMerge } from "../../../../engine/view/findingKinds.ts";
+import { isMerge } from "../../../../engine/view/kinds/findingKinds.ts";
 import { worded } from "../../../support/worded.ts";
 import { client, evidence, findingsIn, list, member, server } from "../answer/lists.ts";
 

@@ -4,7 +4,7 @@ import { censusesOf, censusOf } from "../../../../engine/diagnose/examine/poolCe
 import { poolsOf, toPool } from "../../../../engine/diagnose/model/pools.ts";
 import { EVERYBODY, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
-import { isUrgent } from "../../../../engine/view/report/parts.ts";
+import { isUrgent } from "../../../../engine/view/kinds/reportParts.ts";
 import { INFO, START_MS } from "../../observe/recording/sampleRecording.ts";
 import { evidence, list, server } from "../answer/lists.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose, type PastedText } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
-import { isAboutHealth } from "../../../../engine/view/findingKinds.ts";
+import { isAboutHealth } from "../../../../engine/view/kinds/findingKinds.ts";
 
 function filesOf(scene: string): PastedText[] {
   const folder = `test/fixtures/troubles/${scene}`;

@@ -7,10 +7,10 @@ import type { PingRun } from "../../../../engine/observe/check/checkRun.ts";
 import { PoolCheck } from "../../../../engine/observe/check/poolCheck.ts";
 import { validCidrs } from "../../../../engine/observe/client/connection/ranges.ts";
 import type { World } from "../../../../engine/simulate/world/world.ts";
-import type { Fault } from "../../../../engine/view/cluster.ts";
+import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import type { Report } from "../../../../engine/view/report/report.ts";
-import type { PoolType } from "../../../../engine/view/view.ts";
-import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
+import type { PoolType } from "../../../../engine/view/pool/poolView.ts";
+import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { WatchedFederation } from "../../../simulation/watchedFederation.ts";
 
 const LINK = "wanUnreachable possible link ams,nyc";

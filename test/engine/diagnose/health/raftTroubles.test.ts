@@ -9,9 +9,9 @@ import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
 import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { RaftAnswers, withShared } from "../../../../engine/observe/client/raft/raftAnswers.ts";
-import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/peersJson.ts";
+import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/lostQuorum/peersJson.ts";
 import { outcomeOf, toAssessment, toCheckVerdict } from "../../../../engine/view/report/released.ts";
-import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.ts";
+import { leaderSentences, type RaftPeer } from "../../../../engine/view/pool/raft.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 import { evidence, raftOf, server } from "../answer/lists.ts";
 

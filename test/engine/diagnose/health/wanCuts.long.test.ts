@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
-import type { Fault } from "../../../../engine/view/cluster.ts";
-import { datacentersIn } from "../../../../engine/view/subject.ts";
-import type { FindingRow } from "../../../../engine/view/view.ts";
+import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
+import { datacentersIn } from "../../../../engine/view/kinds/subject.ts";
+import type { FindingRow } from "../../../../engine/view/pool/poolView.ts";
 import { GuestInPool } from "../../../simulation/guestInPool.ts";
 import { specOf } from "../../simulate/testCluster/clusters.ts";
 

@@ -8,7 +8,7 @@ import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
 import { chooseStep } from "../../../../engine/diagnose/steps/firstStep.ts";
 import { inFull } from "../../../../engine/diagnose/steps/stepParts.ts";
-import type { FindingKind } from "../../../../engine/view/findingKinds.ts";
+import type { FindingKind } from "../../../../engine/view/kinds/findingKinds.ts";
 import { outcomeOf, toAssessment } from "../../../../engine/view/report/released.ts";
 import { memberlistPage, ringPage } from "../../../support/pods.ts";
 import { repeating } from "../answer/answer.ts";

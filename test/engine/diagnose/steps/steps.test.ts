@@ -9,7 +9,7 @@ import {
   type FindingKind,
   KINDS,
   type KindRow,
-} from "../../../../engine/view/findingKinds.ts";
+} from "../../../../engine/view/kinds/findingKinds.ts";
 
 const USUAL = {
   program: "consul",

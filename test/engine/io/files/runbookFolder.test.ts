@@ -2,8 +2,12 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
 import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
-import { sideKinds } from "../../../../engine/remediate/runbook/case.ts";
-import { openJournal, toStoredJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
+import { sideKinds } from "../../../../engine/remediate/runbook/state/case.ts";
+import {
+  openJournal,
+  toStoredJournal,
+  type Journal,
+} from "../../../../engine/remediate/runbook/state/journal.ts";
 import { mergedMembers, ShellFolder } from "../../../support/shell.ts";
 import { caseOf, NOW } from "../../remediate/runbook/shortCure/outputs.ts";
 import { itInLongRun, runsOf } from "../../../support/longRun.ts";

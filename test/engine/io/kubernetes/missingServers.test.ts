@@ -2,11 +2,11 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { ok } from "../../../../engine/base/result.ts";
-import { readPods } from "../../../../engine/diagnose/input/podJson.ts";
+import { readPods } from "../../../../engine/diagnose/input/lists/podJson.ts";
 import { KubeAgent } from "../../../../engine/io/kubernetes/kubeAgent.ts";
 import { findPools } from "../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
-import { recoveryPage } from "../../../../engine/remediate/runbook/lostQuorum.ts";
+import { recoveryPage } from "../../../../engine/remediate/runbook/lostQuorum/lostQuorum.ts";
 import { pod } from "../../../support/pods.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 

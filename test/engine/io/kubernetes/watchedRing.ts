@@ -2,7 +2,7 @@
 import { textOf } from "../../../../engine/base/message.ts";
 import { fail, ok } from "../../../../engine/base/result.ts";
 import type { Pod } from "../../../../engine/diagnose/evidence/pods.ts";
-import { readPods } from "../../../../engine/diagnose/input/podJson.ts";
+import { readPods } from "../../../../engine/diagnose/input/lists/podJson.ts";
 import { KubeAgent } from "../../../../engine/io/kubernetes/kubeAgent.ts";
 import type { PodQuery } from "../../../../engine/io/kubernetes/kubectl.ts";
 import { missingRight, noAnswer } from "../../../../engine/observe/client/kubernetes/kubeProblems.ts";

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, it, describe } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../../../engine/io/network/attach.ts";
-import type { ApiAccess } from "../../../../engine/view/poolProtocol.ts";
+import type { ApiAccess } from "../../../../engine/view/requests/poolProtocol.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { worded } from "../../../support/worded.ts";
 import { samplePool } from "../../../webview/samplePool.ts";

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { fail, ok } from "../../../../engine/base/result.ts";
 import { NameWatch } from "../../../../engine/io/network/nameWatch.ts";
-import { RingAgent } from "../../../../engine/io/network/ringAgent.ts";
+import { RingAgent } from "../../../../engine/io/network/api/ringAgent.ts";
 import { unresolved } from "../../../../engine/observe/client/connection/problems.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
-import type { NamedHost } from "../../../../engine/view/view.ts";
+import type { NamedHost } from "../../../../engine/view/pool/poolView.ts";
 import { alertmanagerPages, peerIp, servePeers } from "../../../support/standInPeers.ts";
 
 const INFO = {

@@ -4,7 +4,7 @@ import { formatAddress, parseCidr, type Address } from "../../../../engine/base/
 import { textOf } from "../../../../engine/base/message.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { checkJson } from "../../../../engine/observe/check/checkJson.ts";
 import type { PingRun } from "../../../../engine/observe/check/checkRun.ts";
@@ -14,7 +14,7 @@ import { compressIfShorter } from "../../../../engine/protocol/wire/compression.
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import type { World } from "../../../../engine/simulate/world/world.ts";
-import type { ClusterSpec, Fault } from "../../../../engine/view/cluster.ts";
+import type { ClusterSpec, Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import { specOf } from "../../simulate/testCluster/clusters.ts";
 
 const n = (number: number): string => `dc1-client-${number}`;

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/tags.ts";
-import type { PoolKind } from "../../../../engine/view/view.ts";
+import type { PoolKind } from "../../../../engine/view/pool/poolView.ts";
 
 type Tags = Readonly<Record<string, string>>;
 

@@ -6,7 +6,7 @@ import { GuestTransport } from "../../../../engine/observe/client/guest/guestTra
 import { Guest, type GuestEvent } from "../../../../engine/observe/client/guest/guest.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { encodeTags } from "../../../../engine/protocol/serf/tags.ts";
-import { memberRow, type PoolInfo } from "../../../../engine/view/view.ts";
+import { memberRow, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodeMessage } from "../../../../engine/protocol/wire/messageCodec.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";

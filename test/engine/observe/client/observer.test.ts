@@ -4,7 +4,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { memoryOf } from "../../../../engine/observe/client/connection/poolMemory.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/tags.ts";
-import { type PoolInfo, memberRow, stateOf } from "../../../../engine/view/view.ts";
+import { type PoolInfo, memberRow, stateOf } from "../../../../engine/view/pool/poolView.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";
 

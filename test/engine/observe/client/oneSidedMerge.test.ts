@@ -1,7 +1,7 @@
 /** Two asked members of which only one lists the other: half of a mix, which a suspicion may hide for a while. */
 import { expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
-import type { PoolInfo } from "../../../../engine/view/view.ts";
+import type { PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { NodeState, PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";

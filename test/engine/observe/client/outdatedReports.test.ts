@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { Absences } from "../../../../engine/observe/client/members/stateRules.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
-import { memberRow, type MemberState, type PoolInfo } from "../../../../engine/view/view.ts";
+import { memberRow, type MemberState, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import {

@@ -1,7 +1,7 @@
 /** A guest that still reaches both sides of a cut shows one side, and keeps apart what the other one says. */
 import { expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
-import { memberRow, stateOf, type PoolInfo } from "../../../../engine/view/view.ts";
+import { memberRow, stateOf, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";

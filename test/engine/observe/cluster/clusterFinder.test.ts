@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ClusterFinder } from "../../../../engine/observe/cluster/clusterFinder.ts";
 import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
 import { namedIn } from "../../../../engine/observe/cluster/session.ts";
-import type { PoolView } from "../../../../engine/view/view.ts";
+import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
 import { hostOf } from "../../../outputs/watch.ts";

@@ -5,7 +5,7 @@ import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../../../engine/observe/client/rings/membersPage.ts";
 import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
 import type { Session } from "../../../../engine/observe/cluster/session.ts";
-import type { NamedAddress } from "../../../../engine/view/view.ts";
+import type { NamedAddress } from "../../../../engine/view/pool/poolView.ts";
 import { hostOf, sessionOf } from "../../../outputs/watch.ts";
 
 const ipOf = (peer: string): string => `10.1.0.${peer}`;

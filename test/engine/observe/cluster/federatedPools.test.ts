@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import type { PoolProblem, PoolView } from "../../../../engine/view/view.ts";
+import type { PoolProblem, PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { wanPoolOf } from "../../../../engine/observe/cluster/session.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import { PoolSession } from "../../../../extension/pools/poolSession.ts";

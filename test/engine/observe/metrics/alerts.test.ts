@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
-import { FINDING_KINDS, isAboutHealth, KINDS } from "../../../../engine/view/findingKinds.ts";
+import { FINDING_KINDS, isAboutHealth, KINDS } from "../../../../engine/view/kinds/findingKinds.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { reportOn } from "../../view/judged.ts";
 import { readOpenMetrics } from "./readOpenMetrics.ts";

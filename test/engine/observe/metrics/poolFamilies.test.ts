@@ -1,7 +1,7 @@
 import { get } from "node:http";
 import { describe, expect, it } from "vitest";
 import { parseMetricsAddress, PoolMetrics } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
-import { serveMetrics } from "../../../../engine/io/network/metricsServer.ts";
+import { serveMetrics } from "../../../../engine/io/network/http/metricsServer.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { CONTENT_TYPES, expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import {
@@ -10,8 +10,8 @@ import {
   type PoolReading,
 } from "../../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
-import type { PoolEvent } from "../../../../engine/view/event.ts";
-import type { PoolView } from "../../../../engine/view/view.ts";
+import type { PoolEvent } from "../../../../engine/view/pool/event.ts";
+import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { SAMPLE_MS, samplePool } from "../../../webview/samplePool.ts";
 import { reportOn } from "../../view/judged.ts";

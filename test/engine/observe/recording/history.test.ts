@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { History } from "../../../../engine/observe/recording/history.ts";
-import { applyDelta, ViewFold } from "../../../../engine/view/delta.ts";
-import { stateOf, type PoolView } from "../../../../engine/view/view.ts";
+import { applyDelta, ViewFold } from "../../../../engine/view/pool/delta.ts";
+import { stateOf, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
 import { itInLongRun } from "../../../support/longRun.ts";
 

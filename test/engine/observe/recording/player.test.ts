@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { applyDelta, ViewFold } from "../../../../engine/view/delta.ts";
-import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
+import { applyDelta, ViewFold } from "../../../../engine/view/pool/delta.ts";
+import { memberRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { EventTimes } from "../../../../engine/observe/recording/pastEvents.ts";
 import { Player } from "../../../../engine/observe/recording/player.ts";
 import { RecordingIndex, type LineSource } from "../../../../engine/observe/recording/recordingIndex.ts";

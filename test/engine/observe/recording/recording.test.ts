@@ -9,10 +9,10 @@ import { RecordingReader } from "../../../../engine/observe/recording/reader.ts"
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
 import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts";
-import { ViewFold } from "../../../../engine/view/delta.ts";
-import type { ServerSummary } from "../../../../engine/view/servers.ts";
-import type { Subject } from "../../../../engine/view/subject.ts";
-import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
+import { ViewFold } from "../../../../engine/view/pool/delta.ts";
+import type { ServerSummary } from "../../../../engine/view/pool/raft.ts";
+import type { Subject } from "../../../../engine/view/kinds/subject.ts";
+import { memberRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { INFO, sampleRecording, SampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
 import { worded } from "../../../support/worded.ts";

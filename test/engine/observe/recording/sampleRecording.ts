@@ -1,7 +1,7 @@
 /** A short tape from an observer: members join, one is suspected, refutes and later fails, another joins late. */
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
-import type { OwnTraffic, PoolInfo } from "../../../../engine/view/view.ts";
+import type { OwnTraffic, PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 
 export const START_MS = 1_790_000_000_000;
 

@@ -3,7 +3,7 @@ import { pack } from "msgpackr";
 import { describe, expect, it } from "vitest";
 import { bytesFromText, concatBytes } from "../../../../engine/base/bytes.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { encodeSerfMessage } from "../../../../engine/protocol/serf/messages.ts";
 import { decodeTags } from "../../../../engine/protocol/serf/tags.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";

@@ -2,7 +2,7 @@
 import { unpack } from "msgpackr";
 import { describe, expect, it } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { answerKeyQuery, fitListing } from "../../../../engine/protocol/serf/queries.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import { keyRequest } from "./smallPool.ts";

@@ -2,7 +2,7 @@
 import type { Address } from "../../../../engine/base/address.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { Network, PERFECT_LINK } from "../../../../engine/simulate/world/network.ts";
 import { World } from "../../../../engine/simulate/world/world.ts";
 import type { WorldNode } from "../../../../engine/simulate/world/worldNode.ts";

@@ -1,7 +1,7 @@
 /** Packets: we can open what we seal, and we neither send nor accept what crashes or misleads agents. */
 import { expect, it } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { compress } from "../../../../engine/protocol/wire/compression.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { crc32, joinCompound, splitCompound } from "../../../../engine/protocol/wire/packet.ts";
 import {
   Keyring,

@@ -1,7 +1,7 @@
 /** Streams: we can read what we seal, in any chunks; a length that a peer only announces costs no memory. */
 import { expect, it } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import type { PushPull, StreamMessage } from "../../../../engine/protocol/wire/messages.ts";
 import { sealStream, StreamReader, type StreamSecurity } from "../../../../engine/protocol/wire/stream.ts";

@@ -1,7 +1,7 @@
 /** The captured payloads of real agents, and what each holds. */
 import { readFileSync } from "node:fs";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 
 export interface Vector {

@@ -9,7 +9,7 @@ import { parse } from "yaml";
 import type { FirewallFormatId, RuleFile } from "../../../../engine/remediate/firewall/format.ts";
 import { FIREWALL_FORMATS, firewallFormatOf } from "../../../../engine/remediate/firewall/formats/index.ts";
 import { GOSSIP_ONLY } from "../../../../engine/remediate/firewall/ports.ts";
-import { setReadme } from "../../../../engine/remediate/runbook/ruleSet.ts";
+import { setReadme } from "../../../../engine/remediate/runbook/commands/ruleSet.ts";
 import { droppedBy, type Packet, type Policy } from "../../../../engine/remediate/firewall/policy.ts";
 import { roster, member, mergedRoster, policyOf, someRoster, someIp } from "./rosters.ts";
 import { iptablesJudge, nftablesJudge, printedBy, type Judge } from "./readRules.ts";

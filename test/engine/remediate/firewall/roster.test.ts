@@ -9,7 +9,7 @@ import {
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { clusterName, isServer } from "../../../../engine/diagnose/evidence/member.ts";
-import { type PoolType, type PoolView } from "../../../../engine/view/view.ts";
+import { type PoolType, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { askedAt, poolOf } from "../../../webview/overview/scenes.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { wholeOf } from "../../view/judged.ts";

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import { nftables } from "../../../../engine/remediate/firewall/formats/nftables.ts";
 import { previewRules, requestedSides } from "../../../../engine/remediate/firewall/rulesView.ts";
-import type { RuleScope, RulesAnswers, RulesView } from "../../../../engine/view/rules.ts";
-import type { PoolView } from "../../../../engine/view/view.ts";
+import type { RuleScope, RulesAnswers, RulesView } from "../../../../engine/view/separation/firewallRules.ts";
+import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { poolOf, withMerge } from "../../../webview/overview/scenes.ts";
 
 function merged(datacenters: Readonly<Record<string, string>>): PoolView {

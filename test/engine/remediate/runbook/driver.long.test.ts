@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
-import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
+import { openJournal, type Journal } from "../../../../engine/remediate/runbook/state/journal.ts";
 import { STORED } from "../../../promises/user.ts";
 import { FRONT_ENDS, type FrontEnd } from "./frontEnds.ts";
 import {

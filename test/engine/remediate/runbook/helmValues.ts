@@ -1,7 +1,7 @@
 import { sideOfMembers } from "../../../../engine/diagnose/census/sides.ts";
-import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { restartCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";
-import type { RestartRound } from "../../../../engine/remediate/runbook/step.ts";
+import { openCase } from "../../../../engine/remediate/runbook/state/case.ts";
+import { restartCommands } from "../../../../engine/remediate/runbook/commands/labelCommands.ts";
+import type { RestartRound } from "../../../../engine/remediate/runbook/state/step.ts";
 import { member, roster } from "../firewall/rosters.ts";
 
 /** The Helm values that the runbook prints for the side `prod` of two merged rings of a product. */

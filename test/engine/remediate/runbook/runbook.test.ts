@@ -4,16 +4,16 @@ import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
 import { isServer, type RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
 import { clusterSides, membersAgainstRest } from "../../../../engine/diagnose/census/sides.ts";
-import { largerFirst, openCase, type RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
-import { agentsToRead } from "../../../../engine/remediate/runbook/checks.ts";
-import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
-import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
+import { largerFirst, openCase, type RunbookCase } from "../../../../engine/remediate/runbook/state/case.ts";
+import { agentsToRead } from "../../../../engine/remediate/runbook/readings/listChecks.ts";
+import { commandsOf } from "../../../../engine/remediate/runbook/commands/commands.ts";
+import { openJournal, type Journal } from "../../../../engine/remediate/runbook/state/journal.ts";
 import {
   NOTHING_SEEN,
   observeEvidence,
   observeView,
-} from "../../../../engine/remediate/runbook/observation.ts";
-import { memberName, type MemberState } from "../../../../engine/view/view.ts";
+} from "../../../../engine/remediate/runbook/state/observation.ts";
+import { memberName, type MemberState } from "../../../../engine/view/pool/poolView.ts";
 import { RunbookDriver } from "../../../../engine/remediate/runbook/driver.ts";
 import {
   runbookStatus,
@@ -23,7 +23,7 @@ import {
   usefulStatements,
 } from "../../../../engine/remediate/runbook/runbook.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
-import { failureLimitMs, failureWindow } from "../../../../engine/remediate/runbook/windows.ts";
+import { failureLimitMs, failureWindow } from "../../../../engine/remediate/waitTimes.ts";
 import { OPENED_AT_MS, sampleJournal } from "../../../extension/unmix/sampleJournal.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { member, mergedRoster, roster, withFacts } from "../firewall/rosters.ts";

@@ -1,11 +1,11 @@
 /** Sides whose leaders list each other's servers. The fixtures are from Consul 1.21.4, with a CA for each side. */
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
-import { suggestAccess } from "../../../../engine/remediate/runbook/access.ts";
-import type { RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
+import { suggestAccess } from "../../../../engine/remediate/runbook/readings/access.ts";
+import type { RunbookCase } from "../../../../engine/remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../../engine/remediate/runbook/driver.ts";
-import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
-import { ruleSetOf } from "../../../../engine/remediate/runbook/ruleSet.ts";
+import { openJournal, type Journal } from "../../../../engine/remediate/runbook/state/journal.ts";
+import { ruleSetOf } from "../../../../engine/remediate/runbook/commands/ruleSet.ts";
 import { currentStep } from "../../../../engine/remediate/runbook/runbook.ts";
 import { FRONT_ENDS, type FrontEnd } from "./frontEnds.ts";
 import {

@@ -1,5 +1,5 @@
 /** The specification that test clusters share. */
-import type { ClusterSpec } from "../../../../engine/view/cluster.ts";
+import type { ClusterSpec } from "../../../../engine/view/testCluster/testCluster.ts";
 
 export function specOf(overrides: Partial<ClusterSpec> = {}): ClusterSpec {
   return {

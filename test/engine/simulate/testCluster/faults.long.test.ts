@@ -6,7 +6,7 @@ import {
   simulateCluster,
   type SimulatedCluster,
 } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
-import type { Fault } from "../../../../engine/view/cluster.ts";
+import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import { specOf } from "./clusters.ts";
 import { worded } from "../../../support/worded.ts";
 

@@ -6,8 +6,8 @@ import {
   startLocalCluster,
   type LocalCluster,
 } from "../../../../engine/simulate/testCluster/localCluster.ts";
-import { beliefsOf } from "../../../../engine/view/beliefs.ts";
-import { memberRow } from "../../../../engine/view/view.ts";
+import { beliefsOf } from "../../../../engine/view/members/beliefs.ts";
+import { memberRow } from "../../../../engine/view/pool/poolView.ts";
 import { eventually } from "../../../support/agents/agents.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { specOf } from "./clusters.ts";

@@ -1,16 +1,22 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
 import { assignGone, likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
-import { cleanUpSheet } from "../../../../engine/remediate/runbook/cleanUp.ts";
-import { leaveOne } from "../../../../engine/remediate/runbook/leaveOne.ts";
+import { cleanUpSheet } from "../../../../engine/remediate/forceLeave/cleanUp.ts";
+import { leaveOne } from "../../../../engine/remediate/forceLeave/leaveOne.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { followSuspicion } from "../../../../engine/simulate/testCluster/slowMotion.ts";
-import { suspectingIds } from "../../../../engine/view/beliefs.ts";
-import { USUAL_TURNS, type ClusterSpec } from "../../../../engine/view/cluster.ts";
-import { findMember, idsWith, memberName, stateCode, stateOf } from "../../../../engine/view/view.ts";
+import { suspectingIds } from "../../../../engine/view/members/beliefs.ts";
+import { USUAL_TURNS, type ClusterSpec } from "../../../../engine/view/testCluster/testCluster.ts";
+import {
+  findMember,
+  idsWith,
+  memberName,
+  stateCode,
+  stateOf,
+} from "../../../../engine/view/pool/poolView.ts";
 import { specOf } from "./clusters.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
+import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 
 function start(more: Partial<ClusterSpec> = {}) {

@@ -1,5 +1,5 @@
 /** Runs in the dashboard's page, and shows sample pools of any size there, as the extension would. */
-import type { PoolView } from "../../../../engine/view/view.ts";
+import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { encodePush } from "../../../../webview/channel.ts";
 import type { Page, Push } from "../../../../webview/protocol.ts";
 import { samplePush } from "../../../webview/sampleDay.ts";

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { createServer } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { listen } from "../../../../../engine/io/network/listen.ts";
+import { listen } from "../../../../../engine/io/network/transport/listen.ts";
 import { ClusterRun } from "../../../../../engine/simulate/testCluster/clusterRun.ts";
 import {
   controlSocketPath,
@@ -10,7 +10,7 @@ import {
   sendToCluster,
 } from "../../../../../engine/io/clusterControl.ts";
 import { parseFault } from "../../../../../engine/cli/commands/cluster/faultFlags.ts";
-import type { ClusterCommand } from "../../../../../engine/view/cluster.ts";
+import type { ClusterCommand } from "../../../../../engine/view/testCluster/testCluster.ts";
 import { specOf } from "../../../simulate/testCluster/clusters.ts";
 import { LOOPBACK } from "../../../../support/agents/loopback.ts";
 import { PRIVATE_MODE } from "../../../../support/system.ts";

@@ -1,7 +1,7 @@
 /** Virtual time can be paused, stepped and run fast, as the command line and the editor do. */
 import { afterEach, expect, it } from "vitest";
 import { ClusterRun } from "../../../../../engine/simulate/testCluster/clusterRun.ts";
-import type { ClusterCommand } from "../../../../../engine/view/cluster.ts";
+import type { ClusterCommand } from "../../../../../engine/view/testCluster/testCluster.ts";
 import { specOf } from "../../../simulate/testCluster/clusters.ts";
 
 const runs: ClusterRun[] = [];

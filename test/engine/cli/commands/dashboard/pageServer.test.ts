@@ -5,7 +5,7 @@ import { pageHandlers } from "../../../../../engine/cli/commands/dashboard/pageH
 import { servePages, type PageServer } from "../../../../../engine/cli/commands/dashboard/pageServer.ts";
 import { typedJson } from "../../../../../engine/cli/commands/dashboard/poolPages.ts";
 import { poolOf } from "../../../../webview/overview/scenes.ts";
-import { parseFilter } from "../../../../../engine/view/filter.ts";
+import { parseFilter } from "../../../../../engine/view/members/filter.ts";
 import { readTypedJson } from "../../../../../webview/browser/typedJson.ts";
 import { encodePush } from "../../../../../webview/channel.ts";
 import { samplePool } from "../../../../webview/samplePool.ts";

@@ -7,10 +7,10 @@ import {
   poolsWithOldAlerts,
 } from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
 import { Pager } from "../../../../../engine/cli/commands/observe/pager.ts";
-import { inherit } from "../../../../../engine/view/incidents/track.ts";
-import { Playback } from "../../../view/incidents/playback.ts";
-import type { WebhookFailure } from "../../../../../engine/io/network/webhook.ts";
-import type { FindingRow, PoolView } from "../../../../../engine/view/view.ts";
+import { inherit } from "../../../../../engine/incidents/track.ts";
+import { Playback } from "../../../incidents/playback.ts";
+import type { WebhookFailure } from "../../../../../engine/io/network/http/webhook.ts";
+import type { FindingRow, PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../../webview/samplePool.ts";
 import { reportOn } from "../../../view/judged.ts";
 

@@ -7,7 +7,7 @@ import {
   rememberAccess,
   type AccessOptions,
 } from "../../../../../engine/cli/commands/unmix/access.ts";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { serfCase } from "../../../simulate/rehearse/unmix/cases.ts";
 
 it("sends a runbook's token only to the installation that it was given with", async () => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { rehearseRunbook } from "../../../../../engine/workers/lintService.ts";
 import { FleetSession } from "../../../../../engine/lint/session.ts";
 import { RULES } from "../../../../../engine/lint/rules/index.ts";
-import { toStoredJournal, openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { toStoredJournal, openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { serfCase } from "../../../simulate/rehearse/unmix/cases.ts";
 
 function fleetOf(texts: Readonly<Record<string, string>>): FleetSession["fleet"] {

@@ -13,10 +13,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { unmixPlan, type PlanOptions } from "../../../../../engine/cli/commands/unmix/plan.ts";
-import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import type { Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { unmixNext, unmixSay, unmixStatus } from "../../../../../engine/cli/commands/unmix/runbook.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
-import { toStoredJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { toStoredJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { PRIVATE_MODE } from "../../../../support/system.ts";
 import { quoteIfNeeded } from "../../../../../engine/base/shell.ts";
 

@@ -10,7 +10,7 @@ import { coveringRanges, missingRanges } from "../../../../../engine/observe/cli
 import { OBSERVER_TAGS } from "../../../../../engine/protocol/products/tags.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { encodeTags } from "../../../../../engine/protocol/serf/tags.ts";
-import type { PoolInfo, PoolView } from "../../../../../engine/view/view.ts";
+import type { PoolInfo, PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { encodePushPull } from "../../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../../engine/protocol/wire/pushPullColumns.ts";
 import { worded } from "../../../../support/worded.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { readKeyrings } from "../../../../../engine/observe/client/connection/keyringJson.ts";
-import { rotationOf } from "../../../../../engine/view/keyring.ts";
+import { rotationOf } from "../../../../../engine/view/requests/keyring.ts";
 
 const OLD = Buffer.alloc(32, 1).toString("base64");
 const NEW = Buffer.alloc(32, 2).toString("base64");

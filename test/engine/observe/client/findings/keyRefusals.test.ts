@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { OUTDATED_KEY } from "../../../../../engine/observe/client/connection/problems.ts";
 import { KeyRefusals } from "../../../../../engine/observe/client/findings/keyRefusals.ts";
-import type { PoolProblem } from "../../../../../engine/view/view.ts";
+import type { PoolProblem } from "../../../../../engine/view/pool/poolView.ts";
 
 const NAMES = ["a", "b", "c", "d", "e"];
 const refusal = (): PoolProblem => ({ kind: "wrongKey", message: "", advice: "" });

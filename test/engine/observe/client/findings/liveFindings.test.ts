@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import type { AgentReading } from "../../../../../engine/observe/client/members/answer.ts";
 import type { ListedMember } from "../../../../../engine/protocol/serf/tags.ts";
-import type { PoolInfo, RaftPeer } from "../../../../../engine/view/view.ts";
+import type { PoolInfo, RaftPeer } from "../../../../../engine/view/pool/poolView.ts";
 import { worded } from "../../../../support/worded.ts";
 
 const INFO: PoolInfo = {

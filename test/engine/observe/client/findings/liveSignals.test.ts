@@ -4,7 +4,7 @@ import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { encodeSerfPushPull } from "../../../../../engine/protocol/serf/pushPullMessage.ts";
 import type { ListedMember } from "../../../../../engine/protocol/serf/tags.ts";
 import { outcomeOf } from "../../../../../engine/view/report/released.ts";
-import type { PoolKind, RaftPeer } from "../../../../../engine/view/view.ts";
+import type { PoolKind, RaftPeer } from "../../../../../engine/view/pool/poolView.ts";
 import { reportOn } from "../../../view/judged.ts";
 
 const STATUSES = { a: "alive", f: "failed", l: "left" } as const;

@@ -1,7 +1,7 @@
 /** Who re-adds a dead name: hashicorp/consul issues 9962 and 21633. */
 import { describe, expect, it } from "vitest";
 import { Returns } from "../../../../../engine/observe/client/findings/returningNames.ts";
-import { stateCode, type MemberState } from "../../../../../engine/view/view.ts";
+import { stateCode, type MemberState } from "../../../../../engine/view/pool/poolView.ts";
 
 /** Answers of members, one after the other, about one name. */
 class Story {

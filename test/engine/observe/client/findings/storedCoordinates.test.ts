@@ -3,7 +3,7 @@ import { textOf } from "../../../../../engine/base/message.ts";
 import { makeReport } from "../../../../../engine/judge/makeReport.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import type { Report } from "../../../../../engine/view/report/report.ts";
-import { WholeCluster } from "../../../../../engine/view/wholeCluster.ts";
+import { WholeCluster } from "../../../../../engine/view/cluster/wholeCluster.ts";
 import { INFO, START_MS } from "../../recording/sampleRecording.ts";
 
 /**

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { Outbox } from "../../../../../engine/base/machine.ts";
 import { SeededRandom } from "../../../../../engine/base/random.ts";
 import { Secret } from "../../../../../engine/base/secret.ts";
-import { NodeAead } from "../../../../../engine/io/network/aead.ts";
+import { NodeAead } from "../../../../../engine/io/network/gossip/aead.ts";
 import { guestBudget } from "../../../../../engine/observe/client/guest/budget.ts";
 import { GuestTransport } from "../../../../../engine/observe/client/guest/guestTransport.ts";
 import { Guest, type GuestEvent } from "../../../../../engine/observe/client/guest/guest.ts";

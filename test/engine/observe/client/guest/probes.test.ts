@@ -5,7 +5,7 @@ import { SeededRandom } from "../../../../../engine/base/random.ts";
 import { guestBudget } from "../../../../../engine/observe/client/guest/budget.ts";
 import { GuestTransport } from "../../../../../engine/observe/client/guest/guestTransport.ts";
 import { Guest } from "../../../../../engine/observe/client/guest/guest.ts";
-import type { MemberProbe, ProbeAnswer } from "../../../../../engine/view/poolProtocol.ts";
+import type { MemberProbe, ProbeAnswer } from "../../../../../engine/view/requests/poolProtocol.ts";
 import { encodeMessage } from "../../../../../engine/protocol/wire/messageCodec.ts";
 import { sealPacket } from "../../../../../engine/protocol/wire/packet.ts";
 import { FakeNetwork } from "../../../../simulation/fakePool.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { proxyPath } from "../../../../../engine/diagnose/evidence/pods.ts";
-import { readPods } from "../../../../../engine/diagnose/input/podJson.ts";
+import { readPods } from "../../../../../engine/diagnose/input/lists/podJson.ts";
 import { findPools, parseKubeTarget } from "../../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { pod } from "../../../../support/pods.ts";
 

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { AgentReading } from "../../../../../engine/observe/client/members/answer.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import type { ListedMember, SerfStatus } from "../../../../../engine/protocol/serf/tags.ts";
-import { memberRow, type PoolInfo, type PoolProblem } from "../../../../../engine/view/view.ts";
+import { memberRow, type PoolInfo, type PoolProblem } from "../../../../../engine/view/pool/poolView.ts";
 import { worded } from "../../../../support/worded.ts";
 
 const REPORTER = "http://10.0.0.1:8500";

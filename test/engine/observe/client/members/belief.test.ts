@@ -7,7 +7,7 @@ import {
   type HeldBelief,
   type MemberReport,
 } from "../../../../../engine/observe/client/members/belief.ts";
-import { MEMBER_STATES, type MemberState } from "../../../../../engine/view/view.ts";
+import { MEMBER_STATES, type MemberState } from "../../../../../engine/view/pool/poolView.ts";
 
 const belief = (state: Belief["state"], incarnation: number): Belief => ({ state, incarnation });
 

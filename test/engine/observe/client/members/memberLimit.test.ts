@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { encodePushPull } from "../../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../../engine/protocol/wire/pushPullColumns.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
-import type { PoolInfo } from "../../../../../engine/view/view.ts";
+import type { PoolInfo } from "../../../../../engine/view/pool/poolView.ts";
 import { worded } from "../../../../support/worded.ts";
 
 const info: PoolInfo = {

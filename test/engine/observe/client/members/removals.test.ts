@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { AgentReading } from "../../../../../engine/observe/client/members/answer.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
-import { findMember, stateOf } from "../../../../../engine/view/view.ts";
+import { findMember, stateOf } from "../../../../../engine/view/pool/poolView.ts";
 import { poolOf } from "../../../../webview/overview/scenes.ts";
 
 interface Round extends Pick<AgentReading, "hasAgentRun" | "catalog"> {

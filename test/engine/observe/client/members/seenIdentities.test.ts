@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { encodeTags } from "../../../../../engine/protocol/serf/tags.ts";
-import { memberRow, type PoolInfo } from "../../../../../engine/view/view.ts";
+import { memberRow, type PoolInfo } from "../../../../../engine/view/pool/poolView.ts";
 import { encodePushPull } from "../../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../../engine/protocol/wire/pushPullColumns.ts";
 

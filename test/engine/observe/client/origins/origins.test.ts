@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { ViewBuilder } from "../../../../../engine/observe/client/members/viewBuilder.ts";
 import { Origins } from "../../../../../engine/observe/client/origins/origins.ts";
-import { ORIGINS } from "../../../../../engine/view/columns.ts";
+import { ORIGINS } from "../../../../../engine/view/pool/columns.ts";
 
 function newViewBuilder(): ViewBuilder {
   return new ViewBuilder({

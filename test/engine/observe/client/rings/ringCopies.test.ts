@@ -9,7 +9,7 @@ import {
 } from "../../../../../engine/observe/client/rings/membersPage.ts";
 import { summarizeRings } from "../../../../../engine/observe/client/rings/ringSummary.ts";
 import { decodeRingStore } from "../../../../../engine/protocol/wire/ringStore.ts";
-import { startTracking, track } from "../../../../../engine/view/incidents/track.ts";
+import { startTracking, track } from "../../../../../engine/incidents/track.ts";
 import { answersIn, gossipIn, MIMIR } from "../../../../support/capturedRing.ts";
 import { worded } from "../../../../support/worded.ts";
 import { wholeOf } from "../../../view/judged.ts";

@@ -17,7 +17,7 @@ import {
 } from "../../../../../engine/protocol/wire/pushPullColumns.ts";
 import { decodeRingStore, type RingStore } from "../../../../../engine/protocol/wire/ringStore.ts";
 import { sealStream, StreamOpener } from "../../../../../engine/protocol/wire/stream.ts";
-import type { PoolView } from "../../../../../engine/view/view.ts";
+import type { PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { worded } from "../../../../support/worded.ts";
 import { reportOn } from "../../../view/judged.ts";
 

@@ -1,5 +1,5 @@
 /** Made-up pools whose members have ports. */
-import type { PoolView } from "../../../../../engine/view/view.ts";
+import type { PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { poolOf } from "../../../../webview/overview/scenes.ts";
 
 /** The LAN pool of east, on port 9301. */

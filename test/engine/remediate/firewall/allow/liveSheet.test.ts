@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { makeReport } from "../../../../../engine/judge/makeReport.ts";
 import { portsSheet } from "../../../../../engine/remediate/firewall/allow/liveSheet.ts";
-import { HERE, parsePath, type SavedBlock } from "../../../../../engine/view/closedPath.ts";
-import { ALLOW_FORMATS, type AllowFormat } from "../../../../../engine/view/commandSheet.ts";
-import type { PoolView } from "../../../../../engine/view/view.ts";
+import { HERE, parsePath, type SavedBlock } from "../../../../../engine/view/kinds/closedPath.ts";
+import { ALLOW_FORMATS, type AllowFormat } from "../../../../../engine/view/separation/commandSheet.ts";
+import type { PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { withFinding, withMerge, withSplit } from "../../../../webview/overview/scenes.ts";
 import { wholeOf } from "../../../view/judged.ts";
 import { federation, lanOf } from "./clusters.ts";

@@ -2,9 +2,9 @@
 import { SeededRandom } from "../../../../../engine/base/random.ts";
 import { member } from "../../firewall/rosters.ts";
 import type { SideKey } from "../../../../../engine/diagnose/census/sides.ts";
-import type { CaseMember, RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
-import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
-import type { IsolationRow, Observation } from "../../../../../engine/remediate/runbook/observation.ts";
+import type { CaseMember, RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
+import type { IsolationRow, Observation } from "../../../../../engine/remediate/runbook/state/observation.ts";
 import {
   runbookStatus,
   recordVerification,
@@ -13,8 +13,8 @@ import {
   resume,
   recordStatement,
 } from "../../../../../engine/remediate/runbook/runbook.ts";
-import type { Action } from "../../../../../engine/remediate/runbook/step.ts";
-import { HOLD_MS } from "../../../../../engine/remediate/runbook/windows.ts";
+import type { Action } from "../../../../../engine/remediate/runbook/state/step.ts";
+import { HOLD_MS } from "../../../../../engine/remediate/waitTimes.ts";
 import { World } from "./world.ts";
 
 export interface Outcome {

@@ -5,7 +5,7 @@
  */
 import type { SeededRandom } from "../../../../../engine/base/random.ts";
 import type { SideKey } from "../../../../../engine/diagnose/census/sides.ts";
-import type { MemberState } from "../../../../../engine/view/view.ts";
+import type { MemberState } from "../../../../../engine/view/pool/poolView.ts";
 
 /** What may happen in the model, and the scene in test/netns that shows it on real agents. */
 export const TRANSITIONS = {

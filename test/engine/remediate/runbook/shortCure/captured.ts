@@ -1,6 +1,6 @@
 /** What `cure.sh` printed on Consul 1.21.4, after a merge of `prod` with `stage` or with a laptop. */
 import { readFileSync } from "node:fs";
-import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { caseOfList, NOW } from "./outputs.ts";
 
 export function captured(scene: "frozen" | "onceOne" | "cut" | "stray") {

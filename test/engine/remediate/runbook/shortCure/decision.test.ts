@@ -1,9 +1,9 @@
 /** Which side stays, from which file the other is restored, and when no agent may be stopped. */
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../../engine/base/message.ts";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { decide } from "../../../../../engine/remediate/runbook/shortCure/decision.ts";
-import { readReports } from "../../../../../engine/remediate/runbook/shortCure/report.ts";
+import { readReports } from "../../../../../engine/remediate/runbook/state/serverReport.ts";
 import {
   A,
   AGENTS,

@@ -13,13 +13,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { raftProductOf, type RaftProduct } from "../../../../../engine/base/products.ts";
 import { isServer } from "../../../../../engine/diagnose/evidence/member.ts";
-import type { CaseMember } from "../../../../../engine/remediate/runbook/case.ts";
+import type { CaseMember } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
-import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import type { Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { stepNumber } from "../../../../../engine/remediate/runbook/runbook.ts";
 import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
-import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
-import { commandBlocks } from "../../../../../engine/view/remediation.ts";
+import { stepText } from "../../../../../engine/remediate/runbook/screens/stepText.ts";
+import { commandBlocks } from "../../../../../engine/view/separation/remediation.ts";
 import { NOW } from "./outputs.ts";
 
 /** A line that the runbook printed for a host, and the `cure.sh` that the host has. */

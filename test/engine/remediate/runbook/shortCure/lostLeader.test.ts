@@ -1,9 +1,9 @@
 /** A shared Raft that was cut gets a way on. */
 import { expect, it } from "vitest";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
-import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { cureCommands } from "../../../../../engine/remediate/runbook/shortCure/commands.ts";
-import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
+import { stepText } from "../../../../../engine/remediate/runbook/screens/stepText.ts";
 import { captured } from "./captured.ts";
 import { A, B, caseOf, NOW, saveOutput, saveOutputs, SERVERS, WINNER, type Saved } from "./outputs.ts";
 

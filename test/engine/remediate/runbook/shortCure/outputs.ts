@@ -2,7 +2,7 @@
 import { readPaste } from "../../../../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../../../../engine/remediate/firewall/roster.ts";
 import { parseSides } from "../../../../../engine/diagnose/census/sides.ts";
-import { openCase, type RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { openCase, type RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { isServer } from "../../../../../engine/diagnose/evidence/member.ts";
 
 export const NOW = 1_790_000_000_000;

@@ -16,8 +16,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { RAFT_KINDS, raftProductOf } from "../../../../../engine/base/products.ts";
-import type { RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
-import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import type { RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { cureFiles, KEY_FILE } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { B, caseOf, membersTable, NOW, peersTable, SERVERS, type Raft } from "./outputs.ts";
 

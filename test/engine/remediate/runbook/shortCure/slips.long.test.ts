@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { STORED } from "../../../../promises/user.ts";
 import { Hosts, type Command, type Ran } from "./hosts.ts";
 import { AGENTS, B, caseOf, nomadCase, NOW, SERVERS } from "./outputs.ts";

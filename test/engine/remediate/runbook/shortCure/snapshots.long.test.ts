@@ -1,6 +1,6 @@
 /** Which data the leaving side gets back, from the first save to "Done", through `cure.sh` itself. */
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { stepNumber } from "../../../../../engine/remediate/runbook/runbook.ts";
 import { Hosts } from "./hosts.ts";
 import { caseOf, NOW } from "./outputs.ts";

@@ -1,6 +1,6 @@
 /** The stray server a1 has frozen side B, and is stopped. test/netns/damagedData.full.test.ts has this on real agents. */
 import { describe, expect, it, onTestFinished } from "vitest";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { FRONT_ENDS } from "../frontEnds.ts";
 import { Hosts, type Command } from "./hosts.ts";

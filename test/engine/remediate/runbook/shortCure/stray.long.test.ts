@@ -1,8 +1,8 @@
 /** One stray server is removed in one step, but only if the others can do without it, and the user says so. */
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
-import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
-import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { stepText } from "../../../../../engine/remediate/runbook/screens/stepText.ts";
 import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { FRONT_ENDS, type FrontEnd } from "../frontEnds.ts";
 import { captured } from "./captured.ts";

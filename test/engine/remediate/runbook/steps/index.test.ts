@@ -1,20 +1,24 @@
 /** Which steps a runbook has, and what they say: only what applies, with outages announced. */
 import { describe, expect, it } from "vitest";
 import { joinMessages, textOf } from "../../../../../engine/base/message.ts";
-import type { MergeKind } from "../../../../../engine/view/findingKinds.ts";
+import type { MergeKind } from "../../../../../engine/view/kinds/findingKinds.ts";
 import type { Roster } from "../../../../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../../../../engine/diagnose/census/sides.ts";
-import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
-import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
-import { openJournal, type Journal, type StepId } from "../../../../../engine/remediate/runbook/journal.ts";
-import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
-import { agreedLeader } from "../../../../../engine/remediate/runbook/raftChecks.ts";
+import { openCase } from "../../../../../engine/remediate/runbook/state/case.ts";
+import { commandsOf } from "../../../../../engine/remediate/runbook/commands/commands.ts";
+import {
+  openJournal,
+  type Journal,
+  type StepId,
+} from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/state/observation.ts";
+import { agreedLeader } from "../../../../../engine/remediate/runbook/readings/raftChecks.ts";
 import {
   currentInstruction,
   instructionOf,
   type Action,
   type Step,
-} from "../../../../../engine/remediate/runbook/step.ts";
+} from "../../../../../engine/remediate/runbook/state/step.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { mergedRoster, withFacts } from "../../firewall/rosters.ts";
 

@@ -1,10 +1,14 @@
 /** Two sides of three servers, of which b1 leads. test/netns/consulRaftRunbook has real ones. */
 import { describe, expect, it } from "vitest";
 import { clusterSides } from "../../../../../engine/diagnose/census/sides.ts";
-import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
-import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
-import { openJournal, withOffer, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
-import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
+import { openCase } from "../../../../../engine/remediate/runbook/state/case.ts";
+import { commandsOf } from "../../../../../engine/remediate/runbook/commands/commands.ts";
+import {
+  openJournal,
+  withOffer,
+  type Journal,
+} from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/state/observation.ts";
 import {
   currentStep,
   observe,
@@ -12,7 +16,7 @@ import {
   runbookStatus,
   usefulStatements,
 } from "../../../../../engine/remediate/runbook/runbook.ts";
-import type { Context } from "../../../../../engine/remediate/runbook/step.ts";
+import type { Context } from "../../../../../engine/remediate/runbook/state/step.ts";
 import { survivor } from "../../../../../engine/remediate/runbook/steps/survivor.ts";
 import { worded } from "../../../../support/worded.ts";
 import { member, roster } from "../../firewall/rosters.ts";

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
-import { withKind, type RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { withKind, type RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
 import {
   openJournal,
   toStoredJournal,
   type Journal,
-} from "../../../../../engine/remediate/runbook/journal.ts";
-import { ruleSetOf } from "../../../../../engine/remediate/runbook/ruleSet.ts";
+} from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { ruleSetOf } from "../../../../../engine/remediate/runbook/commands/ruleSet.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
-import { doneText, stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
+import { doneText, stepText } from "../../../../../engine/remediate/runbook/screens/stepText.ts";
 import { caseOfList, membersTable, NOW, peersTable } from "../shortCure/outputs.ts";
 
 const MEMBERS = membersTable(["a1", "a9", "b1", "b9"]);

@@ -1,6 +1,6 @@
 /** Cases for rehearsals: two pools that became one, as member lists show them. */
 import { clusterSides, membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
-import { openCase, type RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { openCase, type RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { roster, member } from "../../../remediate/firewall/rosters.ts";
 
 const NOW = 1_790_000_000_000;

@@ -8,7 +8,7 @@ import {
   type RehearseUnmixOptions,
 } from "../../../../../engine/cli/commands/unmix/rehearse.ts";
 import { createRunbook } from "../../../../../engine/io/files/runbookFolder.ts";
-import { openJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { raftCase, serfCase } from "./cases.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-rehearse-"));

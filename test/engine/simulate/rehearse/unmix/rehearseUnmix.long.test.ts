@@ -9,7 +9,7 @@ import {
   unmixRehearsalText,
 } from "../../../../../engine/simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, type WhatIf } from "../../../../../engine/simulate/rehearse/unmix/selection.ts";
-import type { RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import type { RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { federationCase, lanWanCase, nomadRaftCase, raftCase, serfCase } from "./cases.ts";
 
 function rehearsed(runbookCase: RunbookCase, whatIf: Partial<WhatIf> = {}, seed = 1): UnmixRehearsal {

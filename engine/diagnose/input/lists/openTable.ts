@@ -1,0 +1,186 @@
+/**
+ * A table whose rows are being read. Blank lines, log lines and lines that were not understood do not end it,
+ * since a merged list in two halves looks like two healthy ones. Only what surely begins another table does.
+ */
+import type { RaftPeer } from "../../../view/pool/poolView.ts";
+import type { Coverage, MemberList, TextLine } from "../../evidence/evidence.ts";
+import type { Member } from "../../evidence/member.ts";
+import type { Row, Rows, TableForm, TableHead } from "../text/block.ts";
+import { hasColumns, mayBeRow } from "../text/cells.ts";
+import type { Cursor, Line } from "../text/line.ts";
+
+const SHOWN_MAX = 200;
+
+/** What a table needs to know of its rows. */
+export interface RowKind<Value> {
+  /** A key that is unique within a table; "" if the row has none. */
+  readonly key: (value: Value) => string;
+  /** Somebody may have copied a row to add the member's other address below it. */
+  readonly isCopy: (value: Value, above: Value) => boolean;
+}
+
+export const MEMBERS: RowKind<Member> = {
+  // Names that were made unreadable, or a part of them, may look the same.
+  key: ({ name }) => (/^[xX*#•█….?-]+$|X{3}|x{4}|\*{2}|#{2}|[•█…]|<\w+>/.test(name) ? "" : name),
+  isCopy: ({ name, ip }, above) => above.name === name && above.ip !== ip,
+};
+export const PEERS: RowKind<RaftPeer> = { key: ({ id, address }) => `${id} ${address}`, isCopy: () => false };
+
+/** The default head for a table whose first row couldn't be parsed. */
+export const NO_HEAD = {
+  form: "tags",
+  hasPartitions: false,
+  hasDatacenters: true,
+  hasHeader: false,
+  column: -1,
+  isAligned: false,
+} as const;
+
+export type TableStart = Omit<Rows<unknown>, "rows">;
+
+export class OpenTable<Value> implements TableHead {
+  form: TableForm;
+  hasPartitions: boolean;
+  hasDatacenters: boolean;
+  hasHeader: boolean;
+  readonly first: Line;
+  /** The number of its last line in the text. */
+  lastNumber: number;
+  /** The index of the first line after its last row. */
+  private next: number;
+  /** The index of the first line after the table and any empty lines below it. */
+  private reach = 0;
+  readonly values: Value[] = [];
+  /** Rows of tags that don't line up with the header may be another agent's. */
+  isAligned: boolean;
+  /** A remark between its rows may have been the heading of another list. */
+  mayBeSeveral = false;
+  private column: number;
+  private readonly keys = new Set<string>();
+  private readonly unread: TextLine[] = [];
+  private readonly truncated: TextLine[] = [];
+  /** Lines below the last row: part of the table only if another row follows. */
+  private below: TextLine[] = [];
+
+  constructor(
+    private readonly kind: RowKind<Value>,
+    head: TableStart,
+    first: Cursor,
+  ) {
+    this.form = head.form;
+    this.hasPartitions = head.hasPartitions;
+    this.hasDatacenters = head.hasDatacenters;
+    this.hasHeader = head.hasHeader;
+    this.column = head.column;
+    this.isAligned = head.isAligned;
+    this.first = first.line;
+    this.lastNumber = first.line.number;
+    this.next = first.index + (head.hasHeader ? 1 : 0);
+  }
+
+  /** Whether these rows may belong to this table. `sort` moves a header between the rows. */
+  continuesWith({ form, hasHeader, column, rows }: Rows<Value>, { index }: Cursor): boolean {
+    if (form !== this.form && this.values.length > 0) return false;
+    if (!hasHeader) return true;
+    const isSorted = !this.hasHeader && this.next === index && this.column === column && column >= 0;
+    return isSorted && !rows.some(({ value }) => this.keys.has(this.kind.key(value)));
+  }
+
+  /** Takes over what a header between the rows says, or the first row below unread ones. */
+  adopt(
+    { form, hasPartitions, hasDatacenters, hasHeader, column, isAligned }: TableStart,
+    cursor: Cursor,
+  ): void {
+    this.isAligned &&= isAligned && column === this.column;
+    if (hasHeader) this.extendTo(cursor);
+    else if (this.values.length > 0) return;
+    this.form = form;
+    this.column = column;
+    this.hasHeader ||= hasHeader;
+    this.hasPartitions ||= hasPartitions;
+    if (hasHeader) this.hasDatacenters = hasDatacenters;
+  }
+
+  /** Adds a row; false if its name shows that another table begins. */
+  add({ value, isTruncated }: Row<Value>, cursor: Cursor): boolean {
+    const key = this.kind.key(value);
+    const above = this.values.at(-1);
+    if (this.keys.has(key) && (above === undefined || !this.kind.isCopy(value, above))) return false;
+    if (key !== "") this.keys.add(key);
+    this.takeLinesBelow();
+    this.values.push(value);
+    if (isTruncated === true) this.truncated.push(cursor.quote());
+    this.extendTo(cursor);
+    return true;
+  }
+
+  /** Notes an empty line or a ruler. */
+  addEmpty({ index }: Cursor): void {
+    if (index === Math.max(this.next, this.reach)) this.reach = index + 1;
+  }
+
+  /** Notes a remark in place of rows. Further down, it is about this table only if another row follows. */
+  addLeftOut(cursor: Cursor): void {
+    if (cursor.index === this.next || cursor.index === this.reach) {
+      this.unread.push(cursor.quote());
+      this.extendTo(cursor);
+    } else this.below.push(cursor.quote());
+  }
+
+  /** Notes an unread line. Right below the rows it is one of them, unless it is a sentence. */
+  addUnread(cursor: Cursor, text: string): void {
+    if (this.isSentence(text)) return;
+    if (!mayBeRow(text, this.column >= 0 || this.values.length === 0 ? "columns" : "words")) return;
+    // Hiding secrets takes time, and nobody is shown more than the first lines.
+    const isShown = this.unread.length + this.below.length <= SHOWN_MAX;
+    this.below.push(
+      isShown ? cursor.quote(text) : { from: cursor.part.from, line: cursor.line.number, text: "" },
+    );
+    const hasBegun = this.hasHeader || this.values.length > 0;
+    const isBelow = this.next === cursor.index || (this.reach === cursor.index && hasColumns(text));
+    if (!(hasBegun && isBelow) && !mayBeRow(text, "nothing")) return;
+    this.takeLinesBelow();
+    this.extendTo(cursor);
+  }
+
+  private takeLinesBelow(): void {
+    for (const line of this.below) this.unread.push(line);
+    this.below = [];
+  }
+
+  private extendTo({ index, line }: Cursor): void {
+    this.next = index + 1;
+    this.lastNumber = line.number;
+  }
+
+  /** Whether the line is prose: its words run on past the start of the second column, without a column gap. */
+  private isSentence(text: string): boolean {
+    return this.column > 0 && text.length > this.column && !hasColumns(text) && /\S \S+ \S/.test(text);
+  }
+
+  /** Whether it turned out to be no table: no row, no header, and nothing that looks like one. */
+  get isEmpty(): boolean {
+    return !this.hasHeader && this.values.length + this.unread.length === 0;
+  }
+
+  get coverage(): Coverage {
+    return { unread: this.unread, truncated: this.truncated };
+  }
+}
+
+/** Separates lists that `for a in …; do serf members -rpc-addr=$a; done` printed without a gap. */
+export function splitAtKnown(list: MemberList, known: readonly MemberList[]): MemberList[] {
+  const names = new Set(list.members.map(({ name }) => name));
+  const leading = known.find(({ members }) => {
+    const isShorter = members.length > 0 && members.length < list.members.length;
+    const isPrefix = list.members
+      .slice(0, members.length)
+      .every(({ name }) => members.some((one) => one.name === name));
+    return isShorter && isPrefix && members.every(({ name }) => names.has(name));
+  });
+  if (leading === undefined) return [list];
+  const size = leading.members.length;
+  const first = list.members.slice(0, size);
+  const rest = list.members.slice(size);
+  return [{ ...list, members: first }, ...splitAtKnown({ ...list, members: rest }, known)];
+}

@@ -1,0 +1,94 @@
+/** Reads `kubectl get pods`, with or without its header, `-o wide`, `-A` and `--show-labels`, and `-o custom-columns`. */
+import { ALERTMANAGER, systemOfName } from "../../../view/members/ringRoles.ts";
+import type { MemberCount } from "../../evidence/evidence.ts";
+import type { Pod, PodAgent } from "../../evidence/pods.ts";
+import type { Block } from "../text/block.ts";
+import { canonicalIps, releaseOf, usualPort } from "./podJson.ts";
+
+const HEADER = /^\s*(?:NAMESPACE\s+)?NAME\s+READY\s+STATUS\s+RESTARTS\s+AGE\b/;
+const POD = String.raw`(?:(?<namespace>[a-z\d-]+)\s+)?(?:pod\/)?(?<name>[a-z\d.-]+)`;
+const STATE = String.raw`(?<ready>\d+)\/(?<all>\d+)\s+(?<status>[A-Z]\S*)`;
+const RESTARTS_AND_AGE = String.raw`\d+(?: \(\S+ ago\))?\s+\S+`;
+const WIDE_COLUMNS = String.raw`(?<ip><none>|[\da-f]*[.:][\da-f.:]+)(?:\s+(?<node>\S+)|$)(?<rest>.*)`;
+const LABELS = String.raw`(?<onlyLabels>[\w./-]+=\S*)`;
+/** `prod  loki-0  1/1  Running  2 (3h ago)  5d  10.244.1.7  node-1` */
+const ROW = new RegExp(
+  String.raw`^\s*${POD}\s+${STATE}\s+${RESTARTS_AND_AGE}(?:(?:\s+${LABELS})?\s*$|\s+${WIDE_COLUMNS})`,
+);
+const LINE_CHARS_MAX = 4_000;
+/** `Unknown` also ends ContainerStatusUnknown. */
+const FINISHED = /^(?:Completed|Succeeded|Failed|Error|Evicted|OOMKilled|Shutdown|Terminated|OutOf)|Unknown$/;
+const STUCK = /^Pending$|BackOff$|^ErrImage|^CreateContainer/;
+/** Words in the names of the charts' pods that don't gossip. */
+const NO_AGENT =
+  /(?<!store-|index-)gateway|canary|cache|minio|nginx|operator|inject|webhook|sync|controller|exporter|acl|vulture/;
+
+type Row = Readonly<Partial<Record<string, string>>>;
+
+export function readPodTable(lines: readonly string[], at: number): Block | undefined {
+  const first = (lines[at] ?? "").slice(0, LINE_CHARS_MAX);
+  const columns = HEADER.test(first) ? undefined : customColumns(first);
+  const rowAt = (index: number): Row | undefined => {
+    const line = (lines[index] ?? "").slice(0, LINE_CHARS_MAX);
+    if (columns !== undefined) return customRow(line, columns);
+    return line.includes("/") ? ROW.exec(line)?.groups : undefined;
+  };
+  const pods: Pod[] = [];
+  const hasHeader = HEADER.test(first) || columns !== undefined;
+  let next = hasHeader ? at + 1 : at;
+  for (let row = rowAt(next); row !== undefined; row = rowAt(next)) {
+    pods.push(toPod(row));
+    next += 1;
+  }
+  return pods.length === 0 ? undefined : { kind: "pods", pods, next };
+}
+
+/** The user names these columns. Only the phases in the rows show that it isn't a table of members. */
+function customColumns(header: string): string[] | undefined {
+  if (!/\b(?:STATUS|PHASE)\b/.test(header)) return undefined;
+  const words = header.trim().toLowerCase().split(/\s+/);
+  const columns = words.map((word) => word.replace(/^pod[-_]?(?=ip)/, "").replace("phase", "status"));
+  return columns.includes("name") && columns.includes("ip") ? columns : undefined;
+}
+
+function customRow(line: string, columns: readonly string[]): Row | undefined {
+  const cells = line.trim().split(/\s+/);
+  const row = Object.fromEntries(columns.map((column, index) => [column, cells[index]]));
+  return /^(?:Pending|Running|Succeeded|Failed|Unknown)$/.test(row["status"] ?? "") ? row : undefined;
+}
+
+function toPod(row: Row): Pod {
+  const { namespace = "", name = "", ready, all, status = "", ip = "", node = "", rest = "" } = row;
+  const labels = (row["onlyLabels"] ?? rest).split(/[\s,]+/).map((label) => label.split("="));
+  return {
+    namespace,
+    name,
+    release: releaseOf((wanted) => labels.find(([label]) => label === wanted)?.[1] ?? ""),
+    ips: FINISHED.test(status) ? [] : canonicalIps([ip]),
+    // The table doesn't show this. Host-network pods share an address, and pods with a shared one are ignored.
+    isHostNetwork: false,
+    node,
+    createdAtMs: undefined,
+    isReady: status === "Running" && ready === all,
+    ...(FINISHED.test(status) ? { isFinished: true } : {}),
+    ...(STUCK.test(status) ? { stuckIn: status } : {}),
+    agent: agentByName(name),
+  };
+}
+
+function agentByName(name: string): PodAgent | undefined {
+  const product = systemOfName(name) || [ALERTMANAGER, "consul"].find((word) => name.includes(word));
+  // The operator's Alertmanagers are often named after the operator.
+  if (product === undefined || (product !== ALERTMANAGER && NO_AGENT.test(name))) return undefined;
+  const api = { port: usualPort(product), isTls: false, pathPrefix: "" };
+  return { product, isServer: name.includes("-server-"), mayRunAlone: true, label: "", api };
+}
+
+/** Pods without addresses can't be matched with Alertmanager's peers, but they can be counted. */
+export function deployedPeers(from: string, pods: readonly Pod[]): MemberCount[] {
+  const members = pods.filter(
+    ({ agent, ips, stuckIn, isFinished }) =>
+      agent?.product === ALERTMANAGER && ips.length === 0 && stuckIn === undefined && isFinished !== true,
+  ).length;
+  return members < 2 ? [] : [{ from, poolType: "lan", members, isDeployed: true }];
+}

@@ -1,0 +1,176 @@
+/** Reads the status pages and the metrics of Loki, Tempo, Mimir and Alertmanager. */
+import type { Block, Command } from "../text/block.ts";
+import { findRecords } from "./records.ts";
+import { promptOf } from "../text/terminal.ts";
+
+const PAGE = /^\s*<(?:!DOCTYPE html|html)\b/i;
+const TITLE = /<title>(?:Memberlist|[\w ]{0,40}Ring Status)/;
+const HEAD_LINES = 15;
+const METRIC = /^(?:# (?:HELP|TYPE) \w|\w+(?:\{.*\})? [-+\d.eINafn]+(?: \d+)?$)/;
+const OWN_METRIC = /^(?:# \w{4} )?(?:loki|tempo|cortex|pyroscope|alertmanager|memberlist_client)_/;
+/** A row of the store's table, as a browser copies it. */
+const KEY_ROW = /^([\w./-]{1,200})\s+(?:(?:partitionR|r)ingDesc|version: \d)/;
+
+/** The table of a ring without its tabs, where an empty zone leaves no trace. */
+const RING_HEADER = /^[ |]*Instance ID[ |]+(?:Availability Zone[ |]+)?State[ |]+Address\b/;
+const INSTANCE =
+  /^[ |]*([^ |]+)[ |]+(?:[^ |]+[ |]+)?(ACTIVE|JOINING|PENDING|LEAVING|LEFT|UNHEALTHY)[ |]+([^ |]+)/i;
+/** `amtool cluster show -o extended`. */
+const PEERS_HEADER = /^Address +Name *$/;
+const PEER_ROW = /^(\S+:\d+) +(\S+) *$/;
+/** A peer of Alertmanager that is one machine or one pod. */
+const PEER_FLAG = /--cluster\.peer[= ]"?(?:\d+\.\d|[\w-]+-\d+[.:])/g;
+
+export function readRingPage(lines: readonly string[], at: number, command: Command): Block | undefined {
+  const line = lines[at] ?? "";
+  if (OWN_METRIC.test(line) && METRIC.test(line)) return readMetrics(lines, at);
+  if (PAGE.test(line) && lines.slice(at, at + HEAD_LINES).some((each) => TITLE.test(each)))
+    return readSource(lines, at, command);
+  if (PEERS_HEADER.test(line)) return readPeers(lines, at, command);
+  const rows = RING_HEADER.test(line) ? readInstances(lines, at, command) : readDeployed(lines, at);
+  if (rows !== undefined) return rows;
+  const keys: string[] = [];
+  for (let row = KEY_ROW.exec(line); row !== null; row = KEY_ROW.exec(lines[at + keys.length] ?? ""))
+    keys.push(row[1] ?? "");
+  return keys.length === 0 ? undefined : storeBlock(keys, "", at + keys.length);
+}
+
+function readInstances(lines: readonly string[], at: number, command: Command): Block | undefined {
+  const records: unknown[] = [];
+  const unreadAt: number[] = [];
+  let next = at + 1;
+  const isEnd = (line = ""): boolean =>
+    line === "" ||
+    promptOf(line) !== undefined ||
+    RING_HEADER.test(line) ||
+    /\bmsg\W{1,3}\w|\[[A-Z]{3,5}\] /.test(line);
+  for (; !isEnd(lines[next]); next += 1) {
+    const line = (lines[next] ?? "").slice(0, 1_000);
+    const [, instanceId, state, address] = INSTANCE.exec(line) ?? [];
+    if (instanceId !== undefined) records.push({ instanceId, state, address });
+    else if (/\d\.\d+\.\d|ACTIVE|^\W*\.{3}/.test(line)) unreadAt.push(next);
+  }
+  return records.length === 0
+    ? undefined
+    : { kind: "found", next, ...findRecords(records, command), unreadAt };
+}
+
+function readPeers(lines: readonly string[], at: number, command: Command): Block | undefined {
+  const peers: unknown[] = [];
+  let next = at + 1;
+  for (; PEER_ROW.test(lines[next] ?? ""); next += 1) {
+    const [, address, name] = PEER_ROW.exec(lines[next] ?? "") ?? [];
+    peers.push({ name, address });
+  }
+  const unreadAt = (lines[next] ?? "") === "" || promptOf(lines[next] ?? "") !== undefined ? [] : [next];
+  return peers.length === 0
+    ? undefined
+    : { kind: "found", next, ...findRecords({ peers }, command), unreadAt };
+}
+
+function readDeployed(lines: readonly string[], at: number): Block | undefined {
+  const countIn = (line = ""): number => line.match(PEER_FLAG)?.length ?? 0;
+  let next = at;
+  let count = 0;
+  for (; countIn(lines[next]) > 0; next += 1) count += countIn(lines[next]);
+  if (count < 2) return undefined;
+  // An Alertmanager need not name itself.
+  const counts = [{ poolType: "lan", members: count + 1, isDeployed: true }] as const;
+  return { kind: "found", next, lists: [], raft: [], counts, stores: [], unreadAt: [] };
+}
+
+function readMetrics(lines: readonly string[], at: number): Block {
+  const keys = new Set<string>();
+  let system = "";
+  let next = at;
+  for (; METRIC.test(lines[next] ?? ""); next += 1) {
+    const line = lines[next] ?? "";
+    // Older Lokis and Tempos have the prefix `cortex`, as Mimir does.
+    const own = /^(loki|tempo|alertmanager)_(?:memberlist_client|cluster)_/.exec(line)?.[1];
+    // The metrics of another program follow.
+    if (own !== undefined && system !== "" && own !== system) break;
+    system = own ?? system;
+    // Accept only a single member's metrics. With more labels, they may come from several pools.
+    const key = /memberlist_client_kv_store_value_\w{1,40}\{key="([^"]{1,200})"\}/.exec(line)?.[1];
+    if (key !== undefined && (own ?? "") === system) keys.add(key);
+  }
+  return storeBlock([...keys], system, next);
+}
+
+function storeBlock(keys: readonly string[], system: string, next: number): Block {
+  return { kind: "found", next, lists: [], raft: [], counts: [], stores: [{ keys, system }], unreadAt: [] };
+}
+
+function readSource(lines: readonly string[], at: number, command: Command): Block | undefined {
+  const tables: PageTable["records"][] = [];
+  const isEnd = (line = "</html>"): boolean => line.includes("</html>") || promptOf(line)?.isSure === true;
+  let end = at;
+  while (!isEnd(lines[end])) {
+    const table = readPageTable(lines, end);
+    if (table !== undefined) tables.push(table.records);
+    end = table?.next ?? end + 1;
+  }
+  if (end === at) return undefined;
+
+  // The page ends without a newline, so the next prompt or page follows in its last line.
+  const [, rest] = /<\/html>(.*)/.exec(lines[end] ?? "") ?? [];
+  const isTruncated = rest === undefined && lines[end - 1]?.includes("</html>") !== true;
+
+  const found = findRecords(
+    tables.map((SortedMembers) => ({ SortedMembers })),
+    { ...command, isPartial: command.isPartial || isTruncated },
+  );
+  const keys = tables.flat().flatMap((record) => record["Key"] ?? []);
+  const block: Block = { kind: "found", next: end, ...found, stores: [{ keys, system: "" }], unreadAt: [] };
+  return rest === undefined ? block : { ...block, rest };
+}
+
+const TOKEN = /<\/?([a-z][\w-]*)[^>]*>|[^<]+|</gi;
+const BEGINNING = /<(?:table|thead|tbody|tr)\b/i;
+const LINES_MAX = 200_000;
+const TAG_LINES_MAX = 5;
+const ENTITIES = new Map(
+  Object.entries({ lt: "<", gt: ">", amp: "&", quot: '"', nbsp: " ", "#34": '"', "#39": "'", "#x27": "'" }),
+);
+
+export interface PageTable {
+  readonly records: readonly Readonly<Record<string, string>>[];
+  readonly next: number;
+}
+
+/** The HTML of a table, as `curl` prints it: the first row names the fields of the others. */
+export function readPageTable(lines: readonly string[], at: number): PageTable | undefined {
+  if (!BEGINNING.test(lines[at] ?? "")) return undefined;
+
+  const rows: string[][] = [];
+  let next = at;
+  for (let isOpen = true; isOpen && next < lines.length && next < at + LINES_MAX; next += 1) {
+    let line = lines[next] ?? "";
+    // The attributes of a tag may continue in the next lines.
+    const lastOfTag = Math.min(next + TAG_LINES_MAX, lines.length - 1);
+    while (next < lastOfTag && line.lastIndexOf("<") > line.lastIndexOf(">")) {
+      next += 1;
+      line += ` ${lines[next] ?? ""}`;
+    }
+
+    for (const [token, tag = ""] of line.matchAll(TOKEN)) {
+      const name = tag.toLowerCase();
+      if (name === "") {
+        const cells = rows.at(-1);
+        if (cells !== undefined && cells.length > 0) cells.push(`${cells.pop() ?? ""}${token}`);
+      } else if (name === "tr" && !token.startsWith("</")) rows.push([]);
+      else if ((name === "td" || name === "th") && !token.startsWith("</")) rows.at(-1)?.push("");
+      else if (name === "table" && token.startsWith("</")) isOpen = false;
+    }
+  }
+
+  const [header = [], ...others] = rows.map((cells) => cells.map((cell) => decodeEntities(cell).trim()));
+  const records = others.map((cells) =>
+    Object.fromEntries(header.map((name, index) => [name, cells[index] ?? ""])),
+  );
+  return { records, next };
+}
+
+export function decodeEntities(text: string): string {
+  return text.replace(/&(#?\w+);/g, (entity, name: string) => ENTITIES.get(name) ?? entity);
+}

@@ -1,0 +1,280 @@
+/**
+ * The tables of `consul members`, `serf members`, `nomad server members` and `operator raft list-peers`, with
+ * or without their header. Each is described by its header and by what its columns hold.
+ * Source: consul command/members, command/operator/raft/listpeers; serf cmd/serf/command/members.go; nomad
+ * command/server_members.go.
+ */
+import { parseHostPort, parseIp } from "../../../base/address.ts";
+import type { Product } from "../../../base/products.ts";
+import {
+  agentFacts,
+  NO_FACTS,
+  partitionName,
+  releaseTag,
+  type AgentFacts,
+  type Role,
+} from "../../../protocol/products/agentFacts.ts";
+import type { RaftPeer } from "../../../view/pool/poolView.ts";
+import type { Member } from "../../evidence/member.ts";
+import type { BlockReader, Row, Rows, TableForm, TableHead } from "../text/block.ts";
+import {
+  cellsOf,
+  columnOf,
+  factsOfTruncatedTags,
+  hasColumns,
+  isMasked,
+  listedState,
+  NAME,
+  rowEnd,
+  STATE_CELL,
+  tagsOf,
+} from "../text/cells.ts";
+import { ROW_WITH_PORT, STATE, TABLE_HEADER, TABLE_ROW } from "../text/tokens.ts";
+
+/** How the cells of each column are written. */
+const CELLS = {
+  name: NAME,
+  endpoint: String.raw`(?:\[[0-9a-fA-F:.%\w]+\]|[0-9a-fA-F:.]+):\d{1,5}`,
+  host: String.raw`\S+:\d{1,5}`,
+  address: String.raw`\S+`,
+  port: String.raw`\d{1,5}`,
+  state: STATE,
+  type: "server|client|unknown",
+  flag: "true|false",
+  version: String.raw`\d+`,
+  word: String.raw`\S+`,
+  tags: String.raw`\S+=.*`,
+  rest: ".*",
+};
+
+/** Builds a row's pattern. A column is `name:kind`, or just a `kind` of `CELLS`; with `?`, it is optional. */
+function row(columns: string, end = ""): RegExp {
+  const cells = columns.split(" ").map((column, at) => {
+    const [, name = "", kind = name, optional = ""] = /^(\w+)(?::(\w+))?(\??)$/.exec(column) ?? [];
+    const cell = `(?<${name}>${CELLS[kind as keyof typeof CELLS]})`;
+    return `(?:${at === 0 ? "" : String.raw`\s+`}${cell})${optional}`;
+  });
+  return new RegExp(String.raw`^\s{0,12}${cells.join("")}${end}`, "s");
+}
+
+type Cells = Readonly<Record<string, string | undefined>>;
+
+interface Table<Value> {
+  readonly header: RegExp;
+  /** What the header says of the rows below it. */
+  readonly headOf: (words: readonly string[]) => TableHead;
+  readonly forms: readonly TableForm[];
+  /** Parses one row. `head` is the header above, or what the rows above it have shown. */
+  readonly rowOf: (
+    line: string,
+    head: TableHead | undefined,
+  ) => (Omit<Row<Value>, "at"> & { readonly form: TableForm }) | undefined;
+}
+
+const PLAIN_HEAD = { hasPartitions: false, hasDatacenters: true };
+const LINE_CHARS_MAX = 4_000;
+
+/** Reads a table, with or without its header, up to the first line that isn't a row. */
+function readTable<Value>(
+  { header, headOf, forms, rowOf }: Table<Value>,
+  lines: readonly string[],
+  at: number,
+  open: TableHead | undefined,
+): { readonly next: number; readonly rest?: string; readonly table: Rows<Value> } | undefined {
+  const first = (lines[at] ?? "").slice(0, 1_000);
+  const hasHeader = header.test(first);
+  const above = open !== undefined && forms.includes(open.form) ? open : undefined;
+  const head = hasHeader ? headOf(first.trim().split(/\s+/)) : above;
+
+  const rows: Row<Value>[] = [];
+  let form = hasHeader ? head?.form : undefined;
+  let rest: string | undefined;
+  let next = hasHeader ? at + 1 : at;
+  for (; next < lines.length; next += 1) {
+    const line = lines[next] ?? "";
+    const end = rowEnd(line);
+    const read = rowOf(line.slice(0, Math.min(end, LINE_CHARS_MAX)), head);
+    // No list has some rows with a type and others with tags.
+    if (read === undefined || (form !== undefined && read.form !== form)) break;
+
+    form = read.form;
+    rows.push({ at: next, value: read.value, ...(read.isTruncated === true ? { isTruncated: true } : {}) });
+    if (end === line.length) continue;
+    // The next table's header begins in this line.
+    rest = line.slice(end);
+    break;
+  }
+  if (form === undefined) return undefined;
+
+  const column = columnOf(lines[at] ?? "");
+  const isAligned = column >= 0 && rows.every((one) => columnOf(lines[one.at] ?? "") === column);
+  const { hasPartitions, hasDatacenters } = head ?? PLAIN_HEAD;
+  const table = { form, hasHeader, hasPartitions, hasDatacenters, column, isAligned, rows };
+  return rest === undefined ? { next, table } : { next, rest, table };
+}
+
+const AGENT = row("name endpoint state rest?", "$");
+const TYPED = row("type build:word? protocol:word? datacenter:word? partition:word? segment:word?");
+
+const AGENTS: Table<Member> = {
+  header: /^\s{0,12}Node\s+Address\s+Status\s+(?:Type|Tags)\b/,
+  headOf: (words) => ({
+    form: words.includes("Type") ? "types" : "tags",
+    hasDatacenters: words.includes("DC"),
+    hasPartitions: words.includes("Partition"),
+  }),
+  forms: ["types", "tags"],
+  rowOf: (line, head) => {
+    const cells: Cells | undefined = AGENT.exec(line)?.groups;
+    if (cells === undefined) return maskedAgent(line, head);
+    const { name = "", endpoint = "", state = "", rest = "" } = cells;
+    const address = parseHostPort(endpoint, 0);
+    const ip = address.ok ? parseIp(address.value.host) : address;
+    if (!address.ok || !ip.ok) return maskedAgent(line, head);
+    return agentOf({ name, ip: ip.value, port: address.value.port, state }, rest, head);
+  },
+};
+
+const SERVER = row(
+  "name address? port state flag? version protocol:version? build:word datacenter:word region:word tags?",
+  "$",
+);
+const TRUNCATED_SERVER = row("name address? port state", String.raw`\s`);
+
+const SERVERS: Table<Member> = {
+  header: /^\s{0,12}Name\s+Addr(?:ess)?\s+Port\s+Status\s+(?:Leader|Proto)\b/,
+  headOf: () => ({ form: "nomad", ...PLAIN_HEAD }),
+  forms: ["nomad"],
+  rowOf: (line, head) => {
+    const whole = SERVER.exec(line)?.groups;
+    // The leader's column came with Nomad 0.3. Without it and without a header, a row could be anything.
+    if (whole?.["flag"] === undefined && head === undefined) return undefined;
+    const cells: Cells | undefined = whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups;
+    if (cells === undefined) return undefined;
+
+    const { name = "", address = "", port, state = "", tags } = cells;
+    const { build = "", datacenter = "", region = "" } = cells;
+    const ip = parseIp(address);
+    const typed = { ...NO_FACTS, product: "nomad", role: "server", build, datacenter, region } as const;
+    const value: Member = {
+      name,
+      ip: ip.ok ? ip.value : "",
+      port: Number(port),
+      state: listedState(state),
+      agent: tags === undefined ? typed : agentFacts(tagsOf(tags)),
+      known: tags === undefined ? "type" : "tags",
+      ...(whole?.["flag"] === "true" && { isLeader: true }),
+    };
+    return { form: "nomad", value, isTruncated: whole === undefined };
+  },
+};
+
+/** Newer versions of Consul add the commit index, after the Raft protocol. */
+const PEER = row("name id:word host role:word voter:flag", String.raw`\b(?:\s+\S+\s+(?<index>\d+))?`);
+
+const PEERS: Table<RaftPeer> = {
+  header: /^\s{0,12}Node\s+ID\s+Address\s+State\b/,
+  headOf: () => ({ form: "raft", ...PLAIN_HEAD }),
+  forms: ["raft"],
+  rowOf: (line, head) => {
+    const cells: Cells | undefined = head && PEER.exec(line)?.groups;
+    if (cells === undefined) return undefined;
+    const { name: node = "", id = "", host: address = "", role, voter, index } = cells;
+    if (!parseHostPort(address, 0).ok) return undefined;
+    const peer = { node, id, address, voter: voter === "true", leader: role === "leader" };
+    return { form: "raft", value: !peer.voter && Number(index) > 0 ? { ...peer, hasEntries: true } : peer };
+  },
+};
+
+export const readMembers: BlockReader = (lines, at, _command, open) => {
+  const read = readTable(AGENTS, lines, at, open) ?? readTable(SERVERS, lines, at, open);
+  return read && { kind: "members", ...read };
+};
+
+export const readPeers: BlockReader = (lines, at, _command, open) => {
+  const read = readTable(PEERS, lines, at, open);
+  return read && { kind: "peers", ...read };
+};
+
+const SINGLE_SPACE_BEFORE_STATE = new RegExp(String.raw` (?=${STATE} {2})(?<=\S {2,}\S+ )`);
+
+/** A row whose address was made unreadable or left out: the name and the state count all the same. */
+function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typeof agentOf> | undefined {
+  // The mask may be wider than the address was.
+  const line = whole.replace(SINGLE_SPACE_BEFORE_STATE, "  ");
+  const cells = cellsOf(line);
+  const stateAt = cells.findIndex(({ text }, index) => index > 0 && STATE_CELL.test(text));
+  const [name] = cells;
+  const address = stateAt > 1 ? (cells[1]?.text ?? "") : "";
+  // A line without columns is prose, unless a port stands before the state.
+  const isRow = hasColumns(line) ? head !== undefined || isMasked(address) : /:\d{1,5}$/.test(address);
+  if (name === undefined || stateAt < 1 || stateAt > 2 || !isRow) return undefined;
+  const port = Number(/:(\d{1,5})$/.exec(address)?.[1] ?? 0);
+  const found = { name: name.text, ip: "", port, state: cells[stateAt]?.text ?? "" };
+  return agentOf(found, line.slice(cells[stateAt + 1]?.start ?? line.length), head);
+}
+
+function agentOf(
+  { name, ip, port, state: written }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
+  rest: string,
+  head: TableHead | undefined,
+): Omit<Row<Member>, "at"> & { readonly form: TableForm } {
+  const state = listedState(written);
+  const typed: Cells | undefined = TYPED.exec(rest)?.groups;
+  if (typed !== undefined) {
+    // Every agent of Consul has a datacenter.
+    const isTruncated =
+      head?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
+    const agent = typeFacts(typed, head?.hasPartitions === true);
+    return { form: "types", value: { name, ip, port, state, agent, known: "type" }, isTruncated };
+  }
+
+  if (head?.form === "types" && !rest.includes("="))
+    return {
+      form: "types",
+      value: { name, ip, port, state, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
+      isTruncated: true,
+    };
+
+  const truncated = factsOfTruncatedTags(rest);
+  const agent = truncated ?? agentFacts(tagsOf(rest));
+  const isTruncated = truncated?.datacenter === "";
+  return { form: "tags", value: { name, ip, port, state, agent, known: "tags" }, isTruncated };
+}
+
+/** A row of the type `unknown` has no build, datacenter or partition. */
+function typeFacts(
+  { type = "", build = "", datacenter = "", partition = "" }: Cells,
+  hasPartitions: boolean,
+): AgentFacts {
+  const product: Product = type === "unknown" ? "serf" : "consul";
+  const role: Role = type === "server" || type === "client" ? type : "unknown";
+  return {
+    ...NO_FACTS,
+    product,
+    role,
+    build: releaseTag({ build }, "build"),
+    datacenter,
+    partition: hasPartitions ? partitionName(partition) : "",
+  };
+}
+
+/** The spaces before a row's name, address, port and state. Nomad's port is a column of its own. */
+const BEFORE_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+:\d{1,5}\s+${STATE}(?:\s|$))`);
+const BEFORE_NOMAD_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+\s+\d{1,5}\s+${STATE}(?:\s|$))`);
+const JOINED_CHARS_MAX = 1_000_000;
+
+/** A table in one line, as a chat leaves it or with `\n` written out; or with one cell in each line. */
+export const readJoinedRows: BlockReader = (lines, at) => {
+  let next = at + 1;
+  if (lines[at] === "Node" && lines[next] === "Address") while (/^\S+$/.test(lines[next] ?? "")) next += 1;
+  const line = lines.slice(at, next).join("  ");
+  // Values in JSON and other notations have a reader of their own.
+  if (line.length > JOINED_CHARS_MAX || !TABLE_ROW.test(line) || /["{]/.test(line)) return undefined;
+  const between = ROW_WITH_PORT.test(line) ? BEFORE_ROW : BEFORE_NOMAD_ROW;
+  const rows = line.includes("\\n") ? line.split(/(?:\\r)?\\n/) : line.trim().split(between);
+  const count = rows.filter((one) => TABLE_ROW.test(one)).length;
+  const hasHeader = TABLE_HEADER.test(rows[0] ?? "") && rows.length > 1;
+  if (count < (hasHeader ? 1 : 2)) return undefined;
+  return { kind: "outputs", next, texts: [rows.join("\n")], unreadAt: [] };
+};

@@ -1,0 +1,316 @@
+/**
+ * Classifies lines as log lines, and splits those into time, level, logger and message. The formats:
+ *
+ *     2026/11/23 01:36:48 [INFO] serf: …                       Serf, and Consul before 1.7
+ *     2026-11-23T01:38:28.257Z [ERROR] agent.server.raft: …    Consul and Nomad, also as JSON
+ *     level=warn ts=… caller=… msg="…" err="…"                 Loki, Tempo, Mimir, Alertmanager; also as JSON
+ */
+import { formatAddress } from "../../../base/address.ts";
+import { asList, asRecord, asText, field, type JsonRecord } from "../../../base/foreignJson.ts";
+import { isoMs } from "../../../base/time.ts";
+import { fieldOrderOf, findEntry, withLibrary } from "../../catalog/lookup.ts";
+import type { AgentLog } from "../../evidence/logFact.ts";
+import { isPlainMessage, openEnvelope } from "./envelope.ts";
+import { findHostColumn, type Opened } from "./logExports.ts";
+import type { Line, LogLine } from "../text/line.ts";
+import { isStartError, MAY_BE_START_ERROR } from "./startErrors.ts";
+import { GO_TIME, HEAD_CHARS, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "../text/tokens.ts";
+
+/** Makes the stage that finds each line's log messages. A CSV header holds for later parts too. */
+export function createClassifier(): (lines: readonly Line[]) => readonly Line[] {
+  let hostColumn: number | undefined;
+  return (lines) =>
+    lines.map((line) => {
+      const { text, number, lastNumber, width, isTruncated } = line;
+      const logged = readLogLines(text, hostColumn);
+      const messages = logged.length > 0 ? logged : readStartErrors(text);
+      if (messages.length > 0) return { text, number, lastNumber, width, isTruncated, messages };
+      hostColumn = findHostColumn(text) ?? hostColumn;
+      return line;
+    });
+}
+
+/** The beginning of a line has all that matters. A Raft configuration of many servers may follow. */
+const LOG_CHARS_MAX = 8_000;
+/** A message in any format has one of these words. Most lines of a machine's journal have none. */
+const ANY_WORD = /trace|debug|info|warn|err|agent|nomad|consul|serf|raft|memberlist|msg|message|received/i;
+/** A time of day, or seconds since 1970. */
+const HAS_TIME = /\d\d:\d\d|\d{10}/;
+
+export function readLogLines(line: string, hostColumn?: number): readonly LogLine[] {
+  // Fast path: most lines are exactly as the agent wrote them, so this determines how fast a log is read.
+  const plain = readDated(line, "");
+  if (plain !== undefined && isPlainMessage(plain.text)) return [plain];
+
+  const quoted = readQuoted(line);
+  if (quoted !== undefined) return [quoted];
+  if (!ANY_WORD.test(line)) return [];
+
+  const read = openEnvelope(line, hostColumn)
+    .map(readOpened)
+    .filter((message) => message !== undefined);
+  const [one] = read;
+  if (one === undefined || read.length > 1 || HAS_TIME.test(one.time)) return read;
+  // The time and the logger may stand in fields of their own.
+  const { time, logger, product, poolType } = readUnknownFormat(line);
+  return [{ ...one, time, ...(one.logger === "" && logger !== "" ? { logger, product, poolType } : {}) }];
+}
+
+function readOpened({ host, time, text, fields }: Opened): LogLine | undefined {
+  const line = text.slice(0, LOG_CHARS_MAX);
+  const read =
+    fields === undefined
+      ? (readDated(line, host) ?? readUndated(line) ?? readLogfmt(line) ?? readLoose(line))
+      : readJsonFields(fields);
+  if (read === undefined || (read.host === host && time === "")) return read;
+  return { ...read, host, time: HAS_TIME.test(read.time) ? read.time : time };
+}
+
+const NOMAD_LOGGER = /^(?:nomad|client|worker|agent\.joiner)\b/;
+
+function logLine(time: string, level: string, logger: string, text: string, host = ""): LogLine {
+  const poolType = poolTypeOf(logger);
+  const productOfLogger = NOMAD_LOGGER.test(logger) ? "nomad" : "consul";
+  const product = logger === "" ? productIn(text) : productOfLogger;
+  return { host, time, product, poolType, level: level === "ERR" ? "ERROR" : level, logger, text };
+}
+
+function poolTypeOf(logger: string): LogLine["poolType"] {
+  if (logger.endsWith(".lan")) return "lan";
+  return logger.endsWith(".wan") ? "wan" : undefined;
+}
+
+/** Before Consul 1.7 the logger was a part of the message. Plain Serf has no Raft and no datacenters. */
+function productIn(text: string): AgentLog["product"] {
+  if (/^nomad\b|^raft: .*:4647\b/.test(text)) return "nomad";
+  const isConsul =
+    /^(?:consul\b|raft: |agent: \([LW]AN\))/.test(text) || text.includes("part of wrong datacenter");
+  return isConsul ? "consul" : "serf";
+}
+
+/** `monitor` and the debug archives may name the place in the source before the logger. */
+const HCLOG_START = new RegExp(
+  String.raw`^\s*(${ISO_TIME}) \[(${LEVEL_NAME})\] +(?:[\w./@-]+\.go:\d+: )?(?:([\w.@-]+): )?`,
+);
+const GO_START = new RegExp(String.raw`^\s*(${GO_TIME}) \[(${LEVEL_NAME})\] +`);
+/** Nomad passes on the lines of its libraries under its bare name: `nomad: serf: …`. */
+const UNDATED_LOGGER = `${LOGGER}|nomad(?=: (?:serf|memberlist): )`;
+/** Agents that write to syslog leave out the date, and so do people who quote a line. */
+const UNDATED_START = new RegExp(String.raw`^\s*\[(${LEVEL_NAME})\] +(?:(${UNDATED_LOGGER}): )?`);
+
+const ANY_START = new RegExp(`${HCLOG_START.source}|${GO_START.source}`, "y");
+
+/** The message of a line that begins with a date and a level. Much quicker than reading the line. */
+export function datedMessageIn(line: string): string | undefined {
+  ANY_START.lastIndex = 0;
+  return ANY_START.test(line) ? line.slice(ANY_START.lastIndex) : undefined;
+}
+
+function readDated(line: string, host: string): LogLine | undefined {
+  const match = HCLOG_START.exec(line) ?? GO_START.exec(line);
+  if (match === null) return undefined;
+  return logLine(match[1] ?? "", match[2] ?? "", match[3] ?? "", line.slice(match[0].length), host);
+}
+
+function readUndated(line: string): LogLine | undefined {
+  const [start, level = "", logger = ""] = UNDATED_START.exec(line) ?? [];
+  if (start === undefined) return undefined;
+
+  const text = line.slice(start.length);
+  return logLine("", level, logger, readQuoted(text)?.text ?? text);
+}
+
+/** A message of memberlist or Serf with nothing before it: `Suspect web-3 has failed, no acks received`. */
+function readQuoted(line: string): LogLine | undefined {
+  if (line.length > HEAD_CHARS) return undefined;
+
+  const text = line.trim();
+  const whole = withLibrary(text);
+  return whole === text ? undefined : logLine("", "", "", whole);
+}
+
+/** A logger, or a library's name, behind a level in any spelling or without one. */
+const LOOSE = new RegExp(
+  String.raw`^(?<before>.{0,120}?)(?<!\S)` +
+    String.raw`(?:\[?(?<level>trace|debug|info|warn(?:ing)?|err(?:or)?)\]?:?\s+|` +
+    String.raw`(?<![a-z] )(?=(?:agent|nomad)\.|nomad: (?:serf|memberlist): |memberlist: \w+ |serf: Event))` +
+    String.raw`(?:(?<logger>${UNDATED_LOGGER}): |(?=(?:agent|nomad|consul|serf|raft|memberlist): ))(?<text>\S.*)$`,
+  "is",
+);
+
+/** A line whose time and level were changed or removed by syslog, a viewer or a person. */
+function readLoose(line: string): LogLine | undefined {
+  const found = /agent|nomad|consul|serf|raft|memberlist/.test(line) ? LOOSE.exec(line)?.groups : undefined;
+  const { before = "", level = "", logger = "", text = "" } = found ?? {};
+  // Between quotes, the end of the message is not known. Before a table's row, `nomad.eu:` is a host.
+  if (found === undefined || before.includes('"') || (level === "" && isTableLine(text))) return undefined;
+  return logLine(before, levelNamed(level), logger, text);
+}
+
+function levelNamed(level: string): string {
+  return level.toUpperCase().replace(/ING$/, "");
+}
+
+const ANY_LOGGER = new RegExp(String.raw`\b${LOGGER}`);
+
+/** A line of an unknown format. Its time and logger may be anywhere, and its quotes may be escaped. */
+export function readUnknownFormat(whole: string): LogLine {
+  const line = whole.slice(0, LOG_CHARS_MAX);
+  const [opened] = line.startsWith("{") ? openEnvelope(line) : [];
+  const text = (opened?.text || line).replace(/(?<!\\)\\+"|""/g, '"').trim();
+  return logLine(opened?.time || line, "", ANY_LOGGER.exec(line)?.[0] ?? "", text, opened?.host);
+}
+
+function readStartErrors(line: string): readonly LogLine[] {
+  if (!MAY_BE_START_ERROR.test(line)) return [];
+  return openEnvelope(line.slice(0, LOG_CHARS_MAX))
+    .filter(({ text }) => isStartError(text.trimStart()))
+    .map(({ host, time, text }) => logLine(time, "ERROR", "", text.trimStart(), host));
+}
+
+/** A line without time and level: a message as people quote it, or a line of a banner. */
+export function readBareLine({ host, time, text }: Opened): LogLine {
+  if (/^(?:panic|fatal error): /.test(text)) return logLine(time, "PANIC", "", text, host);
+  return logLine(time, text.startsWith("==> Failed") ? "ERROR" : "", "", text, host);
+}
+
+function readJsonFields(record: JsonRecord): LogLine | undefined {
+  const textOf = (name: string): string => asText(field(record, name)) ?? "";
+  const values = new Map<string, string>();
+  for (const [key, value] of Object.entries(record)) {
+    // MetalLB calls its fields `node name` and `node addr`.
+    const name = key.slice(key.lastIndexOf(" ") + 1);
+    const printed = asPrinted(value);
+    if (printed !== undefined) values.set(name, printed);
+  }
+  if (!values.has("@message")) return readKeyValues(values, "");
+
+  // Consul and Nomad with `log_json`: the fields follow the message, as in their other format.
+  // JSON has them in alphabetical order.
+  const order = [
+    ...fieldOrderOf(textOf("@message")),
+    ...[...values.keys()].filter((name) => name !== "error"),
+    "error",
+  ];
+  let fields = "";
+  for (const [name, value] of [...values].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
+    if (!name.startsWith("@"))
+      fields += /^[^[].*\s/s.test(value) ? ` ${name}="${value}"` : ` ${name}=${value}`;
+
+  const text = fields === "" ? textOf("@message") : `${textOf("@message")}:${fields}`;
+  return logLine(textOf("@timestamp"), levelNamed(textOf("@level")), textOf("@module") || "agent", text);
+}
+
+const SUFFRAGES = ["Voter", "Nonvoter", "Staging"];
+
+/** A field's value as the text format has it. Of objects, only addresses and Raft's servers are known. */
+function asPrinted(value: unknown): string | undefined {
+  if (typeof value === "string" || typeof value === "number") return String(value);
+  const list = asList(value)?.filter((one) => typeof one === "string");
+  if (list !== undefined) return `[${list.join(", ")}]`;
+
+  const { IP: ip, Port: port, Suffrage: suffrage, ID: id, Address: address } = asRecord(value) ?? {};
+  if (typeof ip === "string" && typeof port === "number") return formatAddress({ ip, port });
+  if (typeof suffrage !== "number") return undefined;
+  return `{${SUFFRAGES[suffrage] ?? ""} ${asText(id) ?? ""} ${asText(address) ?? ""}}`;
+}
+
+/** The groups: the key; a quoted value and its closing quote; or else a bare value. */
+const KEY_VALUE = /(?:^|\s)(\w+)=(?:"((?:[^"\\]|\\.)*)("|\\?$)|(\S+))/g;
+/** Grafana's Explore shows a message without its quotes. It reaches to the next of the usual fields. */
+const UNQUOTED_MESSAGE = /(?:^|\s)msg=([^"\s]+ (?!\w+=).*?)(?=\s(?:ts|level|caller|err|error|component)=|$)/;
+
+function readLogfmt(line: string): LogLine | undefined {
+  if (!/(?:msg|received|memberlist|caller)=/.test(line)) return undefined;
+  const values = new Map<string, string>();
+  const unquoted = line.includes('msg="') ? undefined : UNQUOTED_MESSAGE.exec(line)?.[1];
+  if (unquoted !== undefined) values.set("msg", unquoted);
+  KEY_VALUE.lastIndex = 0;
+  for (let pair = KEY_VALUE.exec(line); pair !== null; pair = KEY_VALUE.exec(line)) {
+    // A value without its closing quote was truncated, which the mark shows to later stages.
+    const name = pair[1] ?? "";
+    const value = pair[4] ?? `${pair[2] ?? ""}${pair[3] === '"' ? "" : "…"}`;
+    // Each nested logger adds its component, so the last says the most.
+    if (!values.has(name) || name === "component")
+      values.set(name, value.includes("\\") ? value.replace(/\\(["\\])/g, "$1") : value);
+  }
+  return readKeyValues(values, line);
+}
+
+function withLineBreaks(value: string): string {
+  return value.replaceAll("\\n", "\n").replaceAll("\\t", "\t");
+}
+
+/** Alertmanager relays memberlist's lines with their date and level, MetalLB with their source file. */
+const INNER_START = new RegExp(String.raw`^(?:${GO_TIME} )?(?:\w+\.go:\d+: )?(?:\[\w+\] )?`);
+/** The files through which dskit and go-kit pass memberlist's own lines. They drop its prefix. */
+const MEMBERLIST_CALLER = /^$|\b(?:memberlist_logger|log|stdlib)\.go:/;
+
+/** The fields that the catalog's patterns expect behind a message. */
+function fieldsAfter(message: string): readonly string[] {
+  if (/^(?:Node event(?: - .*)?|Notify\w+)$/i.test(message)) return ["event", "name", "node", "addr"];
+  if (message === "gossip not settled") return ["now"];
+  if (message === "unknown state key") return ["key", "logger"];
+  return ["instance", "node", "msgType", "remote", "join_members", "reached_nodes", "codec"];
+}
+
+function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLine | undefined {
+  // Alertmanager writes an event of a member, and in older versions a line of memberlist, without `msg`.
+  const own = values.get("msg") ?? values.get("received") ?? values.get("memberlist");
+  const caller = values.get("caller") ?? values.get("source") ?? "";
+  if (own === undefined && !(values.has("level") && caller.includes(".go:"))) return undefined;
+
+  // Loki's lines about its queries have only fields.
+  const written = own ?? `caller=${caller}`;
+  const message = withLineBreaks(written).replace(INNER_START, "").trimEnd();
+  const lostPrefix =
+    (caller.includes("memberlist_logger") && /^[A-Z]/.test(message)) ||
+    (MEMBERLIST_CALLER.test(caller) && findEntry(`memberlist: ${message}`)?.of.saidBy === "memberlist");
+  const named = fieldsAfter(message).filter((name) => values.has(name));
+  const fields = named.map((name) => ` ${name}=${values.get(name) ?? ""}`).join("");
+  const error = values.get("err") ?? values.get("error");
+  const component = values.get("component");
+  const text = [
+    lostPrefix ? "memberlist: " : "",
+    message,
+    fields && `:${fields}`,
+    error && `\n${withLineBreaks(error)}`,
+    error && component && ` component=${component}`,
+  ].join("");
+
+  const logger = ANY_LOGGER.exec(values.get("module") ?? values.get("logger") ?? "")?.[0] ?? "";
+  const read = logLine(
+    values.get("ts") ?? values.get("time") ?? line,
+    levelNamed(values.get("level") ?? ""),
+    logger,
+    text,
+  );
+  // Other programs with memberlist inside, such as Docker, keep its prefix and write `time` for `ts`.
+  const isRing = caller === "" ? lostPrefix && !values.has("time") : !written.startsWith("memberlist: ");
+  return logger === "" ? { ...read, product: isRing ? "ring" : "serf" } : read;
+}
+
+const DAY = /(\d{4})[-/](\d\d)[-/](\d\d)/;
+const SYSLOG_DAY = /\b[A-Z][a-z]{2} +(\d\d?)\b/;
+const CLOCK = /(?<![\d:])(\d\d?):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d:?\d\d)?/;
+const EPOCH = /(?<![\w.])(1\d{9})(?:\.?(\d{3})\d{0,6})?(?!\w)/;
+
+/** The first time in a text, in ms since 1970. Without a year, it is only good for comparing lines. */
+export function timeIn(text: string): number | undefined {
+  const exact = isoMs(text);
+  if (exact !== undefined) return exact;
+  const [, hour, minute, second, part = "0", zone = "Z"] = CLOCK.exec(text) ?? [];
+  if (hour === undefined) {
+    const [, seconds, ms = "000"] = EPOCH.exec(text) ?? [];
+    return seconds === undefined ? undefined : Number(seconds + ms);
+  }
+  const day = DAY.exec(text)?.slice(1) ?? ["1970-01", (SYSLOG_DAY.exec(text)?.[1] ?? "1").padStart(2, "0")];
+  return isoMs(`${day.join("-")}T${hour.padStart(2, "0")}:${minute}:${second}.${part}${zone}`);
+}
+
+/** The first time in a text, to the second and in the log's own time zone. */
+export function timeAsWritten(text: string): string | undefined {
+  const clock = CLOCK.exec(text)?.slice(1, 4).join(":");
+  const day = DAY.exec(text)?.[0];
+  return clock === undefined || day === undefined ? clock : `${day} ${clock}`;
+}

@@ -1,0 +1,254 @@
+/** Reads one log message: what the catalog knows of it, and what it says about the agent and its pool. */
+import { copyText, memoize, memoizeByText } from "../../../base/collections.ts";
+import type { RaftPeer } from "../../../view/pool/raft.ts";
+import { matchCauses } from "../../catalog/causes.ts";
+import type { BareFact, CatalogEntry } from "../../catalog/entry.ts";
+import { poolTypeNamed } from "../../catalog/facts.ts";
+import { factOf, findEntry, findFrequentEntry, type Meaning } from "../../catalog/lookup.ts";
+import { symptomOf, type BareSymptom } from "../../catalog/symptoms.ts";
+import { peerIn, turnsOf, type Turn } from "../../catalog/turns.ts";
+import { openContinuation } from "./envelope.ts";
+import type { Line, LogLine } from "../text/line.ts";
+import { readUnknownFormat, timeIn } from "./logLine.ts";
+import { initialPeersIn } from "./raftStart.ts";
+import { isStartError } from "./startErrors.ts";
+import { hasOpenQuote, HEAD_CHARS, IPV4 } from "../text/tokens.ts";
+
+export interface ParsedMessage extends Meaning {
+  readonly facts: readonly BareFact[];
+  readonly symptom: BareSymptom | undefined;
+  readonly turns: readonly Turn[];
+  /** The other agent that the message is about; "" for none. */
+  readonly peer: string;
+  readonly initialPeers?: readonly RaftPeer[] | undefined;
+  /** The agent's own `ip:port` for Raft and its name, where the message has them; else "". */
+  readonly ownAddress: string;
+  readonly ownName: string;
+  /** Only a starting agent writes this message. */
+  readonly isStart: boolean;
+  /** Members and gossip addresses that the message names in passing. */
+  readonly mentioned: readonly string[];
+  /** The message may be about a member, but its words are unknown or cut off. */
+  readonly isUnread: boolean;
+  /** The message ends with a pager's mark, or inside of a quoted value. */
+  readonly looksTruncated: boolean;
+}
+
+/** Messages that surely name a member, and those that may have named one before they were truncated. */
+const NAMES_MEMBER =
+  /\bEventMember(?:Join|Failed|Leave)\b|\bAdding LAN server\b|\badding server: (?!name=|addr=)|\bcommand=Add(?:Nonv|V)oter\b/i;
+const MAY_NAME_MEMBER = /\b(?:EventMember|memberlist: |server="|Server \(|joining|peer)/;
+const OWN_ADDRESS = /local-address=(\S+:\d+)|\bNode at (\S+:\d+) \[/;
+const OWN_NAME = /Member '([^']{1,256})' has conflicting node ID '[^']*' with this agent's ID/;
+/** Nomad's second line about a server that joins; the first has all that counts. */
+const NOMAD_ADDS =
+  /^(?:nomad: adding server:?|adding server:) (?:server="|name=)?([\w.-]+) (?:\(Addr: |addr=)/;
+const START = new RegExp(
+  [
+    String.raw`agent (?:starting|running|started)|Starting \w+ agent|Log data will now|re-join to previously`,
+    "[Ii]nitial configuration|Initializing LAN area|Started DNS|started state syncer", // Raft, Consul
+    "new bootstrap node list|New memberlist node|Gossip cluster hostname|Initializing Libnetwork Agent", // Docker
+    "Waiting for gossip to settle|MetalLB speaker starting",
+  ].join("|"),
+);
+/** A member's name in a message of memberlist or Serf, or an address of gossip or Raft in any message. */
+const MENTION = new RegExp(
+  String.raw`(?:memberlist: (?:Suspect|Marking|Failed (?:UDP )?ping:|Was able to connect to)|message \(from:|` +
+    String.raw`message(?:Join|Leave)Type:|attempting reconnect to|EventMemberUpdate:) ([\w.-]+)|` +
+    String.raw`(?<![\d.])(?!127\.0\.0\.|0\.0\.0\.)(${IPV4}):(?:830[01]|464[78]|7946)\b`,
+  "g",
+);
+const TRUNCATION_MARK = /(?:…|\.{3}|(?<![<a-zA-Z_'-])>)$/;
+
+/** The beginning of a message tells what it means. The limit bounds the time that a pattern may take. */
+const MESSAGE_CHARS_MAX = 2_000;
+const MORE_LINES_MAX = 100;
+
+/** The first line of a message, and its other lines without those that are empty or only close a quote. */
+export function splitMessage(message: string): { text: string; more: readonly string[] } {
+  const lines = message
+    .split("\n", 1 + MORE_LINES_MAX)
+    .map((line) => line.slice(0, MESSAGE_CHARS_MAX).trim());
+  return { text: lines[0] ?? "", more: lines.slice(1).filter((line) => line !== "" && line !== '"') };
+}
+
+const NOTHING = {
+  causes: [],
+  facts: [],
+  symptom: undefined,
+  turns: [],
+  peer: "",
+  ownAddress: "",
+  ownName: "",
+  isStart: false,
+  mentioned: [],
+  isUnread: false,
+  looksTruncated: false,
+} as const;
+
+const countedOnly = memoize((of: CatalogEntry): ParsedMessage => ({ ...NOTHING, match: { of, names: {} } }));
+
+/** `Synced …` proves that there is a leader, because every write to Consul's catalog needs one. */
+const synced = memoize((of: CatalogEntry): ParsedMessage => ({
+  ...countedOnly(of),
+  initialPeers: [],
+  turns: [{ kind: "served", peer: "" }],
+}));
+
+/** Logs repeat themselves: a pool of a few thousand members has about this many different messages. */
+const REMEMBERED_MESSAGES = 10_000;
+const REMEMBERED_CHARS_MAX = 400;
+const readRemembered = memoizeByText(REMEMBERED_MESSAGES, readAnew);
+
+export function readMessage(message: string): ParsedMessage {
+  const entry = message.length <= MESSAGE_CHARS_MAX ? findFrequentEntry(message) : undefined;
+  if (entry !== undefined) return message.startsWith("Synced ") ? synced(entry) : countedOnly(entry);
+  return message.length <= REMEMBERED_CHARS_MAX ? readRemembered(message) : readAnew(copyText(message));
+}
+
+function readAnew(message: string): ParsedMessage {
+  const { text, more } = splitMessage(message);
+  const whole = [text, ...more].join("\n");
+  const match = findEntry(text);
+  const causes = matchCauses(whole);
+  const fact = factOf(text, match);
+  const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
+  const turns = turnsOf(text, facts);
+  const own = OWN_ADDRESS.exec(text);
+
+  return {
+    match,
+    causes,
+    facts,
+    symptom: symptomOf(match),
+    turns,
+    peer: peerIn(whole),
+    initialPeers: initialPeersIn(text, turns),
+    ownAddress: own?.[1] ?? own?.[2] ?? "",
+    ownName: OWN_NAME.exec(whole)?.[1] ?? "",
+    isStart: START.test(text),
+    mentioned: facts.length === 0 ? findMentions(text) : [],
+    isUnread: facts.length === 0 && !NOMAD_ADDS.test(text) && NAMES_MEMBER.test(text),
+    looksTruncated: more.length === 0 && endsEarly(text, match?.of),
+  };
+}
+
+/** Some messages end with three dots of their own. */
+function endsEarly(text: string, entry: CatalogEntry | undefined): boolean {
+  return text !== entry?.example && (TRUNCATION_MARK.test(text) || hasOpenQuote(text));
+}
+
+/** An error of a join lists each address that failed. Other errors may have a cause with a fact. */
+function nestedFacts(message: string, { match, causes }: Meaning): readonly BareFact[] {
+  const pool = match?.names["pool"];
+  const failures = [...message.matchAll(/\b[Ff]ailed to join \S+: (?:(?!\\n).)+/g)]
+    .map(([line]) => factOf(line, findEntry(line)))
+    .filter((fact) => fact !== undefined)
+    .map((fact) => (pool === undefined ? fact : { ...fact, poolType: poolTypeNamed(pool) }));
+  if (failures.length > 0) return failures;
+  return causes.flatMap(({ of, names }) => of.fact?.(names, message) ?? []).slice(0, 1);
+}
+
+/** The members and addresses that a message mentions. Join targets and other datacenters' addresses don't count. */
+function findMentions(text: string): string[] {
+  const added = NOMAD_ADDS.exec(text)?.[1];
+  if (added !== undefined) return [added];
+  if (/[Jj]oin\b|discover|\bDC\b/.test(text)) return [];
+  return [...text.matchAll(MENTION)].map(([, name, ip = ""]) => name ?? ip);
+}
+
+/** Like `readMessage`, but drops the facts that a truncated or misquoted line may have changed. */
+export function readLogMessage({ text, level }: LogLine, line: Line): ParsedMessage {
+  let parsed = readMessage(text);
+  if (parsed.looksTruncated || (line.isTruncated && line.text.endsWith(text))) {
+    const facts = factsOfTruncated(text);
+    const mayName = level === "DEBUG" ? NAMES_MEMBER : MAY_NAME_MEMBER;
+    const mentioned = facts.length === 0 ? findMentions(text.slice(0, text.lastIndexOf(" "))) : [];
+    parsed = { ...parsed, facts, mentioned, isUnread: facts.length === 0 && mayName.test(text) };
+  }
+  if (parsed.isUnread && !line.isTruncated) {
+    // Quotes around the line may have ended the message too early.
+    const facts = factsOfTruncated(readUnknownFormat(line.text).text);
+    parsed = { ...parsed, facts, isUnread: facts.length === 0 };
+  }
+  return hasMoreEvents(line.text, line.messages.length) ? { ...parsed, isUnread: true } : parsed;
+}
+
+/** `10.0.0.1` may be the start of `10.0.0.10`, so facts count only if one more character wouldn't change them. */
+function factsOfTruncated(text: string): readonly BareFact[] {
+  const left = text.replace(TRUNCATION_MARK, "");
+  const { facts } = readMessage(left);
+  return JSON.stringify(facts) === JSON.stringify(readMessage(`${left}0`).facts) ? facts : [];
+}
+
+/** Whether the line has more member events than were found: an unknown envelope may hold a whole log. */
+function hasMoreEvents(line: string, found: number): boolean {
+  const first = line.indexOf("EventMember");
+  if (first < 0 || !line.includes("EventMember", first + 1)) return false;
+  // An export may have a message twice, raw and parsed.
+  return new Set(line.match(/EventMember\w+: [\w.-]+/g)).size > found;
+}
+
+/** What `consul join` and `serf join` print. */
+const JOIN_RESULT = /^\s*(?:\* )?Failed to join |^Successfully joined|^Error joining|^\d+ errors? occurred/;
+/** People write these in sentences too. */
+const ALSO_IN_PROSE: readonly BareFact["kind"][] = ["quorumLost", "ringMember"];
+
+/** A line of no known format counts as a log's if it has a fact, or the words of a message about members. */
+export function readUnknownLine(line: string): { message: LogLine; parsed: ParsedMessage } | undefined {
+  if (!/[a-z]{4}/.test(line)) return undefined;
+  const message = readUnknownFormat(line);
+  if (JOIN_RESULT.test(line))
+    return { message: { ...message, product: "serf" }, parsed: readMessage(message.text) };
+
+  // The quotes and brackets of the format may follow the message.
+  const trimmed = readMessage(message.text.replace(/(?<!["',;}])["',;}]+$/, ""));
+  const parsed = trimmed.facts.length > 0 ? trimmed : readMessage(message.text);
+  const { facts, isStart, mentioned } = parsed;
+  if (facts.some(({ kind }) => ALSO_IN_PROSE.includes(kind))) return undefined;
+  const isUnread = parsed.isUnread || hasMoreEvents(line, 1);
+  const isDatedMention =
+    mentioned.length > 0 && /serf|memberlist|raft/.test(line) && timeIn(message.time) !== undefined;
+  return facts.length > 0 || isUnread || isStart || isDatedMention
+    ? { message, parsed: { ...parsed, isUnread } }
+    : undefined;
+}
+
+const CONTINUATION_LINES_MAX = 200;
+const NO_LINES: readonly string[] = [];
+/** A tab and text, a single quote character, `  error=`, `  | text`. */
+const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
+/** The same after an envelope was removed, and the indentation with it. */
+const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
+
+/**
+ * The lines below `lines[at]` that belong to its message, without their envelopes. Older agents write the
+ * parts of an error as they are; since hclog 0.16, each stands behind a bar. Source: hashicorp/go-hclog
+ * intlogger.go, logPlain.
+ */
+export function readContinuation(lines: readonly Line[], at: number): readonly string[] {
+  if (lines[at + 1]?.messages[0]?.level) return NO_LINES;
+
+  const above = lines[at]?.text ?? "";
+  const below: string[] = [];
+  // Blank lines count only if the message continues after them.
+  let count = 0;
+
+  for (let line = lines[at + 1]; line !== undefined; line = lines[at + 1 + below.length]) {
+    if (line.messages[0]?.level || below.length === CONTINUATION_LINES_MAX) break;
+    const text = line.text.slice(0, 2 * HEAD_CHARS);
+    const plain = openContinuation(text, above);
+    // Before Consul 1.7 the parts of an error were not indented, and those about a config still aren't.
+    const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? (?:occurred|decoding):$/.test(above);
+    // YAML's errors, and some of Nomad's, stand below a colon.
+    const isBelowColon =
+      above.endsWith(":") && /^ {2,}[a-z]/.test(plain) && isStartError(lines[at]?.messages[0]?.text ?? "");
+    below.push(plain);
+    const hasEnvelope = plain.length < text.length;
+    const continued = hasEnvelope ? CONTINUED_IN_ENVELOPE : CONTINUED;
+    if (isItem || isBelowColon || continued.test(plain)) count = below.length;
+    else if (plain.trim() !== "") break;
+  }
+
+  return count === below.length ? below : below.slice(0, count);
+}

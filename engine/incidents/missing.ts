@@ -1,0 +1,156 @@
+/**
+ * What has become of the members that a symptom named, once the report no longer shows it. An agent that restarts forgets
+ * the dead, and Autopilot marks a crashed server as left. So neither is good news.
+ */
+import { memoize } from "../base/collections.ts";
+import { hasForceLeave } from "../base/products.ts";
+import { isWave } from "../view/report/background.ts";
+import { isServer, shownDatacenter } from "../view/members/datacenters.ts";
+import { countsServers } from "../view/kinds/findingKinds.ts";
+import { isActive, takesPart } from "../view/members/memberStates.ts";
+import type { Report } from "../view/report/report.ts";
+import { leadershipOf } from "../view/cluster/survey.ts";
+import { fullName, whereIs, withoutDatacenter } from "../view/kinds/subject.ts";
+import { shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
+import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
+import type { Symptom } from "./symptom.ts";
+
+/** How many should run in the symptom's datacenter, as of when it showed. An incident of release 0.3 has neither. */
+export interface Headcount {
+  readonly servers?: number | undefined;
+  readonly clients?: number | undefined;
+}
+
+interface Needs {
+  readonly needs: readonly (readonly [fact: string, datacenter: string])[];
+}
+
+/**
+ * - `accounted`: they are back or replaced, or the list says what they are.
+ * - `removed`: somebody has dropped them from the list on purpose.
+ * - `forgotten`: nothing shows what has become of them.
+ */
+export type Fate = "accounted" | "accepted" | "removed" | "forgotten";
+
+export function headcountOf(symptom: Symptom, { seen, whole }: Report): Headcount {
+  const [place = "", other] = whereIs(symptom.subject);
+  if (whole === undefined || other !== undefined) return {};
+
+  const rows = symptom.names.map((name) => rowOf(name, symptom, whole));
+  const clients = rows.filter((row) => row === undefined || !isServer(whole.view, row));
+  if (clients.length > 0 && !countsServers(symptom)) {
+    const absent = clients.filter((row) => !isActive(stateIn(whole, row)));
+    return { clients: runningClients(place, whole) + absent.length };
+  }
+
+  const { size = 0 } = leadershipOf(place, seen);
+  return size > 0 && (rows.length > 0 || symptom.kind === "serversDown") ? { servers: size } : {};
+}
+
+export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fate {
+  const { seen, whole } = report;
+  const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
+  // Other pools drop every failed member within a minute.
+  if (whole === undefined || !isOfMembers || !hasForceLeave(seen.kind) || symptom.kind === "peering")
+    return "accounted";
+
+  const accepted = report.accepted.flatMap(({ condition }) =>
+    condition.kind === "name" ? condition.name : [],
+  );
+  const datacenters = unlistedDatacenters(symptom, report);
+  if (datacenters.length > 0) {
+    const open = datacenters.filter((name) => !accepted.includes(name));
+    if (open.length === 0) return "accepted";
+    return open.every((name) => isRetired(name, whole)) ? "removed" : "forgotten";
+  }
+
+  const [place = ""] = whereIs(symptom.subject);
+  const absent = symptom.names.filter((name) => !isActive(stateIn(whole, rowOf(name, symptom, whole))));
+  const open = absent.filter((name) => !accepted.includes(name) && !accepted.includes(fullName(name, place)));
+  if (absent.length > 0 && open.length === 0) return "accepted";
+
+  // Without a number, only the report can say whether a server is missing.
+  if (symptom.servers === undefined)
+    return countsServers(symptom) ? "accounted" : ofClients(open, symptom, place, whole);
+
+  const isAsLarge = (leadershipOf(place, seen).running ?? 0) >= symptom.servers;
+  return isAsLarge || (symptom.names.length > 0 && absent.length === 0) ? "accounted" : "forgotten";
+}
+
+/** Those that the symptom is about, and that no source has any more. */
+export function unlistedDatacenters({ subject, needs }: Symptom & Needs, { seen, whole }: Report): string[] {
+  const places = new Set([...whereIs(subject), ...needs.map(([, place]) => place)]);
+  const hasMember = (name: string, { view }: WholeCluster): boolean =>
+    view.columns.state.some((code, row) => takesPart(stateOf(code)) && shownDatacenter(view, row) === name);
+  return [...places].filter(
+    (name) => !["", ...seen.clusters, ...seen.remote].includes(name) && !(whole && hasMember(name, whole)),
+  );
+}
+
+/** Autopilot only ever removes a minority. So if all servers have left, somebody has retired the datacenter. */
+function isRetired(name: string, { pools }: WholeCluster): boolean {
+  const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  if (wan === undefined) return false;
+
+  const { state, wasRemoved } = wan.columns;
+  const servers = [...Array(wan.count).keys()].filter((id) => shownDatacenter(wan, id) === name);
+  return servers.length > 0 && servers.every((id) => stateOf(state[id]) === "left" || wasRemoved[id] === 1);
+}
+
+function ofClients(
+  absent: readonly string[],
+  symptom: Symptom & Headcount,
+  place: string,
+  whole: WholeCluster,
+): Fate {
+  const rows = absent.map((name) => rowOf(name, symptom, whole));
+  const unlisted = rows.filter((row) => ["reaped", "unknown"].includes(stateIn(whole, row)));
+  const forgotten = unlisted.filter((row) => row === undefined || !wasRemoved(row, whole));
+  const failed = rows.filter((row) => stateIn(whole, row) === "failed");
+
+  // New clients replace those that are gone.
+  const running = runningClients(place, whole);
+  const shortBy = (symptom.clients ?? Infinity) - running;
+  const lasts = (count: number): boolean =>
+    symptom.kind === "clientsDown" ? isWave(Math.min(count, shortBy), running) : Math.min(count, shortBy) > 0;
+
+  const scale = symptom.sampleOf === undefined ? 1 : symptom.sampleOf / symptom.names.length;
+  if (forgotten.length > 0 && lasts(scale * (forgotten.length + failed.length))) return "forgotten";
+  return unlisted.length > 0 && lasts(scale * (unlisted.length + failed.length)) ? "removed" : "accounted";
+}
+
+function rowOf(name: string, { subject }: Symptom, whole: WholeCluster): MemberId | undefined {
+  const rows = rowsByName(whole);
+  const places = whereIs(subject);
+  const keys = places.length === 0 ? [name] : places.map((place) => fullName(name, place));
+  return keys.map((key) => rows.get(key)).find((row) => row !== undefined);
+}
+
+/** Each member by `name.datacenter`, and by its name alone. A row that is still listed wins. */
+const rowsByName = memoize(({ view }: WholeCluster): ReadonlyMap<string, MemberId> => {
+  const rows = new Map<string, MemberId>();
+  for (let row = view.count - 1; row >= 0; row -= 1) {
+    const datacenter = shownDatacenter(view, row);
+    const name = withoutDatacenter(shownName(view, row), [datacenter]);
+    for (const key of [name, fullName(name, datacenter)])
+      if (!rows.has(key) || stateOf(view.columns.state[row]) !== "reaped") rows.set(key, row);
+  }
+  return rows;
+});
+
+function stateIn({ view }: WholeCluster, row: MemberId | undefined) {
+  return stateOf(view.columns.state[row ?? -1]);
+}
+
+function wasRemoved(row: MemberId, whole: WholeCluster): boolean {
+  return whole.placesOf(row).some(({ view, id }) => view.columns.wasRemoved[id] === 1);
+}
+
+function runningClients(datacenter: string, { view }: WholeCluster): number {
+  let count = 0;
+  for (let row = 0; row < view.count; row += 1) {
+    const isThere = datacenter === "" || shownDatacenter(view, row) === datacenter;
+    if (isActive(stateOf(view.columns.state[row])) && isThere && !isServer(view, row)) count += 1;
+  }
+  return count;
+}

@@ -1,0 +1,177 @@
+/** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
+import { t, textOf } from "../base/message.ts";
+import type { Background } from "../view/report/background.ts";
+import type { Incident } from "./incident.ts";
+import type { StoryEntry } from "./story.ts";
+import { CERTAINTIES } from "../view/kinds/kindRow.ts";
+import type { MeantPool } from "../view/separation/declaredPools.ts";
+import { compareNames } from "../view/members/nameOrder.ts";
+import { lastAnswerMs } from "../view/members/poolFacts.ts";
+import { hasNature } from "../view/kinds/problemKinds.ts";
+import type { EarlierPings, Gap } from "../view/report/inputs.ts";
+import {
+  hasMerge,
+  hasProblem,
+  overallTone,
+  TONES,
+  type Problem,
+  type Report,
+  type Tone,
+} from "../view/report/report.ts";
+import { countStates, isTest, type FindingRow, type PoolInfo } from "../view/pool/poolView.ts";
+import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
+
+export interface PoolStatus {
+  readonly id: string;
+  /** That of its cluster, which no other cluster on the screen has. */
+  readonly name: string;
+  /** Where the pool is asked. */
+  readonly address: string;
+  readonly environment: PoolInfo["environment"];
+  /** Merges that the user has marked as intended. */
+  readonly meant?: readonly MeantPool[];
+  /** It is no longer asked, or a problem keeps the observer from asking. */
+  readonly isFailing?: boolean;
+  /** The id of the cluster's main pool; undefined if this is the main pool. */
+  readonly partOf?: string | undefined;
+  /** IP ranges whose members are listed, but not contacted. */
+  readonly leftOut?: readonly string[];
+  /** Why pools of its cluster aren't read. */
+  readonly unread?: readonly string[];
+  /** Whether it belongs to a test cluster, on loopback or in virtual time. */
+  readonly isTest: boolean;
+  /** Undefined if it is not known. */
+  readonly isEncrypted: boolean | undefined;
+  /** Inputs of the report that no view has. A page needs them to come to the same report. */
+  readonly compared?: readonly FindingRow[];
+  readonly background?: Background | undefined;
+  readonly gaps?: readonly Gap[];
+  readonly pings?: EarlierPings | undefined;
+  /** What has happened to its cluster; only the main pool has it. */
+  readonly story?: readonly StoryEntry[];
+  readonly incidents?: readonly Incident[];
+  readonly tone: Tone;
+  /** The first of each kind and every error, in the report's order. Leftovers and the traces of a repair give way to all else. */
+  readonly problems: readonly BriefProblem[];
+  /** ms since 1970 of the last answer; 0 before the first. */
+  readonly answeredAtMs: number;
+  readonly alive: number;
+  /** Undefined for an API, which doesn't report suspicions. */
+  readonly suspect: number | undefined;
+  readonly failed: number;
+}
+
+export interface BriefProblem extends Pick<Problem, "kind" | "tone" | "subject" | "label" | "sentence"> {
+  /** That of its finding, if it has one. */
+  readonly certainty: FindingRow["certainty"] | undefined;
+}
+
+/** The parts of a status that don't come from the view. */
+export type PoolTitle = Pick<
+  PoolStatus,
+  | "id"
+  | "name"
+  | "address"
+  | "environment"
+  | "meant"
+  | "compared"
+  | "background"
+  | "gaps"
+  | "pings"
+  | "story"
+  | "incidents"
+  | "partOf"
+  | "leftOut"
+  | "unread"
+  | "isFailing"
+>;
+
+/** The most names that a row or the status bar has room for. */
+export const NAMED_MAX = 2;
+
+/** The most IP ranges that one click can confirm, because the label has to name them all. */
+export const RANGES_NAMED_MAX = 3;
+
+/** `cluster` is undefined before the first answer. */
+export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, report: Report): PoolStatus {
+  const { view, pools = [] } = cluster ?? {};
+  const { problems } = report;
+  const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
+
+  return {
+    ...title,
+    isTest: view !== undefined && isTest(view),
+    isEncrypted: view?.info.encrypted,
+    tone: overallTone(report),
+    problems: problems
+      .filter(({ tone }, at) => at === 0 || (tone !== "recovering" && tone !== "known"))
+      .filter(
+        (problem) =>
+          problem.status === "error" || problem === problems.find(({ kind }) => kind === problem.kind),
+      )
+      .map(({ kind, tone, subject, label, sentence, finding }) => ({
+        kind,
+        tone,
+        subject,
+        label,
+        sentence,
+        certainty: finding?.certainty,
+      })),
+    answeredAtMs: Math.max(0, ...pools.map((pool) => lastAnswerMs(pool.view))),
+    alive,
+    suspect: view?.info.attach === "api" ? undefined : suspect,
+    failed,
+  };
+}
+
+/** A label such as `likely merged with dc2`. An undefined `certainty` means that the merge is over. */
+export function mergeLabel(certainty: FindingRow["certainty"] | undefined, others = ""): string {
+  const labels = { certain: t`merged`, likely: t`likely merged`, possible: t`possibly merged` };
+  const label = certainty === undefined ? t`was merged` : labels[certainty];
+  return others === "" ? label : t`${label} with ${others}`;
+}
+
+/** `merged with dc2 · web-1 failed`; "" if the pool is well. */
+export function statusText({ problems }: Pick<PoolStatus, "problems">): string {
+  return problems.map(({ label }) => textOf(label)).join(" · ");
+}
+
+/** For a tab or a heading: only the worst problem, the outages, and whether it is out of date. */
+export function worstText({ problems }: PoolStatus): string {
+  return statusText({
+    problems: problems.filter(({ tone }, at) => at === 0 || tone === "outage" || tone === "silent"),
+  });
+}
+
+/** Whether the pool needs attention even while the user is looking at another one. */
+export function needsAttention(status: PoolStatus): boolean {
+  return status.tone === "outage" || hasMerge(status) || hasProblem(status, "silent", "unheard");
+}
+
+export function tabTitle(status: PoolStatus): string {
+  const name = status.environment === "production" ? `${status.name} [production]` : status.name;
+  return needsAttention(status) ? `⚠ ${name}: ${worstText(status)}` : `${name} — Lanekeeper`;
+}
+
+export function byTone(a: { readonly tone: Tone }, b: { readonly tone: Tone }): number {
+  return TONES.indexOf(a.tone) - TONES.indexOf(b.tone);
+}
+
+/** Puts a certain merge before a likely one. */
+export function byCertainty(a: BriefProblem | undefined, b: BriefProblem | undefined): number {
+  const doubtOf = (problem: BriefProblem | undefined): number =>
+    problem !== undefined && hasNature(problem, "merge")
+      ? CERTAINTIES.indexOf(problem.certainty ?? "certain")
+      : 0;
+  return doubtOf(a) - doubtOf(b);
+}
+
+/** The order of a list of clusters. Test clusters come last, whatever happens there. */
+export function byToneAndName(a: PoolStatus, b: PoolStatus): number {
+  return (
+    Number(a.isTest) - Number(b.isTest) ||
+    byTone(a, b) ||
+    byCertainty(a.problems[0], b.problems[0]) ||
+    compareNames(a.name, b.name)
+  );
+}

@@ -1,0 +1,73 @@
+/**
+ * The report as the editor and the dashboard show it: in the order of `lead.ts`, with what is unread or recovering. Alarms,
+ * commands and exit codes use the report itself.
+ */
+import { worstMark, type Mark } from "../base/document.ts";
+import { listed, msg, type Message } from "../base/message.ts";
+import type { Step } from "../view/kinds/reportParts.ts";
+import type { Problem, Report } from "../view/report/report.ts";
+import { datacentersIn } from "../view/kinds/subject.ts";
+import type { Incident } from "./incident.ts";
+import { troublesOf, type Lead } from "./lead.ts";
+
+export function shownReport(report: Report, incidents: readonly Incident[], nowMs: number): Report {
+  const troubles = troublesOf(report, incidents, nowMs);
+  const [lead] = troubles;
+  const problems = troubles.map((each) => shownProblem(each, report, each === lead));
+  if (lead === undefined || problems.every((each, at) => each === report.problems[at])) return report;
+
+  const isUsual = lead.state === "lasting" && lead.problem === report.problems[0];
+  return {
+    ...withProblems(report, problems),
+    ...(!isUsual && { headline: problems[0]?.sentence ?? "", step: stepFor(lead, report) }),
+  };
+}
+
+function shownProblem({ state, problem }: Lead, report: Report, isLead: boolean): Problem {
+  if (state === "unread")
+    return { ...problem, sentence: msg`${problem.label} (can't tell whether it is over)` };
+
+  // Between two suspicions, unsteady gossip keeps their colour.
+  if (state === "lasting") return problem.kind === "unsteady" ? { ...problem, tone: "trouble" } : problem;
+
+  const label = recoveringText(problem);
+  const keepsWords = !isLead && report.problems.includes(problem);
+  return {
+    ...problem,
+    status: "warning",
+    tone: "recovering",
+    ...(!keepsWords && { label, sentence: label }),
+  };
+}
+
+function withProblems(report: Report, problems: readonly Problem[]): Report {
+  const statusOf = (some: readonly Problem[]): Mark => worstMark(some.map(({ status }) => status));
+  const rows = report.rows.map((row) => {
+    const own = problems.filter(({ check }) => check === row.check);
+    const isUnchanged = own.every((problem) => row.problems.includes(problem));
+    if (isUnchanged) return row;
+
+    // A row's own facts can be worse than its problems, as when there is no leader.
+    const isOwnError = row.status === "error" && statusOf(row.problems) !== "error";
+    return { ...row, problems: own, status: isOwnError ? "error" : statusOf(own) };
+  });
+  return { ...report, problems, rows, status: statusOf(problems) };
+}
+
+function recoveringText({ subject }: Problem): Message {
+  if (subject.kind === "link") return msg`The link between ${listed(subject.between)} is recovering`;
+
+  const places = datacentersIn(subject);
+  return places.length === 0
+    ? msg`This pool is recovering`
+    : msg`${listed(places)} ${places.length}{is|are} recovering`;
+}
+
+/** Advice is never kept, because it may have become harmful. During a recovery, only the report's cautions remain. */
+function stepFor({ state, problem }: Lead, { problems, steps, step }: Report): Step {
+  const cautions = step.filter(({ caution }) => caution !== undefined);
+  if (state === "recovering") return cautions;
+
+  const sign = state === "lasting" ? problem : problems.find(({ status }) => status === "unchecked");
+  return (sign && steps.get(sign)) ?? cautions;
+}

@@ -1,0 +1,334 @@
+/**
+ * What has happened to a cluster, in a few lines that outlast a reload:
+ *
+ *     10:36:02  Quorum lost in ams; recovered after 3 min
+ *     10:39:05  ams-server-2 became the leader of ams
+ *     10:51:40  Not watched for 20 min
+ */
+import { groupBy } from "../base/collections.ts";
+import { msg, type Message } from "../base/message.ts";
+import type { PoolEvent } from "../view/pool/event.ts";
+import { durationText } from "../view/text/formatting.ts";
+import type { Check } from "../view/kinds/reportParts.ts";
+import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
+import { leadershipOf } from "../view/cluster/survey.ts";
+import { withoutDatacenter } from "../view/kinds/subject.ts";
+import { stateOf } from "../view/pool/poolView.ts";
+import type { Incident, IncidentEvent } from "./incident.ts";
+import { TRACES_MS, type Lead } from "./lead.ts";
+import { steadySinceMs } from "./recovery.ts";
+import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
+import {
+  backgroundOf,
+  inherit,
+  isAccepted,
+  isUnlisted,
+  opensIncident,
+  problemOf,
+  startTracking,
+  track,
+  type Tracking,
+} from "./track.ts";
+
+export interface Story {
+  readonly tracking: Tracking;
+  /** Oldest first. */
+  readonly entries: readonly StoryEntry[];
+  readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
+  /** The incidents that have just ended, since the lists may still show their traces. They don't outlast a reload. */
+  readonly ended?: readonly Incident[];
+  /** When the cluster was last read; undefined before its first answer. */
+  readonly readAtMs?: number | undefined;
+}
+
+export type StoryEntry =
+  | IncidentEntry
+  | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message }
+  | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
+
+/** An outage has an entry of its own, because the dead server before or after it may last much longer. */
+interface IncidentEntry {
+  readonly kind: "incident";
+  readonly incident: string;
+  readonly isOutage: boolean;
+  /** A possible cut or failed requests, which is how a dead datacenter begins. */
+  readonly isFirstSign?: boolean;
+  readonly label: Message;
+  readonly sentence: Message;
+  readonly state: "lasting" | "unread" | "recovering" | "over";
+  readonly fromMs: number;
+  /** When it was first read as good. */
+  readonly toMs?: number;
+  /** It may have ended earlier, while nobody was looking. */
+  readonly isEndUnseen?: boolean;
+  /** It hasn't recovered: the user has accepted it. */
+  readonly isAccepted?: boolean;
+  /** It hasn't recovered: its members are no longer listed. */
+  readonly isUnlisted?: boolean;
+}
+
+/** A longer time without a reading counts as not watched. */
+const UNWATCHED_MS = 15_000;
+/** A datacenter that has died looks like a possible cut for up to this long. */
+const FIRST_SIGN_MS = 180_000;
+/** Of each kind, so that elections and reloads don't push out the incidents. */
+const ENTRIES_MAX = 30;
+
+/** `earlier` are the stored story of this cluster, and those of sources that have turned out to belong to it. */
+export function startStory(watch: string, earlier: readonly Story[] = []): Story {
+  const readAt = earlier.flatMap(({ readAtMs }) => readAtMs ?? []);
+  return {
+    tracking: inherit(
+      startTracking(
+        watch,
+        earlier.flatMap(({ tracking }) => backgroundOf(tracking).accepted),
+      ),
+      earlier.flatMap(({ tracking }) => tracking.open),
+    ),
+    entries: earlier.flatMap(({ entries }) => entries),
+    leaders: [],
+    readAtMs: readAt.length === 0 ? undefined : Math.max(...readAt),
+  };
+}
+
+export function continueStory(
+  story: Story,
+  report: Report,
+  nowMs: number,
+): { story: Story; events: IncidentEvent[] } {
+  const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
+  const isRead = !hasProblem(report, "silent", "waiting");
+  const { readAtMs = nowMs } = story;
+  const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
+
+  const entries = story.entries
+    .filter((entry) => !wasFirstSign(entry, tracking, report, nowMs))
+    .map((entry) =>
+      entry.kind === "incident" && entry.state !== "over"
+        ? followed(entry, tracking, report, events, wasAway)
+        : entry,
+    );
+  if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
+  if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
+
+  const leaders = new Map(wasAway ? [] : story.leaders);
+  for (const [place, leader] of isRead ? leadersIn(report) : []) {
+    const label = msg`${leader} became the leader of ${place || msg`the cluster`}`;
+    if (isAnother(leaders.get(place), leader)) entries.push({ kind: "leader", fromMs: nowMs, label });
+    leaders.set(place, leader);
+  }
+
+  return {
+    story: {
+      ended: justEnded(story, tracking, report, nowMs),
+      tracking,
+      entries: latest(entries),
+      leaders: [...leaders],
+      readAtMs: isRead ? nowMs : story.readAtMs,
+    },
+    events,
+  };
+}
+
+/** A repaired outage counts as ended, even if its incident goes on. */
+function justEnded(before: Story, { open }: Tracking, report: Report, nowMs: number): Incident[] {
+  const fresh = before.tracking.open.filter((incident) => {
+    const now = open.find(({ id }) => id === incident.id);
+    const isOver = now === undefined || (incident.symptoms.some(isOutage) && !now.symptoms.some(isOutage));
+    return isOver && !isAccepted(incident, report);
+  });
+  return [...(before.ended ?? []), ...fresh].filter(({ symptoms }) =>
+    symptoms.some(({ goodSinceMs = 0 }) => nowMs - goodSinceMs < TRACES_MS),
+  );
+}
+
+/** What the screens need to know besides the report. */
+export function incidentsIn({ tracking, ended = [] }: Story): Incident[] {
+  return [...tracking.open, ...ended];
+}
+
+/** When the timeline has an incident begin. An outage has its own start, also within a longer incident. */
+export function startIn(entries: readonly StoryEntry[], { id, startedAtMs }: Incident): number {
+  const own = entries.filter((each) => each.kind === "incident" && each.incident === id);
+  const lasting = own.filter((each) => each.kind === "incident" && each.state === "lasting");
+  return (lasting.at(-1) ?? own.at(-1))?.fromMs ?? startedAtMs;
+}
+
+/** Since when the lead has been seen. Undefined if nothing dates it, as with a suspicion. */
+export function startOf(
+  { problem, incident }: Lead,
+  entries: readonly StoryEntry[],
+  nowMs: number,
+): number | undefined {
+  if (incident !== undefined) return startIn(entries, incident);
+
+  const { live, failedForMs } = problem;
+  if (live !== undefined) return withFirstFailure(live.finding.sinceMs, problem);
+  return failedForMs === undefined ? undefined : nowMs - failedForMs;
+}
+
+/** A finding waits out a restart, but its trouble began when the first of its members went down. */
+function withFirstFailure(sinceMs: number, { live }: Problem): number {
+  if (live === undefined) return sinceMs;
+
+  const { state, stateSinceMs } = live.view.columns;
+  return live.finding.members
+    .filter((id) => stateOf(state[id]) !== "alive")
+    .map((id) => stateSinceMs[id] ?? 0)
+    .reduce((first, atMs) => (sinceMs - atMs <= FIRST_SIGN_MS ? Math.min(first, atMs) : first), sinceMs);
+}
+
+/** More than what pages: a cut that only pings show stays a warning, however long it lasts. */
+function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
+  return opensIncident(problem, rowsRead) || isPossibleCut(problem);
+}
+
+/** Then the outage takes over its entry and its start. */
+function wasFirstSign(entry: StoryEntry, { open }: Tracking, report: Report, nowMs: number): boolean {
+  if (entry.kind !== "incident" || !entry.isFirstSign || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
+  return open.some(
+    (each) => each.id === entry.incident && each.symptoms.some(isOutage) && problemOf(each, report),
+  );
+}
+
+function begun(
+  incident: Incident,
+  entries: readonly StoryEntry[],
+  report: Report,
+  nowMs: number,
+): IncidentEntry[] {
+  const own = entries.flatMap((each) =>
+    each.kind === "incident" && each.incident === incident.id ? each : [],
+  );
+  const isDown = incident.symptoms.some(isOutage);
+  const problem = problemOf(incident, report, own.length === 0 ? isWorthTelling : opensIncident);
+  if (problem === undefined || own.some((each) => each.state !== "over" && each.isOutage === isDown))
+    return [];
+
+  const { label, sentence, live } = problem;
+  const fromMs =
+    own.length === 0 ? withFirstFailure(incident.startedAtMs, problem) : (live?.finding.sinceMs ?? nowMs);
+  return [
+    {
+      kind: "incident",
+      incident: incident.id,
+      isOutage: isDown,
+      isFirstSign:
+        !isDown && (isPossibleCut(problem) || incident.symptoms.every(({ kind }) => kind === "gap")),
+      label,
+      sentence,
+      state: "lasting",
+      fromMs,
+    },
+  ];
+}
+
+function followed(
+  entry: IncidentEntry,
+  { open }: Tracking,
+  report: Report,
+  events: readonly IncidentEvent[],
+  wasAway: boolean,
+): IncidentEntry {
+  const incident = open.find(({ id }) => id === entry.incident);
+  const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
+  if (incident === undefined || symptoms.length === 0) {
+    const end = events.find((each) => each.incident.id === entry.incident);
+    return { ...entry, state: "over", ...(end?.kind === "ended" && end.isUnlisted && { isUnlisted: true }) };
+  }
+
+  const worst = problemOf(incident, report);
+  // The servers are back, but have no leader yet. That is too new to be among the symptoms.
+  const isStillDown = entry.isOutage && worst?.tone === "outage";
+  const steadyMs = entry.isOutage ? undefined : steadySinceMs(worst);
+  const toMs = steadyMs ?? Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
+  if (toMs < Infinity && !isStillDown)
+    return {
+      ...entry,
+      state: "recovering",
+      toMs: Math.max(entry.fromMs, entry.state === "recovering" ? (entry.toMs ?? toMs) : toMs),
+      isAccepted: isAccepted(incident, report),
+      ...(isUnlisted(incident, report) && { isUnlisted: true }),
+      ...(wasAway && { isEndUnseen: true }),
+    };
+  if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
+
+  const mayChange = entry.isOutage || incident.topic === "merge";
+  const { label, sentence } = (mayChange ? bestAccount(incident, report, events) : undefined) ?? entry;
+  return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
+}
+
+/** The problem that has just renamed the incident, or that tells all of it with what is known by now. */
+function bestAccount(
+  incident: Incident,
+  report: Report,
+  events: readonly IncidentEvent[],
+): Problem | undefined {
+  const [renaming] = events.flatMap((each) =>
+    "problem" in each && each.problem.label === incident.label ? each.problem : [],
+  );
+  const worst = problemOf(incident, report);
+  if (renaming !== undefined || worst === undefined) return renaming;
+
+  const now = symptomOf(worst);
+  const isFullest = incident.symptoms
+    .filter(isOutage)
+    .every((each) => isSame(each, now) || each.names.length < now.names.length || isOneEnd(each, now));
+  return isOutage(now) && isFullest ? worst : undefined;
+}
+
+/** A cut link has turned out to be trouble of the datacenter at its end. */
+function isOneEnd(before: Symptom, now: Symptom): boolean {
+  return before.subject.kind === "link" && now.subject.kind === "datacenter";
+}
+
+function leadersIn({ seen }: Report): Story["leaders"] {
+  return [...new Set(seen.servers.map(({ cluster }) => cluster))].flatMap((place) => {
+    const { leader } = leadershipOf(place, seen);
+    return leader ? [[place, withoutDatacenter(leader, [place])] as const] : [];
+  });
+}
+
+/** Until its datacenter's members are read, a leader is known by its address. Learning its name is no election. */
+function isAnother(known: string | undefined, leader: string): boolean {
+  return known !== undefined && known !== leader && known.includes(":") === leader.includes(":");
+}
+
+function latest(entries: readonly StoryEntry[]): StoryEntry[] {
+  return [...groupBy(entries, ({ kind }) => kind).values()]
+    .flatMap((all) => all.filter((entry, at) => at >= all.length - ENTRIES_MAX || isOpen(entry)))
+    .sort((a, b) => a.fromMs - b.fromMs);
+}
+
+export function isOpen(entry: StoryEntry): boolean {
+  return entry.kind === "incident" && entry.state !== "over";
+}
+
+/** The state is in brackets, because a label may end with a question mark. */
+export function entryText(entry: StoryEntry): Message {
+  if (entry.kind === "leader") return entry.label;
+
+  const duration = durationText((entry.toMs ?? entry.fromMs) - entry.fromMs);
+  if (entry.kind === "unwatched") return msg`Not watched for ${duration}`;
+
+  const { label, state, isEndUnseen } = entry;
+  if (entry.isAccepted === true && (state === "recovering" || state === "over"))
+    return msg`${label} (accepted)`;
+  if (entry.isUnlisted === true && (state === "recovering" || state === "over"))
+    return msg`${label} (no longer listed)`;
+  return {
+    lasting: msg`${label} (ongoing)`,
+    unread: msg`${label} (can't tell whether it is over)`,
+    recovering: msg`${label} (recovering)`,
+    over: isEndUnseen
+      ? msg`${label} (recovered within ${duration})`
+      : msg`${label} (recovered after ${duration})`,
+  }[state];
+}
+
+/** The members' events, with the story in between. */
+export function withStory(events: readonly PoolEvent[], entries: readonly StoryEntry[]): PoolEvent[] {
+  const note = { kind: "note", member: "", by: "", incarnation: 0 } as const;
+  const notes = entries.map((entry) => ({ ...note, atMs: entry.fromMs, detail: entryText(entry) }));
+  return [...events, ...notes].sort((a, b) => a.atMs - b.atMs);
+}

@@ -1,0 +1,251 @@
+/** How to reach a cluster, and the one parser that works it out from a command's words, flags and variables. */
+import { parseHostPort } from "../../../base/address.ts";
+import { msg } from "../../../base/message.ts";
+import { gossipPortOf, RAFT_KINDS, raftProductOf, type RaftKind } from "../../../base/products.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
+import { addressesOfOwner, onlyFor } from "../../../observe/client/connection/secretOwners.ts";
+import { READ_INTERVAL_MS_DEFAULT } from "../../../observe/client/guest/budget.ts";
+import { splitMember } from "../../../observe/client/connection/tunnels.ts";
+import { parseVia, type Via } from "../../../base/via.ts";
+import { kubeTarget } from "../../kubernetes/kubeFlags.ts";
+import { readKeyFile } from "../../files/secretFiles.ts";
+import type { PoolType, PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
+import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
+import {
+  apiOf,
+  hasApi,
+  resolveApiTarget,
+  type ApiFlags,
+  type ApiTarget,
+  type Environment,
+} from "./apiAccess.ts";
+import { testClusterAt } from "../../clusterControl.ts";
+import { accessTo } from "../../../view/pool/testClusterInfo.ts";
+
+/** The value of `--via` that clears the tunnel saved in a runbook. */
+export const NO_VIA = "none";
+
+export const NAME_A_POOL =
+  "give the gossip address of one member (HOST:8301), the URL of an API (http://127.0.0.1:8500), or rpc://HOST:PORT; or set CONSUL_HTTP_ADDR or NOMAD_ADDR";
+
+/** For an API that isn't shown to be of the pool. */
+export const NAME_THE_API = msg`If you are sure that it is of this cluster, give its URL beside the gossip address.`;
+
+export interface PoolAccess extends ApiFlags {
+  readonly via?: string | undefined;
+  readonly keyFile?: string;
+  readonly label?: string;
+  readonly poolType: PoolType;
+  /** The pool belongs to Loki, Tempo or Mimir. */
+  readonly ring?: boolean;
+  readonly cidr: readonly string[];
+  readonly askServers?: boolean;
+  readonly environment?: PoolInfo["environment"];
+  /** The URLs to take the leader from, in place of those in the variables. */
+  readonly spareUrls?: readonly string[];
+}
+
+export interface ClusterAccess {
+  /** In the order in which the user gave them. */
+  readonly ways: readonly Way[];
+  /** If all ways are by gossip: the APIs that may say who leads, once they prove to be of this cluster. */
+  readonly spareApis: readonly SpareApi[];
+  /** Besides the ways, only addresses in these ranges are contacted. */
+  readonly ranges: readonly string[];
+  readonly via: Via | undefined;
+  readonly poolType: PoolType;
+  readonly asksServers: boolean | undefined;
+  readonly environment: PoolInfo["environment"];
+}
+
+/** An API with its CA and token, or a gossip address with its keys and label. */
+type Way = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster">;
+
+interface GossipAddress extends Pick<
+  AttachRequest,
+  "kind" | "seed" | "seedMember" | "keys" | "keyFile" | "label"
+> {
+  readonly address: string;
+  readonly api?: never;
+}
+
+interface SpareApi {
+  /** Undefined if it may be either's. */
+  readonly product: RaftKind | undefined;
+  /** Its address is from a variable, which may name another cluster than the one that `--token-file` is for. */
+  readonly needsProof: boolean;
+  /** Its token and certificates are read only when it is needed. */
+  readonly resolve: () => Promise<Result<Way, string>>;
+}
+
+/** HOST:PORT, a URL or `rpc://`; or the flags that name an API. */
+export type Place = string | ApiFlags;
+
+/** Without `places`, a flag of `options` must name an API. Errors suggest a correction. */
+export async function parseClusterAccess(
+  places: readonly Place[],
+  options: PoolAccess,
+  variables: Environment = process.env,
+): Promise<Result<ClusterAccess, string>> {
+  const { http: _http, rpc: _rpc, kube: _kube, ...shared } = options;
+  const all = hasApi(options) ? [...places, options] : places;
+  const urls = all.filter((place) => (typeof place === "string" ? apiOf(place) : place)?.http !== undefined);
+
+  const ways: Way[] = [];
+  for (const place of all) {
+    const way = await parseWay(place, { ...shared, ...(urls.length > 1 && { isUnpaired: true }) }, variables);
+    if (!way.ok) return way;
+    ways.push(way.value);
+  }
+  if (ways.length === 0) return fail(NAME_A_POOL);
+
+  const via = options.via === undefined || options.via === NO_VIA ? ok(undefined) : parseVia(options.via);
+  if (!via.ok) return fail(`--via: ${via.error}`);
+  if (via.value !== undefined && ways.some(({ address }) => address.startsWith("unix:")))
+    return fail("--via reaches TCP ports only, not a unix socket");
+
+  // Behind a tunnel, a variable's address would mean another machine, which must not get the token.
+  const mayUseSpare =
+    ways.every(({ api, testCluster }) => !api && !testCluster) && !via.value && options.askServers !== false;
+  return ok({
+    ways,
+    spareApis: mayUseSpare ? spareApisOf(shared, variables) : [],
+    ranges: options.cidr,
+    via: via.value,
+    poolType: options.poolType,
+    asksServers: options.askServers,
+    environment: options.environment ?? "unknown",
+  });
+}
+
+/** One request for each way. They share no socket and no secret. */
+export function requestsOf(access: ClusterAccess): AttachRequest[] {
+  return access.ways.map((way) => requestOf(access, way));
+}
+
+export async function spareRequest(
+  access: ClusterAccess,
+  spare: SpareApi,
+  pool: PoolView,
+): Promise<Result<AttachRequest, string>> {
+  const way = await spare.resolve();
+  if (!way.ok) return way;
+  const request = requestOf(access, way.value);
+  if (!spare.needsProof || request.api === undefined) return ok(request);
+
+  const { members } = new ViewReader().list(pool);
+  const cluster = { name: pool.info.name, kind: spare.product ?? "consul", ...addressesOfOwner(members) };
+  return ok({ ...request, api: onlyFor(request.api, cluster, NAME_THE_API) });
+}
+
+/** For a command that asks one agent. `address` is undefined if a flag names it. */
+export async function attachRequest(
+  address: string | undefined,
+  options: PoolAccess,
+  variables: Environment = process.env,
+): Promise<Result<AttachRequest, string>> {
+  const access = await parseClusterAccess(address === undefined ? [] : [address], options, variables);
+  if (!access.ok) return access;
+
+  const [request, another] = requestsOf(access.value);
+  return request !== undefined && another === undefined
+    ? ok(request)
+    : fail("give an address, or --http, --rpc or --kube: one pool at a time");
+}
+
+/** A test cluster is asked with its own gossip key, and without the credentials in the user's variables. */
+async function parseWay(
+  place: Place,
+  options: PoolAccess,
+  variables: Environment,
+): Promise<Result<Way, string>> {
+  const { CONSUL_HTTP_ADDR } = variables;
+  const isLocal = (options.via ?? NO_VIA) === NO_VIA;
+  const testCluster = isLocal ? await testClusterAt(addressIn(place, CONSUL_HTTP_ADDR)) : undefined;
+  if (testCluster === undefined) return parseAddress(place, options, variables);
+
+  const keyFile = options.keyFile ?? testCluster.real?.keyFile;
+  const way = await parseAddress(place, { ...options, ...(keyFile && { keyFile }) }, { CONSUL_HTTP_ADDR });
+  return way.ok ? ok({ ...way.value, testCluster }) : way;
+}
+
+/** `127.0.0.1:8500` for `http://localhost:8500/`. A bare `--http` stands for `usualUrl`. */
+function addressIn(place: Place, usualUrl = ""): string {
+  const given = typeof place === "string" ? place : (place.http ?? "");
+  const address = (given === true ? usualUrl : given).replace(/^http:\/\/|\/.*$/gi, "");
+  const [host = "", port = gossipPortOf("consul", "lan")] = address.split(":");
+  return `${host === "localhost" ? "127.0.0.1" : host}:${port}`;
+}
+
+async function parseAddress(
+  place: Place,
+  options: PoolAccess,
+  variables: Environment,
+): Promise<Result<Way, string>> {
+  if (typeof place === "string" && apiOf(place) === undefined) return parseGossipAddress(place, options);
+
+  const flags: ApiFlags = { ...options, ...(typeof place === "string" ? apiOf(place) : place) };
+  const api = await (flags.kube === undefined
+    ? resolveApiTarget(flags, variables)
+    : kubeTarget(flags.kube, flags));
+  if (!api.ok) return api;
+  return api.value === undefined ? fail(NAME_A_POOL) : ok(api.value);
+}
+
+async function parseGossipAddress(
+  address: string,
+  options: PoolAccess,
+): Promise<Result<GossipAddress, string>> {
+  const { ring = false, poolType, keyFile, label = "" } = options;
+  const { member, place } = splitMember(address);
+  const seed = parseHostPort(place, gossipPortOf(ring ? "ring" : "consul", poolType));
+  if (!seed.ok) return seed;
+
+  const keys = keyFile === undefined ? ok([]) : await readKeyFile(keyFile);
+  if (!keys.ok) return keys;
+  return ok({
+    address,
+    kind: ring ? "ring" : "serf",
+    seed: seed.value,
+    seedMember: member,
+    keys: keys.value.map((key) => key.reveal()),
+    ...(keyFile !== undefined && { keyFile }),
+    label,
+  });
+}
+
+function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
+  const spareAt = (http: string, product?: RaftKind): SpareApi => ({
+    product,
+    needsProof: options.spareUrls === undefined && options.tokenFile !== undefined,
+    resolve: () => parseWay({ http, isUnpaired: true }, options, variables),
+  });
+  if (options.spareUrls !== undefined) return options.spareUrls.map((url) => spareAt(url));
+
+  return RAFT_KINDS.flatMap((product) => {
+    const url = variables[raftProductOf(product).api.addressVariable];
+    return url ? spareAt(url, product) : [];
+  });
+}
+
+function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachRequest {
+  const { poolType, environment, asksServers, ranges, via } = access;
+  // Servers whose API needs TLS refuse a plain call to their RPC port, and log it.
+  const isInVain = way.api === undefined && access.ways.some((each) => each.address.startsWith("https:"));
+  return {
+    poolId: address,
+    poolName: address,
+    poolType,
+    environment,
+    label: "",
+    keys: [],
+    confirmedCidrs: ranges,
+    asksServers: isInVain ? false : asksServers,
+    updatesPerSecondMax: 4,
+    intervalMs: READ_INTERVAL_MS_DEFAULT,
+    ...(via && { via }),
+    ...(way.testCluster && accessTo(way.testCluster)),
+    ...way,
+  };
+}

@@ -1,0 +1,290 @@
+/**
+ * One round of requests to a Consul agent: its member list, whether that list is complete, Raft's peers, and the mesh.
+ */
+import { groupBy } from "../../../../base/collections.ts";
+import { fail, ok, type Result } from "../../../../base/result.ts";
+import type { Instant } from "../../../../base/time.ts";
+import { readPrintedPeers } from "../../../../diagnose/evidence/raft.ts";
+import type { ConsulSelf } from "../../../../protocol/products/agentJson.ts";
+import type { AgentReading } from "../../../../observe/client/members/answer.ts";
+import {
+  allHidden,
+  fewerThanCounted,
+  filteredByHeader,
+  notInWan,
+  onePartition,
+  partitionMayBeFiltered,
+  primaryMissing,
+  wholenessUnknown,
+} from "../../../../observe/client/connection/apiProblems.ts";
+import type { RaftReport } from "../../../../observe/client/raft/raftAnswers.ts";
+import { tagValue, type ListedMember } from "../../../../protocol/serf/tags.ts";
+import type { AttachRequest } from "../../../../view/requests/poolProtocol.ts";
+import { SETTLED_MS } from "../../../../view/members/timings.ts";
+import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
+import type { KeyringAnswer } from "../../../../view/requests/keyring.ts";
+import type { PoolProblem, PoolType, RaftPeer } from "../../../../view/pool/poolView.ts";
+import { CatalogReader } from "./catalogReader.ts";
+import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
+import type { ApiAgent } from "../apiPool.ts";
+import { FailedRequests } from "./failedRequests.ts";
+import { MeshReader } from "./meshReader.ts";
+import type { OtherServers } from "./otherServers.ts";
+import { RaftReader, type RaftFacts } from "./raftReader.ts";
+
+/** Coordinates change slowly. */
+const COORDINATES_EVERY_MS = 30_000;
+/** Source: consul telemetry.go, the interval of the in-memory sink. */
+const METRICS_EVERY_MS = 10_000;
+
+export class ConsulAgent implements ApiAgent {
+  private readonly failed = new FailedRequests();
+  private readonly raft: RaftReader;
+  private readonly mesh: MeshReader;
+  private readonly catalog: CatalogReader | undefined;
+  private coordinatesDueAt: Instant = -Infinity;
+  private metricsDueAt: Instant = -Infinity;
+  private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
+  /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
+  private lastList: readonly ListedMember[] | undefined;
+  /** The datacenters that its servers knew when they last said so. */
+  private datacenters: readonly string[] | undefined;
+  private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
+
+  /** A watch gives the servers that it may turn to as its `scope`. */
+  constructor(
+    private readonly http: ConsulHttp,
+    private readonly poolType: PoolType,
+    private readonly scope?: OtherServers | "listOnly",
+    private readonly otherClients?: AttachRequest["otherClients"],
+  ) {
+    const servers = scope === "listOnly" ? undefined : scope;
+    this.mesh = new MeshReader(http, this.failed);
+    this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh);
+    this.catalog = servers && poolType === "lan" ? new CatalogReader(http, this.failed) : undefined;
+  }
+
+  get reporter(): string {
+    return this.http.url;
+  }
+
+  get traffic(): ConsulHttp["traffic"] {
+    return this.http.traffic;
+  }
+
+  async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
+    const { status, list: first } = await this.raft.begin(now, () => this.list());
+    if (!first.ok) return this.raft.readWithoutList(now, status, first.error);
+
+    const self = await this.failed.ask("self", now, () => this.http.self());
+    const coordinates = self.ok && self.value.disabled.coordinates ? [] : await this.coordinates(now);
+    const counted = this.counted(self);
+    // A member may have joined between the two requests, in which case a second list includes it.
+    const list = first.value.members.length < (counted ?? 0) ? await this.list() : first;
+    if (!list.ok) return this.raft.readWithoutList(now, status, list.error);
+
+    const { members } = list.value;
+    const name = self.ok ? this.memberName(self.value) : undefined;
+    const ownPeers = self.ok ? namedPeers(self.value, members) : [];
+    const federated = () => this.otherDatacenters(now, self, members);
+    const lost = () => this.lostDatacenters(now);
+    const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
+    this.mesh.learn(self.ok ? self.value : undefined, members);
+    const raft: RaftFacts =
+      this.scope === "listOnly"
+        ? { problems: [] }
+        : await this.withMesh(
+            await this.raft.read({ now, status, members, self: name, ownPeers, federated, lost }),
+            now,
+          );
+    const catalog = await this.catalog?.read(now, raft);
+
+    const partial = this.partial(list.value, self, counted);
+    const reading: AgentReading = {
+      reporter: this.http.url,
+      self: name,
+      members: members === this.lastList ? undefined : members,
+      ...(leftGracefully && { leftGracefully }),
+      hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
+      catalog,
+      partial,
+      // The clock counts the joins of one segment only.
+      clock:
+        self.ok && partial === undefined && !this.http.hasSegments
+          ? this.stats(self.value)?.clock
+          : undefined,
+      isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
+      hasMeshGateways: self.ok && self.value.hasMeshGateways,
+      ...raft,
+      problems: [...raft.problems, ...this.aboutPrimary(self)],
+      coordinates,
+    };
+    this.lastList = members;
+    this.lastRound = { at: now, self: reading.self };
+    return ok(reading);
+  }
+
+  async readRaft(now: Instant): Promise<readonly RaftReport[] | undefined> {
+    if (this.scope === "listOnly") return [];
+    const raft = await this.raft.readAgain(now);
+    if (raft === undefined) return undefined;
+
+    const self = this.lastRound?.self;
+    this.lastRound = { at: now, self };
+    return [
+      { reporter: this.http.url, self, ...(await this.withMesh(raft, now)) },
+      ...(raft.otherReports ?? []),
+    ];
+  }
+
+  /** The agent updates its metrics every ten seconds; until then we return the last answer. */
+  async metrics(now: Instant): Promise<Result<AgentMetrics, PoolProblem>> {
+    if (this.metricsHeld !== undefined && now < this.metricsDueAt) return this.metricsHeld;
+    this.metricsDueAt = now + METRICS_EVERY_MS;
+    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.poolType));
+    this.metricsHeld = metrics;
+    return metrics;
+  }
+
+  keyring(): Promise<KeyringAnswer> {
+    return this.http.keyring(this.poolType);
+  }
+
+  async hasRaftData(): Promise<boolean | undefined> {
+    const answer = await this.http.hasRaftData();
+    return answer.ok ? answer.value : undefined;
+  }
+
+  isServer(): Promise<Result<boolean, PoolProblem>> {
+    return this.http.isServer();
+  }
+
+  end(): void {
+    this.http.end();
+    this.raft.end();
+  }
+
+  private withMesh({ datacenters, ...raft }: RaftFacts, now: Instant): Promise<RaftFacts> {
+    const federated = datacenters && { datacenters, areClientsCounted: this.otherClients === "counted" };
+    return this.mesh.addTo({ ...raft, federated }, now);
+  }
+
+  private async list(): Promise<
+    Result<ConsulMemberList & { members: readonly ListedMember[] }, PoolProblem>
+  > {
+    const list = await this.http.members(this.poolType === "wan");
+    if (!list.ok) return list;
+    const { members } = list.value;
+    if (members === null) return fail(notInWan(this.http.url));
+    return members.length === 0 ? fail(allHidden(this.http.url)) : ok({ ...list.value, members });
+  }
+
+  /** Empty if the agent is a client. */
+  private async wanList(now: Instant): Promise<readonly ListedMember[]> {
+    const list = await this.failed.ask("wan", now, () => this.http.members(true));
+    return (list.ok ? list.value.members : undefined) ?? [];
+  }
+
+  /**
+   * Which servers have left by themselves since the last round. A crashed one can go from alive to left between two
+   * rounds too, but the WAN pool takes over 30 s to miss it. One that shuts down leaves the WAN pool first.
+   */
+  private async leftGracefully(now: Instant, members: readonly ListedMember[]): Promise<string[]> {
+    const before = leftServers(this.lastList ?? []).map(({ name }) => name);
+    const left = leftServers(members).filter(({ name }) => !before.includes(name));
+    if (left.length === 0 || now - (this.lastRound?.at ?? -Infinity) >= SETTLED_MS) return [];
+
+    const inWan = leftServers(await this.wanList(now)).map(({ name }) => name);
+    return left
+      .filter(({ name, tags }) => inWan.includes(`${name}.${tagValue(tags, "dc")}`))
+      .map(({ name }) => name);
+  }
+
+  private async lostDatacenters(now: Instant): Promise<string[]> {
+    const datacenters = groupBy(await this.wanList(now), ({ tags }) => tagValue(tags, "dc") ?? "");
+    return [...datacenters].flatMap(([name, servers]) =>
+      servers.some(({ status }) => status === "alive") ? [] : name,
+    );
+  }
+
+  private async otherDatacenters(
+    now: Instant,
+    self: Result<ConsulSelf, PoolProblem>,
+    members: readonly ListedMember[],
+  ): Promise<Result<string[], PoolProblem>> {
+    const all = await this.failed.ask("datacenters", now, () => this.http.datacenters());
+    if (!all.ok) return all;
+    this.datacenters = all.value;
+    if (all.value.length < 2) return ok([]);
+
+    const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
+    const own = self.ok ? self.value.datacenter : ofLan;
+    return ok(all.value.filter((name) => name !== own).sort());
+  }
+
+  /** A secondary that has never reached its primary, or has forgotten it, lists no other datacenter at all. */
+  private aboutPrimary(self: Result<ConsulSelf, PoolProblem>): PoolProblem[] {
+    const { datacenter = "", primaryDatacenter: primary = "" } = self.ok ? self.value : {};
+    const isMissing = !["", datacenter].includes(primary) && this.datacenters?.includes(primary) === false;
+    return isMissing ? [primaryMissing(datacenter, primary)] : [];
+  }
+
+  /**
+   * Why the list may lack members: the agent's header says so, its own count is higher, or neither can be
+   * read.
+   */
+  private partial(
+    { members, isFiltered }: ConsulMemberList & { members: readonly ListedMember[] },
+    self: Result<ConsulSelf, PoolProblem>,
+    counted: number | undefined,
+  ): PoolProblem | undefined {
+    const { url } = this.http;
+    const partition = this.partition(self);
+    if (isFiltered === true) return filteredByHeader(url, members.length);
+    if (partition !== "")
+      return isFiltered === undefined && members.some(({ tags }) => (tagValue(tags, "acls") ?? "0") !== "0")
+        ? partitionMayBeFiltered(url, members.length, partition)
+        : onePartition(url, members.length, partition, this.http.partition !== undefined);
+    if (counted !== undefined)
+      return members.length < counted ? fewerThanCounted(url, members.length, counted) : undefined;
+    return self.ok || isFiltered === false ? undefined : wholenessUnknown(url, members.length, self.error);
+  }
+
+  private counted(self: Result<ConsulSelf, PoolProblem>): number | undefined {
+    return self.ok && this.partition(self) === "" ? this.stats(self.value)?.members : undefined;
+  }
+
+  /** The admin partition that the list is limited to; "" if there is none, as in a WAN pool. */
+  private partition(self: Result<ConsulSelf, PoolProblem>): string {
+    if (this.poolType === "wan") return "";
+    const named = this.http.partition ?? (self.ok ? self.value.partition : "");
+    return /^default$/i.test(named) ? "" : named;
+  }
+
+  private stats(self: ConsulSelf): ConsulSelf["lan"] {
+    return this.poolType === "wan" ? self.wan : self.lan;
+  }
+
+  /** Servers are called `node.datacenter` in the WAN pool. Source: consul server_serf.go. */
+  private memberName({ nodeName, datacenter }: ConsulSelf): string {
+    return this.poolType === "wan" ? `${nodeName}.${datacenter}` : nodeName;
+  }
+
+  private async coordinates(now: Instant): Promise<AgentReading["coordinates"]> {
+    if (this.poolType === "wan" || now < this.coordinatesDueAt) return [];
+    this.coordinatesDueAt = now + COORDINATES_EVERY_MS;
+    const coordinates = await this.failed.ask("coordinates", now, () => this.http.coordinates());
+    return coordinates.ok ? coordinates.value : [];
+  }
+}
+
+function leftServers(members: readonly ListedMember[]): ListedMember[] {
+  return members.filter(({ status, tags }) => status === "left" && tagValue(tags, "role") === "consul");
+}
+
+function namedPeers({ printedPeers }: ConsulSelf, members: readonly ListedMember[]): RaftPeer[] {
+  return readPrintedPeers(printedPeers).map((peer) => {
+    const server = members.find(({ tags }) => tagValue(tags, "id") === peer.id);
+    return { ...peer, node: server?.name ?? "" };
+  });
+}

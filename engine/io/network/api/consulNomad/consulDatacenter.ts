@@ -1,0 +1,115 @@
+/**
+ * Reads another datacenter through a Consul agent: who leads, its servers, and its failed clients.
+ *
+ * Invariant: the agent would pass the token on, and anybody can join a WAN pool. So a request has the token only if that
+ * datacenter has just shown, without it, the ID of our own service mesh.
+ */
+import type { Result } from "../../../../base/result.ts";
+import type { Instant } from "../../../../base/time.ts";
+import { isFailure } from "../../../../observe/client/connection/apiProblems.ts";
+import { FederatedServers } from "../../../../observe/client/raft/federatedServers.ts";
+import type { FederatedDatacenter, WhyUnread } from "../../../../view/pool/otherDatacenters.ts";
+import type { PoolProblem } from "../../../../view/pool/poolView.ts";
+import type { ConsulHttp, FailedNodes } from "./consulHttp.ts";
+import type { FailedRequests } from "./failedRequests.ts";
+import { LeaderProbe } from "./leaderProbe.ts";
+
+type Answer<Value> = Result<Value, PoolProblem>;
+
+/** What is known of the agent's own datacenter. */
+export interface Home {
+  /** The ID of its service mesh; undefined without one. */
+  meshId(now: Instant): Promise<string | undefined>;
+  hasAcls(): boolean;
+}
+
+/** Thousands of leftovers make the catalog's answer large, and it crosses the WAN. */
+const CATALOG_EVERY_MS = 30_000;
+
+export class ConsulDatacenter {
+  readonly probe = new LeaderProbe(
+    (now) => this.askWhoLeads(now),
+    (now) => this.askLeader(now),
+  );
+  private readonly known = new FederatedServers();
+  private unread: WhyUnread | undefined = "failed";
+  private hasOtherMesh = false;
+  private mayFail: number | undefined;
+  private catalog: FailedNodes | undefined;
+  private catalogDueAt: Instant = -Infinity;
+
+  /** Without `home`, it reads only who leads. */
+  constructor(
+    private readonly http: Pick<
+      ConsulHttp,
+      "statusIn" | "askLeaderIn" | "clusterIdIn" | "autopilotIn" | "failedNodesIn" | "hasToken"
+    >,
+    private readonly failed: FailedRequests,
+    private readonly name: string,
+    private readonly home?: Home,
+  ) {}
+
+  get facts(): FederatedDatacenter {
+    const { name, unread, mayFail, catalog, known } = this;
+    const { servers, size } = known;
+    if (unread !== undefined)
+      return { name, unread, servers, size, mayFail: undefined, failedClients: [], areClientsRead: false };
+
+    const failedClients = (catalog?.names ?? []).filter((each) => !servers.some(({ node }) => node === each));
+    const areClientsRead = catalog !== undefined && (catalog.isWhole || this.home?.hasAcls() === false);
+    return { name, servers, size, mayFail, failedClients, areClientsRead };
+  }
+
+  private async askWhoLeads(now: Instant) {
+    const status = await this.ask("leader", now, () => this.http.statusIn("consul", this.name));
+    if (!status.ok || status.value.leader === "") this.unread = "failed";
+    return status;
+  }
+
+  private async askLeader(now: Instant): Promise<Answer<unknown>> {
+    const proof = await this.ask("proof", now, () => this.http.askLeaderIn("consul", this.name));
+    if (this.home !== undefined) this.unread = proof.ok ? await this.readMembers(now, this.home) : "failed";
+    return proof;
+  }
+
+  private async readMembers(now: Instant, home: Home): Promise<WhyUnread | undefined> {
+    const { http, name } = this;
+    const owner = await this.findOwner(now, home);
+    if (owner === "stranger" || owner === "failed") return owner;
+
+    const withToken = owner === "ours";
+    const autopilot = await this.ask(`health/${owner}`, now, () =>
+      http.autopilotIn("consul", name, withToken),
+    );
+    if (!autopilot.ok && isFailure(autopilot.error)) return "failed";
+    if (!autopilot.ok) return withToken || !http.hasToken ? "refused" : "unproved";
+
+    // A new leader has no figures yet.
+    if (autopilot.value.servers.length === 0) return "failed";
+    this.known.update(now, autopilot.value.servers);
+    this.mayFail = autopilot.value.mayFail;
+
+    if (now < this.catalogDueAt) return undefined;
+    const catalog = await this.ask("catalog", now, () => http.failedNodesIn(name, withToken));
+    this.catalog = catalog.ok ? catalog.value : undefined;
+    if (catalog.ok) this.catalogDueAt = now + CATALOG_EVERY_MS;
+    return undefined;
+  }
+
+  private async findOwner(now: Instant, home: Home): Promise<"ours" | "stranger" | "unproved" | "failed"> {
+    // A stranger may share the name with one of our datacenters, and answer only now and then.
+    if (this.hasOtherMesh) return "stranger";
+
+    const ours = await home.meshId(now);
+    if (ours === undefined) return "unproved";
+
+    const theirs = await this.ask("mesh", now, () => this.http.clusterIdIn(this.name));
+    if (!theirs.ok) return isFailure(theirs.error) ? "failed" : "unproved";
+    this.hasOtherMesh = theirs.value !== ours;
+    return this.hasOtherMesh ? "stranger" : "ours";
+  }
+
+  private ask<Value>(what: string, now: Instant, ask: () => Promise<Answer<Value>>): Promise<Answer<Value>> {
+    return this.failed.ask(`${what}/${this.name}`, now, ask);
+  }
+}

@@ -1,0 +1,567 @@
+/**
+ * Reads Consul's HTTP API: an agent's members, its own count of them, Raft's configuration, coordinates,
+ * metrics. Nomad's API has the same paths for members, Raft and leader. A body with the same bytes as before
+ * is not parsed again.
+ */
+import { hideSecrets, hideValues } from "../../../../base/hideSecrets.ts";
+import { asRecord, field, parseJson } from "../../../../base/foreignJson.ts";
+import { fail, ok, type Result } from "../../../../base/result.ts";
+import { Secret } from "../../../../base/secret.ts";
+import { msg, textOf } from "../../../../base/message.ts";
+import type { RaftKind } from "../../../../base/products.ts";
+import {
+  readAgentMembers,
+  readClusterHealth,
+  readClusterNames,
+  readCoordinates,
+  readFailedNodes,
+  readHasRaftData,
+  readIsServer,
+  readLeader,
+  readNomadMembers,
+  readNomadStats,
+  readPeers,
+  readRaft,
+  readSelf,
+  type ClusterHealth,
+  type ConsulRaftPeer,
+  type ConsulSelf,
+  type NomadMembers,
+  type SerfStats,
+} from "../../../../protocol/products/agentJson.ts";
+import { readAgentMetrics } from "../../../../protocol/products/agentMetrics.ts";
+import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts";
+import { httpRefusal, isFailure, notConsul } from "../../../../observe/client/connection/apiProblems.ts";
+import { readKeyrings } from "../../../../observe/client/connection/keyringJson.ts";
+import { readClusterId, readPeerings, type ListedPeering } from "../../../../observe/client/raft/meshJson.ts";
+import { isWellFormed, type RaftStatus } from "../../../../protocol/products/statusCalls.ts";
+import type { VivaldiCoordinate } from "../../../../protocol/serf/coordinate.ts";
+import type { ListedMember } from "../../../../protocol/serf/tags.ts";
+import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
+import type { KeyringAnswer } from "../../../../view/requests/keyring.ts";
+import type { PoolType, PoolProblem } from "../../../../view/pool/poolView.ts";
+import { wallMs } from "../../../clock.ts";
+import { readAgain, secretFiles } from "../../../files/secretFiles.ts";
+import {
+  HTTP_LIMITS,
+  HttpClient,
+  tlsProblem,
+  type AgentClient,
+  type HttpAnswer,
+} from "../../http/agentClient.ts";
+import type { Tunnel } from "../../transport/tunnel.ts";
+import type { HttpLogin, TlsFiles, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
+
+/** `true` or absent, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers. */
+const FILTERED_HEADER = "x-consul-results-filtered-by-acls";
+const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
+/** Such agents send it with every answer, so it shows that no proxy drops their headers. */
+const POLICY_HEADER = "x-consul-default-acl-policy";
+
+export interface ConsulMemberList {
+  /**
+   * `null` for a client that was asked about the WAN. The same object as before if the body has the same
+   * bytes.
+   */
+  readonly members: readonly ListedMember[] | null;
+  /** Whether ACLs hid members, as the agent says; undefined if it does not say. */
+  readonly isFiltered: boolean | undefined;
+  /** Whether it came on a connection that was open at the previous list. A restart of the agent closes them all. */
+  readonly hasAgentRun: boolean | undefined;
+}
+
+/** The nodes whose agents the leader's gossip has lost. */
+export interface FailedNodes {
+  readonly names: readonly string[];
+  /** Whether the answer shows that ACLs hid none. To a request without a token, it never does. */
+  readonly isWhole: boolean;
+}
+
+/** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
+export const ASIDE_TIMEOUT_MS = 2_500;
+/** For requests that the agent passes on. During an election, Consul holds them for 7 s before it says so. */
+const FORWARDED_TIMEOUT_MS = 9_000;
+/**
+ * Only the leader answers these, and needs no token. Consul's confirms its quorum first. Nomad has no such read, but
+ * passes on whatever isn't `stale`.
+ */
+const LEADER_PATHS = { consul: "/v1/catalog/node/none?consistent&", nomad: "/v1/status/leader?" };
+/** Answers with 429 while a server is unhealthy. So does a rate limit, but without the servers. */
+const HEALTH_PATH = "/v1/operator/autopilot/health";
+const FAILED_NODES_PATH = "/v1/health/state/critical?stale&filter=CheckID%3D%3DserfHealth&";
+const ROOTS_PATH = "/v1/connect/ca/roots?stale";
+/** Long, because listing keys queries all members and waits for unresponsive ones. */
+const KEYRING_TIMEOUT_MS = 60_000;
+
+export interface MoreAccess {
+  readonly basicAuth?: Secret | undefined;
+  /** The product that the token is for; undefined if it is for any. */
+  readonly tokenOf?: HttpLogin["product"] | undefined;
+  /** The admin partition to ask for; undefined for the agent's own. */
+  readonly partition?: string | undefined;
+  /** The region of Nomad whose Raft is read; undefined for the agent's own. */
+  readonly region?: string | undefined;
+  readonly tokenFile?: string | undefined;
+  readonly tlsFiles?: TlsFiles | undefined;
+  readonly tunnel?: Tunnel | undefined;
+  readonly client?: AgentClient;
+}
+
+interface Kept {
+  readonly body: Buffer;
+  readonly value: unknown;
+}
+
+export class ConsulHttp {
+  readonly url: string;
+  /** Whether the last member list had the form of Nomad's API. */
+  isNomad = false;
+  /** Whether the servers have network segments (Consul Enterprise). If so, we request the members of all segments. */
+  hasSegments = false;
+  private readonly client: AgentClient;
+  private readonly kept = new Map<string, Kept>();
+  /** Whether a request has failed with the present token and certificates. */
+  private wasRefused = false;
+  private statusNeedsToken = false;
+  private leaderNeedsToken = false;
+  /** For each connection, how many member lists had been read before its first answer. */
+  private readonly connections = new WeakMap<object, number>();
+  private lists = 0;
+  private tellsOfFilters = false;
+
+  constructor(
+    private readonly base: URL,
+    private token: Secret | undefined,
+    public tls: TlsIdentity,
+    private readonly more: MoreAccess = {},
+  ) {
+    this.url = more.client?.name ?? base.href.replace(/\/$/, "");
+    this.client = more.client ?? new HttpClient(base, tls, HTTP_LIMITS, more.tunnel);
+  }
+
+  get host(): string {
+    return this.base.hostname.replace(/^\[|\]$/g, "");
+  }
+
+  get hasToken(): boolean {
+    return this.token !== undefined;
+  }
+
+  get region(): string | undefined {
+    return this.more.region;
+  }
+
+  get partition(): string | undefined {
+    return this.more.partition;
+  }
+
+  get traffic(): HttpClient["traffic"] {
+    return this.client.traffic;
+  }
+
+  /** The API at another `ip:port`. It gets the same certificates, but no token and no login. */
+  withoutLoginAt(address: string, serverName: string | undefined): ConsulHttp {
+    const { serverName: _own, ...files } = this.tls;
+    const tls = serverName === undefined ? files : { ...files, serverName };
+    return new ConsulHttp(new URL(`${this.base.protocol}//${address}`), undefined, tls, {
+      tunnel: this.more.tunnel,
+    });
+  }
+
+  /** After a refusal, reads the files of token and certificates again. Returns whether one has changed. */
+  async renewSecrets(): Promise<boolean> {
+    if (!this.wasRefused) return false;
+    const changes = await Promise.all([this.renewToken(), this.renewCertificates()]);
+    this.wasRefused = !changes.includes(true);
+    return !this.wasRefused;
+  }
+
+  /**
+   * Detects whose API this is; undefined if that is unclear. Consul gives anybody a member list, possibly an
+   * empty one. Nomad may refuse its list, but never its regions. An error means that the API can't be asked
+   * now, or is another product's.
+   */
+  async product(): Promise<Result<RaftKind | undefined, PoolProblem>> {
+    const list = await this.members(false);
+    if (list.ok) return ok("consul");
+    if (this.isNomad) return ok("nomad");
+    if (list.error.kind === "timeout" && (await this.answersForItself())) return ok("consul");
+    if (list.error.kind !== "forbidden" && list.error.kind !== "notAgent") return list;
+    if (await this.hasRegions()) return ok("nomad");
+    return list.error.kind === "notAgent" ? list : ok(undefined);
+  }
+
+  /** With ACLs, even the member list waits for a server. This route of Consul 1.16 and later doesn't. */
+  async answersForItself(): Promise<boolean> {
+    const version = await this.read("/v1/agent/version", parseJson, ASIDE_TIMEOUT_MS, this.proxyHeaders());
+    return version.ok && field(asRecord(version.value), "HumanVersion") !== undefined;
+  }
+
+  async hasRegions(): Promise<boolean> {
+    return (await this.read("/v1/regions", readClusterNames, ASIDE_TIMEOUT_MS)).ok;
+  }
+
+  /** Consul's datacenters, the agent's own among them. A client knows them too. */
+  datacenters(): Promise<Result<readonly string[], PoolProblem>> {
+    return this.read("/v1/catalog/datacenters", readClusterNames, ASIDE_TIMEOUT_MS);
+  }
+
+  async members(isWan: boolean): Promise<Result<ConsulMemberList, PoolProblem>> {
+    const path = isWan
+      ? "/v1/agent/members?wan=1"
+      : this.inPartition(`/v1/agent/members?${this.hasSegments ? "segment=_all&" : ""}`);
+    const answer = await this.ask(path);
+    if (!answer.ok) return answer;
+
+    const read = this.parse(path, answer.value, (text) => {
+      const members = readAgentMembers(text);
+      return members.ok ? ok(members.value ?? null) : members;
+    });
+    if (!read.ok) {
+      this.isNomad = readNomadMembers(answer.value.body.toString("utf8")).ok;
+      return read;
+    }
+
+    if (!isWan && !this.hasSegments && read.value?.some(namesSegment) === true) {
+      this.hasSegments = true;
+      return this.members(false);
+    }
+
+    const { connection } = answer.value;
+    const hasAgentRun = connection && this.connections.get(connection) !== this.lists;
+    this.lists += 1;
+    return ok({
+      members: read.value,
+      isFiltered: this.isFiltered(answer.value, read.value ?? []),
+      hasAgentRun,
+    });
+  }
+
+  /** The list of a Nomad server. The same object as before if the body has the same bytes. */
+  nomadMembers(): Promise<Result<NomadMembers, PoolProblem>> {
+    return this.read("/v1/agent/members", readNomadMembers);
+  }
+
+  nomadStats(): Promise<Result<SerfStats, PoolProblem>> {
+    return this.read("/v1/agent/self", readNomadStats);
+  }
+
+  self(): Promise<Result<ConsulSelf, PoolProblem>> {
+    return this.read("/v1/agent/self", readSelf);
+  }
+
+  /** Raft's peers, as the asked server knows them. A client forwards the request to a server. */
+  raft(): Promise<Result<readonly ConsulRaftPeer[], PoolProblem>> {
+    return this.read(this.inRegion("/v1/operator/raft/configuration?stale&"), readRaft, ASIDE_TIMEOUT_MS);
+  }
+
+  async hasRaftData(): Promise<Result<boolean | undefined, PoolProblem>> {
+    const answer = await this.ask("/v1/agent/self", ASIDE_TIMEOUT_MS);
+    // Kept under a name of its own, because `self` reads the same body into another value.
+    return answer.ok ? this.parse("hasRaftData", answer.value, readHasRaftData) : answer;
+  }
+
+  async isServer(): Promise<Result<boolean, PoolProblem>> {
+    const answer = await this.ask("/v1/agent/self");
+    return answer.ok ? this.parse("isServer", answer.value, readIsServer) : answer;
+  }
+
+  /** Leader and peers, which need no token. A client that reaches no server takes 7 s to say so. */
+  status(timeoutMs?: number): Promise<Result<RaftStatus, PoolProblem>> {
+    return this.readStatus(this.inRegion("?stale&"), timeoutMs);
+  }
+
+  /** The same of another datacenter or region. The agent would forward a token there, and it may be a stranger's. */
+  async statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
+    const query = `?stale&${clusterQuery(product, cluster)}`;
+    if (!this.statusNeedsToken) {
+      const status = await this.readStatus(query, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+      if (!isTurnedAway(status) || !(await this.ownStatusNeedsToken())) return status;
+      this.statusNeedsToken = true;
+    }
+
+    return this.readStatus(query, FORWARDED_TIMEOUT_MS);
+  }
+
+  /** A request that must reach the agent's own leader. */
+  async askLeader(product: RaftKind): Promise<Result<unknown, PoolProblem>> {
+    const path = this.inRegion(LEADER_PATHS[product]);
+    if (!this.leaderNeedsToken) {
+      const answer = await this.read(path, parseJson, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+      if (answer.ok || isFailure(answer.error) || this.token === undefined) return answer;
+    }
+
+    const answer = await this.read(path, parseJson, FORWARDED_TIMEOUT_MS);
+    this.leaderNeedsToken ||= answer.ok;
+    return answer;
+  }
+
+  /** The same for another datacenter or region. It has the token only if `statusIn` needed it. */
+  askLeaderIn(product: RaftKind, cluster: string): Promise<Result<unknown, PoolProblem>> {
+    const path = LEADER_PATHS[product] + clusterQuery(product, cluster);
+    const login = this.statusNeedsToken ? this.loginHeaders() : this.proxyHeaders();
+    return this.read(path, parseJson, FORWARDED_TIMEOUT_MS, login);
+  }
+
+  /** What the leader knows of each server. */
+  autopilot(): Promise<Result<ClusterHealth, PoolProblem>> {
+    return this.read(this.inRegion(`${HEALTH_PATH}?`), readClusterHealth, ASIDE_TIMEOUT_MS);
+  }
+
+  /** The same for another datacenter or region. The agent forwards the token there. */
+  autopilotIn(
+    product: RaftKind,
+    cluster: string,
+    withToken: boolean,
+  ): Promise<Result<ClusterHealth, PoolProblem>> {
+    const path = `${HEALTH_PATH}?${clusterQuery(product, cluster)}`;
+    const login = withToken ? this.loginHeaders() : this.proxyHeaders();
+    return this.read(path, readClusterHealth, FORWARDED_TIMEOUT_MS, login);
+  }
+
+  /** All peerings, or the one with this name. Only the leader answers. */
+  peerings(name?: string): Promise<Result<readonly ListedPeering[], PoolProblem>> {
+    const path = name === undefined ? "/v1/peerings?" : `/v1/peering/${name}?`;
+    return this.read(this.inPartition(path), readPeerings, ASIDE_TIMEOUT_MS);
+  }
+
+  clusterId(): Promise<Result<string, PoolProblem>> {
+    return this.read(ROOTS_PATH, readClusterId, ASIDE_TIMEOUT_MS);
+  }
+
+  /** The same of another datacenter, without the token. */
+  clusterIdIn(datacenter: string): Promise<Result<string, PoolProblem>> {
+    const path = `${ROOTS_PATH}&${clusterQuery("consul", datacenter)}`;
+    return this.read(path, readClusterId, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+  }
+
+  failedNodes(): Promise<Result<FailedNodes, PoolProblem>> {
+    return this.readFailedNodes(this.inPartition(FAILED_NODES_PATH), ASIDE_TIMEOUT_MS, this.loginHeaders());
+  }
+
+  failedNodesIn(datacenter: string, withToken: boolean): Promise<Result<FailedNodes, PoolProblem>> {
+    const login = withToken ? this.loginHeaders() : this.proxyHeaders();
+    return this.readFailedNodes(
+      FAILED_NODES_PATH + clusterQuery("consul", datacenter),
+      FORWARDED_TIMEOUT_MS,
+      login,
+    );
+  }
+
+  coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
+    return this.read(this.inPartition("/v1/coordinate/nodes?stale&"), readCoordinates, ASIDE_TIMEOUT_MS);
+  }
+
+  /** The agent's gossip counters of its last full interval of ten seconds. */
+  async metrics(poolType: PoolType): Promise<Result<AgentMetrics, PoolProblem>> {
+    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, poolType);
+    const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
+    return read.ok ? ok({ agent: this.url, ...read.value }) : read;
+  }
+
+  /** Makes the servers query every member. The body has the keys, so it is not kept. */
+  async keyring(poolType: PoolType): Promise<KeyringAnswer> {
+    const answer = await this.ask(
+      `/v1/operator/keyring${poolType === "wan" ? "" : "?local-only=true"}`,
+      KEYRING_TIMEOUT_MS,
+    );
+    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), poolType);
+    return { kind: "unknown", reason: hideSecrets(textOf(answer.error.message)) };
+  }
+
+  leaderAnew(): Promise<string | undefined> {
+    return this.readAndClose(this.inRegion("/v1/status/leader?stale&"), readLeader);
+  }
+
+  /** The name of the agent that answers. */
+  async nameAnew(product: RaftKind): Promise<string | undefined> {
+    return product === "nomad"
+      ? (await this.readAndClose("/v1/agent/members", readNomadMembers))?.self
+      : (await this.readAndClose("/v1/agent/self", readSelf))?.nodeName;
+  }
+
+  end(): void {
+    this.client.end();
+  }
+
+  /** Closes the connection afterwards, so that a balancer of TCP chooses again. Undefined on any failure. */
+  private async readAndClose<T>(
+    path: string,
+    reader: (text: string) => Result<T, string>,
+  ): Promise<T | undefined> {
+    const answer = await this.client.get(
+      path,
+      { ...this.loginHeaders(), connection: "close" },
+      ASIDE_TIMEOUT_MS,
+    );
+    if (!answer.ok || answer.value.status !== 200) return undefined;
+
+    const read = reader(answer.value.body.toString("utf8"));
+    return read.ok ? read.value : undefined;
+  }
+
+  private async readFailedNodes(
+    path: string,
+    timeoutMs: number,
+    login: Record<string, string>,
+  ): Promise<Result<FailedNodes, PoolProblem>> {
+    const answer = await this.ask(path, timeoutMs, login);
+    if (!answer.ok) return answer;
+    const names = this.parse(path, answer.value, readFailedNodes);
+    if (!names.ok) return names;
+
+    const { headers } = answer.value;
+    const wouldTell =
+      "x-consul-token" in login && this.tellsOfFilters && headers[POLICY_HEADER] !== undefined;
+    return ok({ names: names.value, isWhole: wouldTell && headers[FILTERED_HEADER] !== "true" });
+  }
+
+  private isFiltered({ headers }: HttpAnswer, members: readonly ListedMember[]): boolean | undefined {
+    if (headers[FILTERED_HEADER] === "true") return true;
+    if (!("x-consul-token" in this.loginHeaders()) || headers[POLICY_HEADER] === undefined) return undefined;
+
+    // We may not know which member answered, so all must be new enough to send the header.
+    const running = members.filter(({ status }) => status === "alive");
+    this.tellsOfFilters = running.every(({ tags }) => isAtLeast(buildOf(tags), FILTERED_HEADER_SINCE));
+    return this.tellsOfFilters ? false : undefined;
+  }
+
+  /** Whether a proxy demands the token. Only a request that isn't forwarded shows it: a stranger can refuse any other. */
+  private async ownStatusNeedsToken(): Promise<boolean> {
+    if (this.token === undefined) return false;
+
+    const without = await this.readStatus("?stale", ASIDE_TIMEOUT_MS, this.proxyHeaders());
+    return isTurnedAway(without) && (await this.readStatus("?stale", ASIDE_TIMEOUT_MS)).ok;
+  }
+
+  private async readStatus(
+    query: string,
+    timeoutMs?: number,
+    login?: Record<string, string>,
+  ): Promise<Result<RaftStatus, PoolProblem>> {
+    const leader = await this.read(`/v1/status/leader${query}`, readLeader, timeoutMs, login);
+    if (!leader.ok) return leader;
+    const peers = await this.read(`/v1/status/peers${query}`, readPeers, timeoutMs, login);
+    if (!peers.ok) return peers;
+
+    const status = { leader: leader.value, peers: peers.value };
+    return isWellFormed(status) ? ok(status) : fail(notConsul(this.url, msg`its peers aren't addresses`));
+  }
+
+  private async renewToken(): Promise<boolean> {
+    const token = (await readAgain(this.more.tokenFile))?.trim() ?? "";
+    if (!/^[\x21-\x7e]+$/.test(token) || token === (this.token && headerText(this.token))) return false;
+
+    secretFiles.emit("read", token);
+    this.token = new Secret(new TextEncoder().encode(token));
+    return true;
+  }
+
+  private async renewCertificates(): Promise<boolean> {
+    let { tls } = this;
+    for (const [part, file] of Object.entries(this.more.tlsFiles ?? {})) {
+      const pem = await readAgain(file);
+      if (pem !== undefined && pem !== tls[part as keyof TlsFiles]) tls = { ...tls, [part]: pem };
+    }
+    // A certificate and its key aren't replaced at the same moment.
+    if (tls === this.tls || tlsProblem(tls, wallMs()) !== undefined) return false;
+
+    this.tls = tls;
+    if (this.client instanceof HttpClient) this.client.tls = tls;
+    return true;
+  }
+
+  private async read<T>(
+    path: string,
+    reader: (text: string) => Result<T, string>,
+    timeoutMs?: number,
+    login?: Record<string, string>,
+  ): Promise<Result<T, PoolProblem>> {
+    const answer = await this.ask(path, timeoutMs, login);
+    if (!answer.ok) return answer;
+    return this.parse(path, answer.value, reader);
+  }
+
+  private async ask(
+    path: string,
+    timeoutMs?: number,
+    login = this.loginHeaders(),
+  ): Promise<Result<HttpAnswer, PoolProblem>> {
+    const answer = await this.client.get(path, login, timeoutMs);
+    this.wasRefused ||= !answer.ok;
+    if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
+    const { status, body, headers, connection } = answer.value;
+    if (connection && !this.connections.has(connection)) this.connections.set(connection, this.lists);
+    if (status === 200 || (status === 429 && path.startsWith(HEALTH_PATH) && body.includes('"Servers"')))
+      return answer;
+
+    this.wasRefused = true;
+    // Hide our credentials before the text is shortened. It also ends up in views and recordings.
+    const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
+    const text = hideValues(body.toString("utf8", 0, 20_000), sent);
+    return fail(this.client.withProxy(httpRefusal(this.url, path, status, text, headers.location)));
+  }
+
+  /**
+   * Appends the partition to `path`, which must end in `?` or `&`. Without the parameter, Consul uses the agent's own
+   * partition. Source: consul agent_endpoint.go, AgentMembers.
+   */
+  private inPartition(path: string): string {
+    const { partition } = this;
+    return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;
+  }
+
+  /** Like `inPartition`. */
+  private inRegion(path: string): string {
+    const { region } = this;
+    return region === undefined ? path.slice(0, -1) : `${path}region=${encodeURIComponent(region)}`;
+  }
+
+  /** The authentication headers. A token that isn't tied to one product goes in both Consul's and Nomad's header. */
+  private loginHeaders(): Record<string, string> {
+    const { tokenOf } = this.more;
+    const token = this.token === undefined ? undefined : headerText(this.token);
+    return {
+      ...(token === undefined || tokenOf === "nomad" ? {} : { "x-consul-token": token }),
+      ...(token === undefined || tokenOf === "consul" ? {} : { "x-nomad-token": token }),
+      ...this.proxyHeaders(),
+    };
+  }
+
+  /** The login for a proxy in front of the agent, which doesn't forward it. */
+  private proxyHeaders(): Record<string, string> {
+    const login = this.more.basicAuth?.reveal();
+    return login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+  }
+
+  private parse<T>(
+    path: string,
+    { body }: HttpAnswer,
+    reader: (text: string) => Result<T, string>,
+  ): Result<T, PoolProblem> {
+    const kept = this.kept.get(path);
+    if (kept?.body.equals(body) === true) return ok(kept.value as T);
+    const value = reader(body.toString("utf8"));
+    if (!value.ok) return fail(notConsul(this.url, value.error));
+    this.kept.set(path, { body, value: value.value });
+    return value;
+  }
+}
+
+function clusterQuery(product: RaftKind, cluster: string): string {
+  return `${product === "nomad" ? "region" : "dc"}=${encodeURIComponent(cluster)}`;
+}
+
+/** A proxy may refuse a request, hide the agent, or redirect to its login page. */
+function isTurnedAway(answer: Result<unknown, PoolProblem>): boolean {
+  return !answer.ok && ["forbidden", "notAgent", "refused"].includes(answer.error.kind);
+}
+
+/** A server has a tag for each segment's listener. Source: consul metadata/server.go, IsConsulServer. */
+function namesSegment({ tags }: ListedMember): boolean {
+  return tags.some(([name]) => name.startsWith("sl_"));
+}
+
+function headerText(token: Secret): string {
+  return new TextDecoder().decode(token.reveal());
+}

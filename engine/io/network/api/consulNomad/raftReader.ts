@@ -1,0 +1,397 @@
+/**
+ * Reads what the API of a Consul or Nomad agent says about Raft. Each fact has a request of its own, so a refusal costs
+ * only that fact. Leader and peers need no token.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { chunks } from "../../../../base/collections.ts";
+import { ipOf } from "../../../../base/hostPort.ts";
+import type { RaftKind } from "../../../../base/products.ts";
+import { fail, ok, type Result } from "../../../../base/result.ts";
+import type { Instant } from "../../../../base/time.ts";
+import { isServer } from "../../../../diagnose/evidence/member.ts";
+import { rpcAddressOf } from "../../../../diagnose/evidence/raft.ts";
+import type { AgentReading } from "../../../../observe/client/members/answer.ts";
+import {
+  datacentersUnknown,
+  isFailure,
+  leaderUnknown,
+  refusedWithoutLeader,
+  serversUnreached,
+  votersUnknown,
+} from "../../../../observe/client/connection/apiProblems.ts";
+import { Followers, SECOND_READING_MS } from "../../../../observe/client/raft/followers.ts";
+import type { RaftReport } from "../../../../observe/client/raft/raftAnswers.ts";
+import { agentFacts } from "../../../../protocol/products/agentFacts.ts";
+import type { ClusterHealth } from "../../../../protocol/products/agentJson.ts";
+import type { RaftStatus } from "../../../../protocol/products/statusCalls.ts";
+import { tagValue, type ListedMember } from "../../../../protocol/serf/tags.ts";
+import type { FederatedDatacenter } from "../../../../view/pool/otherDatacenters.ts";
+import type { LeaderProof, PeerHealth } from "../../../../view/pool/raft.ts";
+import type { PoolProblem, RaftPeer } from "../../../../view/pool/poolView.ts";
+import { BalancerCheck } from "./balancerCheck.ts";
+import { ConsulDatacenter, type Home } from "./consulDatacenter.ts";
+import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
+import type { FailedRequests } from "./failedRequests.ts";
+import { SOCKETS_MAX } from "../../http/agentClient.ts";
+import { briefly, LeaderProbe } from "./leaderProbe.ts";
+import { NomadRegion } from "./nomadRegion.ts";
+import type { OtherServers } from "./otherServers.ts";
+
+type Answer<Value> = Result<Value, PoolProblem>;
+export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
+  Pick<AgentReading, "problems" | "otherReports" | "isUndecided"> & {
+    readonly datacenters?: readonly FederatedDatacenter[] | undefined;
+  };
+
+/** What the rest of a round has shown. */
+export interface Round {
+  readonly now: Instant;
+  readonly status: Answer<RaftStatus>;
+  readonly members: readonly ListedMember[];
+  /** The agent's own name, if it says. */
+  readonly self: string | undefined;
+  /** The peers in the agent's own statistics, which it gives without a leader too. */
+  readonly ownPeers?: readonly RaftPeer[];
+  /** The other datacenters or regions. */
+  readonly federated: () => Promise<Answer<readonly string[]>>;
+  /** Those of them that have no living server in the WAN list. */
+  readonly lost?: () => Promise<readonly string[]>;
+}
+
+export class RaftReader {
+  private readonly followers = new Followers();
+  private readonly balancer: BalancerCheck;
+  private readonly ownLeader: LeaderProbe;
+  /** By datacenter or region, as they were last listed. */
+  private otherLeaders = new Map<string, LeaderProbe>();
+  /** Nomad's other regions, whose Autopilot is read too. */
+  private readonly regions = new Map<string, NomadRegion>();
+  /** Consul's other datacenters, also those that a restarted server has forgotten. They may return without a server. */
+  private readonly datacenters = new Map<string, ConsulDatacenter>();
+  /** The regions in the first member list, also those that were down. */
+  private firstRegions: ReadonlySet<string | undefined> | undefined;
+  /** What Autopilot last found wrong. It stands until Autopilot is read again. */
+  private unhealthy: readonly PeerHealth[] | undefined;
+  /** The requests to other datacenters. If there are many, they go on beside later rounds. */
+  private sweep: Promise<void> | undefined;
+  /** The last round, unless Raft has changed in it: its member list may be outdated then. */
+  private steadyRound: Round | undefined;
+  private lastGist: string | undefined;
+  private rounds = 0;
+  private hadLeader = true;
+  /** The leader's address, while that is the asked agent itself. */
+  private selfAsLeader: string | undefined;
+  /** Which way the last request to the leader took. */
+  private path: Pick<LeaderProof, "isOwn" | "through"> = {};
+
+  /**
+   * Without `otherServers`, this reads only the agent's own Raft, and a round never pauses. With `home`, it reads the
+   * members of Consul's other datacenters too.
+   */
+  constructor(
+    private readonly http: ConsulHttp,
+    private readonly failed: FailedRequests,
+    private readonly kind: RaftKind,
+    private readonly otherServers?: OtherServers,
+    private readonly home?: Home,
+  ) {
+    this.balancer = new BalancerCheck(http, kind);
+    this.ownLeader = new LeaderProbe(
+      () => http.status(ASIDE_TIMEOUT_MS),
+      (now) => this.askOwnLeader(now),
+    );
+  }
+
+  /** Begins a round: asks who leads, and beside that for the member list. */
+  async begin<List>(
+    now: Instant,
+    askForList: () => Promise<Answer<List>>,
+  ): Promise<{ status: Answer<RaftStatus>; list: Answer<List> }> {
+    this.rounds += 1;
+    if (await this.http.renewSecrets()) this.failed.forget();
+
+    const readList = () => this.failed.ask("members", now, askForList);
+    const [first, list] = await Promise.all([this.http.status(), readList()]);
+    const status = await this.confirmed(first);
+
+    // Without a leader, servers may refuse a good token.
+    const hasLeader = status.ok && status.value.leader !== "";
+    const hasLeaderReturned = hasLeader && !this.hadLeader;
+    this.hadLeader = hasLeader;
+    if (!hasLeaderReturned) return { status, list };
+
+    this.failed.forget();
+    return { status, list: list.ok ? list : await readList() };
+  }
+
+  /** Ends a round that has a member list. */
+  async read(round: Round): Promise<RaftFacts> {
+    const status = round.status.ok ? round.status.value : undefined;
+    this.selfAsLeader = status && this.isSelf(status.leader, round) ? status.leader : undefined;
+    this.otherServers?.learn(round.members, status);
+
+    const [proof, voters] = await Promise.all([
+      this.prove(round.now, round.status),
+      this.readVoters(round, status),
+    ]);
+    const own = {
+      status,
+      proof,
+      apiHost: this.http.host,
+      health: this.unhealthy,
+      ...voters,
+      // The broken path is why the other requests failed.
+      ...(proof.outcome === "broken" && {
+        problems: voters.problems.filter(({ kind }) => kind !== "partial"),
+      }),
+    };
+
+    const gist = JSON.stringify([status?.leader, status?.peers, this.followers.gone]);
+    this.steadyRound = gist === (this.lastGist ?? gist) ? round : undefined;
+    this.lastGist = gist;
+
+    const hasFailed = proof.outcome === "failed" || voters.autopilot?.failure !== undefined;
+    if (this.otherServers === undefined)
+      return { ...own, isUndecided: this.isUndecided(hasFailed) || this.followers.isUndecided };
+
+    const several = this.balancer.problem;
+    const [ofServers, federated] = await Promise.all([
+      status?.leader && !several ? [] : this.otherServers.ask(),
+      this.readFederated(round),
+    ]);
+    return {
+      ...own,
+      ...(several && { isOfSeveral: true }),
+      isUndecided: this.isUndecided(hasFailed || federated.hasFailed),
+      otherReports: [...ofServers, ...federated.reports],
+      datacenters: federated.datacenters,
+      problems: [...(several ? [several] : own.problems), ...federated.problems],
+    };
+  }
+
+  /** A whole round with the member list of the last one. Undefined if it takes a new list. */
+  async readAgain(now: Instant): Promise<RaftFacts | undefined> {
+    const round = this.steadyRound;
+    if (round === undefined) return undefined;
+
+    const status = await this.confirmed(await this.http.status());
+    return status.ok ? this.read({ ...round, now, status }) : undefined;
+  }
+
+  /** Ends a round whose member list failed. A watch goes on for as long as any server says who leads. */
+  async readWithoutList(
+    now: Instant,
+    answer: Answer<RaftStatus>,
+    failure: PoolProblem,
+  ): Promise<Answer<AgentReading>> {
+    const status = answer.ok ? answer.value : undefined;
+    const several = status && this.balancer.problem;
+    const whyNoList = several ?? this.causeOf(failure, answer);
+    if (this.otherServers === undefined || this.http.isNomad) return fail(whyNoList);
+
+    this.otherServers.learn([], status);
+    const otherReports = status?.leader ? [] : await this.otherServers.ask();
+    const isAgentUp = answer.ok || (await this.isBeyondAgent(answer.error));
+    const proof = isAgentUp ? await this.prove(now, answer) : undefined;
+    if (!isAgentUp && otherReports.length === 0) return fail(whyNoList);
+
+    return ok({
+      ...NO_LIST,
+      reporter: this.http.url,
+      apiHost: this.http.host,
+      ...(several && { isOfSeveral: true }),
+      whyNoList: isAgentUp && !answer.ok ? serversUnreached(this.http.url) : whyNoList,
+      status,
+      proof,
+      health: this.unhealthy,
+      isUndecided: isAgentUp && this.ownLeader.path.isUndecided,
+      otherReports,
+    });
+  }
+
+  /** Whether the server with this ID has just answered the leader of its region. */
+  wasJustHeard(now: Instant, id: string): boolean {
+    const all = [this.followers, ...[...this.regions.values()].map(({ followers }) => followers)];
+    return all.some((followers) => followers.wasJustHeard(now, id));
+  }
+
+  end(): void {
+    this.otherServers?.end();
+  }
+
+  private async confirmed(status: Answer<RaftStatus>): Promise<Answer<RaftStatus>> {
+    return status.ok && this.otherServers ? ok(await this.balancer.confirm(status.value)) : status;
+  }
+
+  private async isBeyondAgent({ kind, cause }: PoolProblem): Promise<boolean> {
+    return cause === "rpc" || (kind === "timeout" && (await this.http.answersForItself()));
+  }
+
+  private async prove(now: Instant, status: Answer<RaftStatus>): Promise<LeaderProof> {
+    await this.ownLeader.send(now, status);
+    await this.ownLeader.firstResult();
+    return { ...this.ownLeader.proofFor(status), ...this.path };
+  }
+
+  /** A leader answers itself without the network, so another server has to try too. */
+  private async askOwnLeader(now: Instant): Promise<Answer<unknown>> {
+    const { http, failed, kind, selfAsLeader } = this;
+    const own = await failed.ask("proof", now, () => http.askLeader(kind));
+    const relayed =
+      own.ok && selfAsLeader ? await this.otherServers?.askLeader(now, kind, selfAsLeader) : undefined;
+
+    this.path = relayed ? { through: relayed.ip } : { ...(selfAsLeader && { isOwn: true }) };
+    return relayed?.answer ?? own;
+  }
+
+  private isSelf(address: string, { members, self }: Round): boolean {
+    const agent = members.find(({ name }) => name === self);
+    if (agent === undefined) return address !== "" && ipOf(address) === this.http.host;
+
+    const facts = { ip: agent.ip, agent: agentFacts(Object.fromEntries(agent.tags)) };
+    return isServer(facts) && rpcAddressOf(facts) === address;
+  }
+
+  private isUndecided(hasFailed: boolean): boolean {
+    const probes = [this.ownLeader, ...this.otherLeaders.values()];
+    if (this.ownLeader.path.proof?.outcome === "broken") return false;
+    if (this.hadLeader && this.followers.isAnyLate) return true;
+    if ([...this.regions.values()].some(({ isUndecided }) => isUndecided)) return true;
+    return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
+  }
+
+  /** An agent that reaches no leader can't look up tokens, so it refuses good ones or makes them wait. */
+  private causeOf(failure: PoolProblem, status: Answer<RaftStatus>): PoolProblem {
+    if (failure.kind !== "forbidden" && failure.kind !== "timeout") return failure;
+    if (!status.ok) return status.error.kind === "stalled" ? status.error : failure;
+
+    const { leader, peers } = status.value;
+    return leader === "" ? refusedWithoutLeader(this.http.url, failure, peers) : failure;
+  }
+
+  private async readVoters(round: Round, status: RaftStatus | undefined): Promise<RaftFacts> {
+    const { http, failed, kind } = this;
+    const { now, ownPeers = [] } = round;
+    // Before the first election, the requests below take seconds to fail.
+    if (status?.peers.length === 0) return { problems: [] };
+
+    const raft = await failed.ask("raft", now, () => http.raft());
+    // Consul refuses even a stale read until it has heard from a leader since its start.
+    if (!raft.ok && status?.leader === "" && ownPeers.length > 0) return { raft: ownPeers, problems: [] };
+
+    // Consul needs one permission for both, and logs each refusal.
+    const mayAskAutopilot = Boolean(status?.leader) && (raft.ok || kind === "nomad");
+    const autopilot = mayAskAutopilot ? await this.readAutopilot(now) : undefined;
+    const facts = autopilot?.ok ? this.factsOf(autopilot.value, status) : failureOf(autopilot ?? raft);
+    if (raft.ok) return { raft: raft.value, ...facts, problems: [] };
+    if (!round.status.ok) return { problems: [leaderUnknown("", round.status.error)] };
+
+    // Nomad shows its configuration to management tokens only.
+    const peers = autopilot?.ok ? autopilot.value.servers.map(({ peer }) => peer) : [];
+    if (haveSameAddresses(peers, round.status.value)) return { raft: peers, ...facts, problems: [] };
+    return { ...facts, problems: [votersUnknown(raft.error, round.status.value.leader)] };
+  }
+
+  private async readAutopilot(now: Instant): Promise<Answer<ClusterHealth>> {
+    const answer = await this.failed.ask("health", now, () => this.http.autopilot());
+    if (!answer.ok) return answer;
+
+    this.followers.update(now, answer.value.servers);
+    this.unhealthy = this.followers.health.filter(({ isHealthy }) => !isHealthy);
+    if (this.otherServers === undefined || !this.followers.needsSecondReading) return answer;
+
+    await sleep(SECOND_READING_MS);
+    return this.readAutopilot(now + SECOND_READING_MS);
+  }
+
+  private factsOf({ servers, mayFail, term }: ClusterHealth, status: RaftStatus | undefined) {
+    const isSameLeader = servers.some(({ peer }) => peer.leader && peer.address === status?.leader);
+    const { health, confirmed } = this.followers;
+    return { health, autopilot: { mayFail, confirmed }, term: isSameLeader ? term : undefined };
+  }
+
+  /** The agent forwards each question to a server of that datacenter or region, through one of its own. */
+  private async readFederated({ now, status: own, members, federated, lost }: Round) {
+    this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
+    const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
+    if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
+    for (const name of this.regions.keys()) if (!this.otherLeaders.has(name)) this.regions.delete(name);
+
+    const probes = names === undefined ? [] : [...this.otherLeaders.values()];
+    this.sweep ??= sendAll(probes, now).finally(() => (this.sweep = undefined));
+    await (probes.every(({ hasDecided }) => hasDecided) ? briefly(this.sweep) : this.sweep);
+
+    const undecided = probes.filter(({ hasDecided }) => !hasDecided);
+    for (const name of undecided.length > 0 && lost ? await lost() : []) {
+      const probe = this.otherLeaders.get(name);
+      if (probe?.hasDecided === false) probe.giveUp();
+    }
+    await Promise.all(undecided.map((probe) => probe.firstResult()));
+
+    const reports: RaftReport[] = [];
+    const problems = names?.ok === false && isFailure(names.error) ? [datacentersUnknown(names.error)] : [];
+    const hasFailed = problems.length > 0 || probes.some(({ path }) => path.proof?.outcome === "failed");
+    for (const [cluster, probe] of this.otherLeaders) {
+      const { status } = probe;
+      if (status === undefined && !probe.hasDecided) continue;
+      if (status?.ok === false && !isFailure(status.error))
+        problems.push(leaderUnknown(cluster, status.error));
+      reports.push({
+        reporter: `${this.http.url}, ${cluster}`,
+        self: undefined,
+        status: names !== undefined && status?.ok ? status.value : undefined,
+        proof: probe.proofFor(status),
+        forwardedTo: cluster,
+        ...(names !== undefined && this.regions.get(cluster)?.facts),
+      });
+    }
+
+    const isRead = this.home !== undefined && names?.ok === true;
+    const datacenters = isRead
+      ? [...this.otherLeaders.keys()].flatMap((name) => this.datacenters.get(name)?.facts ?? [])
+      : undefined;
+    return { reports, problems, hasFailed, datacenters };
+  }
+
+  private probeOf(cluster: string): LeaderProbe {
+    const { http, failed, kind } = this;
+    const known = this.otherLeaders.get(cluster);
+    if (known !== undefined) return known;
+
+    if (kind === "nomad") {
+      const region = new NomadRegion(http, failed, cluster, this.firstRegions?.has(cluster) === true);
+      this.regions.set(cluster, region);
+      return region.probe;
+    }
+    const datacenter =
+      this.datacenters.get(cluster) ?? new ConsulDatacenter(http, failed, cluster, this.home);
+    this.datacenters.set(cluster, datacenter);
+    return datacenter.probe;
+  }
+}
+
+async function sendAll(probes: readonly LeaderProbe[], now: Instant): Promise<void> {
+  for (const some of chunks(probes, SOCKETS_MAX)) await Promise.all(some.map((probe) => probe.send(now)));
+}
+
+function failureOf(answer: Answer<unknown>): Pick<RaftFacts, "autopilot"> {
+  return !answer.ok && isFailure(answer.error) ? { autopilot: { failure: answer.error.message } } : {};
+}
+
+const NO_LIST = {
+  self: undefined,
+  members: undefined,
+  partial: undefined,
+  isEncrypted: undefined,
+  problems: [],
+  coordinates: [],
+};
+
+/** Autopilot speaks for the leader, so its list stands for this server's own only if they agree. */
+function haveSameAddresses(peers: readonly RaftPeer[], own: RaftStatus): boolean {
+  const voters = peers.filter(({ voter }) => voter);
+  return (
+    own.peers.every((address) => peers.some((peer) => peer.address === address)) &&
+    voters.every(({ address }) => own.peers.includes(address))
+  );
+}

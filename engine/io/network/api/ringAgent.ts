@@ -1,0 +1,147 @@
+/** Polls the page on which a member of Loki, Tempo, Mimir or Alertmanager lists its pool, and the rings that it serves. */
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { membersPath } from "../../../diagnose/evidence/pods.ts";
+import type { AgentReading } from "../../../observe/client/members/answer.ts";
+import {
+  needsReplicas,
+  noRingPage,
+  problemsInMetrics,
+  readMembersPage,
+  readReplicas,
+  readRingPage,
+  ringFailed,
+  withRings,
+  type RingPageRead,
+} from "../../../observe/client/rings/membersPage.ts";
+import type { ApiAccess } from "../../../view/requests/poolProtocol.ts";
+import { ALERTMANAGER, ringsOfKeys } from "../../../view/members/ringRoles.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
+import type { ApiAgent } from "./apiPool.ts";
+import { HTTP_LIMITS, HttpClient, type AgentClient } from "../http/agentClient.ts";
+import type { Tunnel } from "../transport/tunnel.ts";
+
+/** A member that starts, or is restarted in another role, serves a ring's page only later. */
+const RETRY_EVERY_READS = 12;
+
+export class RingAgent implements ApiAgent {
+  /** The pages of rings that this member didn't have lately. */
+  private readonly absent = new Set<string>();
+  /** The roles of the rings that it has shown. */
+  private readonly shown = new Set<string>();
+  private reads = 0;
+  /** Undefined until its metrics were read. Only a distributor's have `replicas`. */
+  private factor: { readonly replicas: number | undefined } | undefined;
+
+  /** An agent for a URL whose product is unknown: it tries the ring's page, then Alertmanager's. */
+  static at(
+    { url, tls, basicAuth }: Extract<ApiAccess, { kind: "ringPage" }>,
+    tunnel?: Tunnel,
+    ip?: string,
+  ): RingAgent {
+    const client = new HttpClient(new URL(url), tls, HTTP_LIMITS, tunnel, ip);
+    const login = basicAuth && { authorization: `Basic ${Buffer.from(basicAuth).toString("base64")}` };
+    return new RingAgent(url, client, ["loki", ALERTMANAGER].map(membersPath), login, true);
+  }
+
+  /** `paths` are tried in turn, until one has answered. */
+  constructor(
+    readonly reporter: string,
+    private readonly client: AgentClient,
+    private paths: readonly string[],
+    private readonly headers: Readonly<Record<string, string>> = {},
+    /** False in Kubernetes, which reads the rings from any pod, and where the pods show each member's address. */
+    private readonly readsMore = false,
+  ) {}
+
+  get traffic(): AgentClient["traffic"] {
+    return this.client.traffic;
+  }
+
+  async read(): Promise<Result<AgentReading, PoolProblem>> {
+    let status = 404;
+    for (const path of this.paths) {
+      const answer = await this.client.get(path, this.headers);
+      if (!answer.ok) return fail(this.client.explainFailure(this.reporter, answer.error));
+      ({ status } = answer.value);
+      if (status === 404) continue;
+      if (status !== 200) break;
+      this.paths = [path];
+      const page = readMembersPage(this.reporter, answer.value.body.toString("utf8"));
+      if (!page.ok || !this.readsMore) return page;
+      return ok(
+        await (page.value.rings?.isAlertmanager ? this.withMetrics(page.value) : this.readRings(page.value)),
+      );
+    }
+    return fail(this.client.withProxy(noRingPage(this.reporter, status)));
+  }
+
+  private async withMetrics(reading: AgentReading): Promise<AgentReading> {
+    return { ...reading, problems: problemsInMetrics(reading, await this.readMetrics()) };
+  }
+
+  /** Some components serve no ring. The report then says that none was read. */
+  private async readRings(reading: AgentReading): Promise<AgentReading> {
+    const { stores = [], members = [], problems } = reading;
+    const keys = stores.flatMap((store) => store.keys);
+
+    this.reads += 1;
+    if (this.reads % RETRY_EVERY_READS === 0) this.absent.clear();
+
+    const pages: RingPageRead[] = [];
+    const failures: PoolProblem[] = [];
+    for (const { role, pages: paths } of ringsOfKeys(["ring", ...keys])) {
+      const page = await this.readRing(role, paths, keys);
+      if (page === undefined) continue;
+      if (!page.ok && role === "ingester") return { ...reading, problems: [...problems, page.error] };
+
+      if (page.ok) {
+        pages.push(page.value);
+        this.shown.add(role);
+      }
+      // Where other rings aren't in use, their pages say so in words.
+      else if (this.shown.has(role)) failures.push(page.error);
+    }
+
+    const read = { ...reading, problems: [...problems, ...failures] };
+    const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
+    if (ingesters === undefined) return withRings(read, pages, undefined);
+
+    const isInDoubt = needsReplicas(ingesters, ({ ip }) => members.some((each) => each.ip === ip));
+    if (isInDoubt || this.factor === undefined)
+      this.factor = { replicas: readReplicas(await this.readMetrics()) ?? this.factor?.replicas };
+    return withRings(read, pages, this.factor.replicas);
+  }
+
+  /** Undefined if it has none of these pages. */
+  private async readRing(
+    role: string,
+    paths: readonly string[],
+    keys: readonly string[],
+  ): Promise<Result<RingPageRead, PoolProblem> | undefined> {
+    for (const path of paths.filter((each) => !this.absent.has(each))) {
+      const answer = await this.client.get(path, this.headers);
+      if (answer.ok && answer.value.status === 404) {
+        this.absent.add(path);
+        continue;
+      }
+
+      const url = `${this.reporter}${path}`;
+      const body = answer.ok && answer.value.status === 200 ? answer.value.body.toString("utf8") : "";
+      const page = readRingPage(url, role, keys, body);
+      return page === undefined ? fail(ringFailed(url)) : ok(page);
+    }
+
+    // A member that is starting may not serve the ingesters' ring yet.
+    if (role === "ingester") for (const path of paths) this.absent.delete(path);
+    return undefined;
+  }
+
+  private async readMetrics(): Promise<string> {
+    const answer = await this.client.get("/metrics", this.headers);
+    return answer.ok ? answer.value.body.toString("utf8") : "";
+  }
+
+  end(): void {
+    this.client.end();
+  }
+}

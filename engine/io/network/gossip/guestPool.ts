@@ -1,0 +1,250 @@
+/**
+ * A live pool that is observed as a guest: a `Guest` machine runs on sockets, and an `Observer` builds the
+ * view.
+ */
+import { isLoopback, type Address, type Cidr } from "../../../base/address.ts";
+import { EMPTY_BYTES } from "../../../base/bytes.ts";
+import { t } from "../../../base/message.ts";
+import { PRODUCTS } from "../../../base/products.ts";
+import type { Member } from "../../../diagnose/evidence/member.ts";
+import { Observer } from "../../../observe/client/observer.ts";
+import { ServerPoll, type Suspicion } from "../../../observe/client/raft/serverPoll.ts";
+import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
+import type { PoolInfo, PoolProblem, OwnTraffic } from "../../../view/pool/poolView.ts";
+import type { Vitals } from "../../../view/pool/vitals.ts";
+import type { WireAnswer, WireRequest } from "../../../view/requests/wireMessages.ts";
+import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
+import { budgetRates, guestBudget, type GuestBudget } from "../../../observe/client/guest/budget.ts";
+import { GuestTransport } from "../../../observe/client/guest/guestTransport.ts";
+import { Guest, type GuestCommand, type GuestEvent } from "../../../observe/client/guest/guest.ts";
+import { handleGuestEvent } from "../../../observe/client/guest/guestEvents.ts";
+import { buildVitals, type PoolSource } from "../../../observe/client/poolSource.ts";
+import { epochMs, now, systemRandom, wallMs } from "../../clock.ts";
+import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
+import { readKeysAgain } from "../../files/secretFiles.ts";
+import { Driver } from "./driver.ts";
+import { TracedMachine, type WireNote } from "../../../protocol/wire/tracedMachine.ts";
+import { FedPool } from "../poolFeed.ts";
+import { ownAddresses, SeedName } from "../transport/addresses.ts";
+import { silenceThrough, type Tunnel } from "../transport/tunnel.ts";
+import { WireTap } from "./wireTap.ts";
+import { WireTrace } from "./wireTrace.ts";
+
+export interface GuestPoolOptions {
+  readonly info: PoolInfo;
+  /** One resolved address that the user named. */
+  readonly seed: Address;
+  /** The host name that `seed` was resolved from. */
+  readonly seedName?: string;
+  readonly security: PacketSecurity;
+  readonly keyFile?: string | undefined;
+  /** Ranges that the user confirmed. */
+  readonly confirmed: readonly Cidr[];
+  /** The minimum time between two push/pulls, ms. */
+  readonly intervalMs: number;
+  /** The address of this machine that we send from; if absent, the system chooses. */
+  readonly bindIp?: string;
+  readonly membersMax?: number | undefined;
+  readonly memory?: PoolMemory | undefined;
+  /** Where Lanekeeper listens, if it has joined the pool. */
+  readonly ownMember?: Address;
+  readonly tunnel?: Tunnel | undefined;
+  /** The user said that `seed` is a tunnel. */
+  readonly isSeedTunnel?: boolean;
+  /** Called with a line for each packet and each stream. */
+  readonly trace?: (line: string) => void;
+}
+
+/**
+ * The members' own timeouts, plus a margin for pings. Source: memberlist config.go, ProbeTimeout and
+ * TCPTimeout.
+ */
+const TIMEOUTS = {
+  lan: { pingTimeoutMs: 800, streamTimeoutMs: 10_000 },
+  wan: { pingTimeoutMs: 4_000, streamTimeoutMs: 30_000 },
+} as const;
+
+/** A ping through a tunnel has to wait for the tunnel too. */
+const TUNNEL_PING_MS = 5_000;
+
+export class GuestPool extends FedPool implements PoolSource {
+  private readonly driver: Driver<GuestCommand, GuestEvent>;
+  private serverPoll: Driver<Suspicion, never> | undefined;
+  private readonly transport: GuestTransport;
+  private readonly budget: GuestBudget;
+  protected readonly tap: WireTap;
+  private packetsUnasked = 0;
+  private readonly seedName: SeedName | undefined;
+  private readonly probes = new Map<number, (answer: ProbeAnswer) => void>();
+  private nextProbeId = 1;
+  /** The raw user state of the last answer, which belongs to the program above memberlist. */
+  userState: Uint8Array = EMPTY_BYTES;
+  /**
+   * Called for every answer and every failure. The command line and the preflight wait for the first call.
+   */
+  onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
+  protected onTap: (isOn: boolean) => void = () => undefined;
+
+  constructor(private readonly options: GuestPoolOptions) {
+    super(new Observer(options.info, options.membersMax, options.memory?.sides, options.memory?.observers));
+    const { info, seed, seedName, security, confirmed, tunnel } = options;
+    const move = (address: Address): void => this.driver.command({ kind: "seed", address });
+    this.seedName =
+      seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
+
+    this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
+    this.transport = new GuestTransport(
+      security,
+      [seed],
+      confirmed,
+      PRODUCTS[info.kind].isTcpOnly,
+      options.ownMember,
+    );
+    this.observer.contact.intervalMs = options.intervalMs;
+    this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
+
+    const guest = new Guest(
+      this.transport,
+      {
+        seed,
+        security,
+        budget: this.budget,
+        ...TIMEOUTS[info.poolType],
+        ...(tunnel === undefined && options.isSeedTunnel !== true ? {} : { pingTimeoutMs: TUNNEL_PING_MS }),
+        isWan: info.poolType === "wan",
+        via: tunnel?.via,
+        ownIps: tunnel === undefined && isLoopback(seed.ip) ? ownAddresses() : undefined,
+      },
+      systemRandom,
+    );
+    const wire = new TracedMachine(guest);
+    this.driver = new Driver(wire, (event) => this.handle(this.withTunnel(event)), tunnel);
+
+    const trace = options.trace === undefined ? undefined : new WireTrace(security, options.trace, now);
+    const listener = (note: WireNote): void => {
+      trace?.handle(note);
+      this.tap.handle(note, undefined);
+    };
+    const listen = (isTapped: boolean): void =>
+      wire.listen(isTapped || trace !== undefined ? listener : undefined);
+    this.tap = new WireTap({
+      security,
+      isRing: this.transport.isRing,
+      epochMs,
+      clock: now,
+      onSwitch: (isOn) => {
+        listen(isOn);
+        this.onTap(isOn);
+      },
+    });
+    listen(false);
+  }
+
+  async start(): Promise<void> {
+    await this.driver.start(this.options.seed, this.options.bindIp);
+  }
+
+  /** Begins to ask the servers who leads, and resolves after the first round. */
+  askServers(): Promise<void> {
+    const { observer, options } = this;
+    // Behind the user's own tunnel, an address on loopback isn't the one on this machine.
+    const isTunnel = (): boolean =>
+      options.isSeedTunnel === true ||
+      observer.viewBuilder.get("problems").some(({ kind }) => kind === "tunnel" || kind === "tunnelOnly");
+    const listMembers = (): readonly Member[] => (isTunnel() ? [] : observer.findings.members());
+    return new Promise((resolve) => {
+      const poll = new ServerPoll(this.transport, listMembers, (reports) => {
+        observer.raft.handleServers(wallMs(), reports);
+        this.notify();
+        resolve();
+      });
+      this.serverPoll = new Driver(poll, () => undefined, options.tunnel);
+      this.serverPoll.startDialing(options.bindIp);
+    });
+  }
+
+  /**
+   * Sends a probe that the user asked for, as soon as the budget allows it. Detaching answers all open
+   * probes.
+   */
+  probe(probe: MemberProbe): Promise<ProbeAnswer> {
+    const probeId = this.nextProbeId;
+    this.nextProbeId += 1;
+    return new Promise((resolve) => {
+      this.probes.set(probeId, resolve);
+      this.driver.command({ kind: "probe", probeId, probe });
+    });
+  }
+
+  wireMessages(request: WireRequest): WireAnswer {
+    return this.tap.answer(request);
+  }
+
+  setRaft(raft: SharedRaft): void {
+    this.observer.findings.handleSharedRings(wallMs(), raft.rings);
+    this.observer.raft.handleShared(wallMs(), raft);
+    this.notify();
+  }
+
+  detach(): Promise<void> {
+    this.nameWatch?.end();
+    this.driver.command({ kind: "stop" });
+    for (const answer of this.probes.values())
+      answer({ kind: "notAsked", reason: t`Lanekeeper stopped observing the pool` });
+    this.probes.clear();
+    this.driver.end();
+    this.serverPoll?.end();
+    return Promise.resolve();
+  }
+
+  /** Rewords "no answer" errors for members behind a tunnel, where advice about the local route would be wrong. */
+  private withTunnel(event: GuestEvent): GuestEvent {
+    const { tunnel } = this.options;
+    if (tunnel === undefined || event.kind !== "unanswered") return event;
+    const isSilent = event.problem.kind === "unreachable" || event.problem.kind === "timeout";
+    return isSilent ? { ...event, problem: silenceThrough(tunnel, event.address) } : event;
+  }
+
+  protected show(event: GuestEvent): void {
+    handleGuestEvent(this.observer, wallMs(), event);
+  }
+
+  private handle(event: GuestEvent): void {
+    this.show(event);
+    if (event.kind === "stateRead") {
+      this.userState = event.rows.userState;
+      this.recordResult(event.from, undefined);
+    } else if (event.kind === "unanswered") this.recordResult(event.address, event.problem);
+    else if (event.kind === "unasked") this.packetsUnasked += 1;
+    else if (event.kind === "probed") {
+      this.probes.get(event.probeId)?.(event.answer);
+      this.probes.delete(event.probeId);
+    }
+    this.notify();
+  }
+
+  private recordResult(address: string, problem: PoolProblem | undefined): void {
+    this.onAnswer(problem);
+    void this.seedName?.recordResult(address, problem);
+    if (problem?.kind === "wrongKey")
+      void readKeysAgain(this.options.keyFile).then((keys) => this.driver.command({ kind: "keys", keys }));
+  }
+
+  protected override vitals(): Vitals {
+    const bytes = { in: this.driver.traffic.bytesIn, out: this.transport.traffic.bytesOut };
+    return buildVitals(this.transport.tally, this.observer.viewBuilder.rtts, { bytes });
+  }
+
+  protected traffic(): OwnTraffic {
+    const { packetsPerSecond, bytesPerSecond } = budgetRates(this.budget, this.transport.isRing);
+    const { packetsIn, bytesIn } = this.driver.traffic;
+    return {
+      ...this.transport.traffic,
+      packetsIn,
+      bytesIn,
+      packetsUnasked: this.packetsUnasked,
+      budgetPacketsPerSecond: packetsPerSecond,
+      budgetBytesPerSecond: bytesPerSecond,
+    };
+  }
+}

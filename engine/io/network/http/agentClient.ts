@@ -1,0 +1,386 @@
+/**
+ * Reads one HTTP or HTTPS address with Node's own client. Connections are reused; time and size are limited.
+ * Certificates are always verified. A failure is returned as a `HostError`, never thrown.
+ */
+import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
+import {
+  request as plainRequest,
+  type Agent,
+  type ClientRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+} from "node:http";
+import { request as tlsRequest, type RequestOptions } from "node:https";
+import { unescape } from "node:querystring";
+import { rootCertificates, type PeerCertificate } from "node:tls";
+import { gunzipSync } from "node:zlib";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { msg, type Message } from "../../../base/message.ts";
+import {
+  apiFailure,
+  throughProxy,
+  type HostFailure,
+} from "../../../observe/client/connection/apiProblems.ts";
+import { proxyDown } from "../../../observe/client/connection/tunnels.ts";
+import type { TlsIdentity } from "../../../view/requests/poolProtocol.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
+import { lookupAs } from "../transport/addresses.ts";
+import { machineTrust, TRUST_INTERMEDIATES } from "./machineCas.ts";
+import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
+import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "../transport/tunnel.ts";
+
+/** Why there is no answer; `message` is the system's own text, without headers or tokens. */
+export interface HostError {
+  readonly kind: HostFailure;
+  readonly message: Message;
+  /** Set if a tunnel or a proxy has failed, and not the server. */
+  readonly problem?: PoolProblem;
+  /** Of a certificate for another name, such as `DNS:server.dc1.consul, IP Address:127.0.0.1`. */
+  readonly altNames?: string | undefined;
+}
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+  /** The same object for all answers on one connection. */
+  readonly connection?: object | undefined;
+}
+
+export interface HttpLimits {
+  /** From the first byte sent to the last byte received, ms. */
+  readonly timeoutMs: number;
+  readonly bodyBytesMax: number;
+}
+
+/** Enough for about 250,000 members. */
+export const HTTP_LIMITS: HttpLimits = { timeoutMs: 10_000, bodyBytesMax: 64 * 1_048_576 };
+
+/** Requests that are sent to one agent together, and connections that are kept. */
+export const SOCKETS_MAX = 4;
+
+/** What is needed to ask an agent. In Kubernetes, `kubectl` stands in for the `HttpClient`. */
+export interface AgentClient extends Pick<HttpClient, "traffic" | "explainFailure" | "withProxy" | "end"> {
+  /** How the agent is named in messages, if not by its URL. */
+  readonly name?: string;
+  get(path: string, headers: Record<string, string>, timeoutMs?: number): ReturnType<HttpClient["get"]>;
+}
+
+export class HttpClient {
+  /** For the view's traffic line. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
+  readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
+  /** The error says what is wrong with the variable that names the proxy. */
+  private readonly agent: Result<Promise<Agent>, string>;
+  /** HOST:PORT of the proxy that the environment names for this address. */
+  private readonly proxy: string | undefined;
+  private readonly isTls: boolean;
+  /** Also ends connections that a proxy or a tunnel is still opening. */
+  private readonly ended = new AbortController();
+
+  /**
+   * `base` is `http://host:port` or `https://host:port`, perhaps with a path, or `unix:///path/of/socket`.
+   */
+  constructor(
+    private readonly base: URL,
+    /** Each request uses the current one. */
+    public tls: TlsIdentity,
+    private readonly limits: HttpLimits = HTTP_LIMITS,
+    private readonly tunnel?: Tunnel,
+    /** The one address of the host to connect to. By default any. */
+    ip?: string,
+  ) {
+    this.isTls = base.protocol === "https:";
+    // No request waits for a connection: behind others that hang, it would time out too.
+    const kept = { keepAlive: true, maxFreeSockets: SOCKETS_MAX, signal: this.ended.signal };
+    this.agent =
+      tunnel === undefined
+        ? agentFor(base, { ...kept, ...(ip && { lookup: lookupAs(ip) }) })
+        : ok(Promise.resolve(agentThrough(tunnel, this.isTls, kept)));
+    const proxy = tunnel === undefined ? proxyFor(base) : undefined;
+    this.proxy = proxy?.ok === true ? proxy.value?.host : undefined;
+  }
+
+  /** What to tell the user about a request to `url` that got no answer. */
+  explainFailure(url: string, { kind, message, problem, altNames }: HostError): PoolProblem {
+    // Node checks the name only after it has verified the chain.
+    if (altNames !== undefined && isOwnCa(this.tls.ca))
+      return this.withProxy({ ...apiFailure(url, kind, message), verifiedNames: hostNamesIn(altNames) });
+
+    const isSilent = kind === "timeout" && this.tunnel !== undefined;
+    return this.withProxy(
+      problem ?? (isSilent ? silenceThrough(this.tunnel, url) : apiFailure(url, kind, message)),
+    );
+  }
+
+  /** Adds that the request went through a proxy, which may be what failed or refused. */
+  withProxy(problem: PoolProblem): PoolProblem {
+    return this.proxy === undefined ? problem : throughProxy(problem, this.proxy, this.isTls);
+  }
+
+  /** Requests `path`, which is appended to the path of the base URL. */
+  async get(
+    path: string,
+    headers: OutgoingHttpHeaders,
+    timeoutMs = this.limits.timeoutMs,
+  ): Promise<Result<HttpAnswer, HostError>> {
+    if (!this.agent.ok) {
+      const message = this.agent.error;
+      return fail({ kind: "failed", message, problem: { kind: "refused", message, advice: "" } });
+    }
+
+    const { proxy } = this;
+    const agent = await this.agent.value;
+    if (this.ended.signal.aborted) return fail({ kind: "closed", message: msg`the connection was closed` });
+
+    return new Promise((resolve) => {
+      let isOver = false;
+      const end = (result: Result<HttpAnswer, HostError>): void => {
+        if (isOver) return;
+        isOver = true;
+        clearTimeout(timer);
+        request.destroy();
+        resolve(result);
+      };
+
+      const request = this.request(agent, path, headers, (response) => this.collect(response, end));
+      const timer = setTimeout(
+        () => end(fail({ kind: "timeout", message: msg`no whole answer in ${timeoutMs / 1_000} s` })),
+        timeoutMs,
+      );
+
+      request.on("error", (error: NodeJS.ErrnoException) => {
+        const hostFailure = hostError(error, this.isTls);
+        // With a proxy, only the proxy is ever looked up and connected to.
+        if (proxy !== undefined && (error.syscall === "connect" || error.syscall === "getaddrinfo"))
+          return end(fail({ ...hostFailure, problem: proxyDown(proxy, error.message) }));
+
+        // Retry if the agent had closed a reused connection, for example while we slept. Node reports the
+        // same error if we ended the request ourselves, and then nobody is waiting for an answer.
+        const isOurs = isOver || this.ended.signal.aborted;
+        const isStale = !isOurs && request.reusedSocket && hostFailure.kind === "closed";
+        if (!isStale) return end(fail(hostFailure));
+        clearTimeout(timer);
+        resolve(this.get(path, headers, timeoutMs));
+      });
+
+      request.end();
+    });
+  }
+
+  /** Closes all connections. */
+  end(): void {
+    this.ended.abort();
+    if (this.agent.ok) void this.agent.value.then((agent) => agent.destroy());
+  }
+
+  private request(
+    agent: Agent,
+    path: string,
+    headers: OutgoingHttpHeaders,
+    onResponse: (response: IncomingMessage) => void,
+  ): ClientRequest {
+    this.traffic.requests += 1;
+    this.traffic.bytesOut += path.length;
+
+    // Joined as text: resolved against a base, a path that begins with `//` would name another host.
+    const { protocol, origin, pathname, href } = this.base;
+    const isSocket = protocol === "unix:";
+    const url = isSocket ? `http://localhost${path}` : `${origin}${pathname.replace(/\/$/, "")}${path}`;
+
+    // Redirects are not followed, so that the token never goes to another server.
+    const options = {
+      agent,
+      headers: { accept: "application/json", "accept-encoding": "gzip", ...headers },
+      ...(this.isTls ? tlsOptions(this.tls) : {}),
+      ...(isSocket ? { socketPath: unescape(href.slice("unix://".length)) } : {}),
+    };
+    return this.isTls ? tlsRequest(url, options, onResponse) : plainRequest(url, options, onResponse);
+  }
+
+  private collect(response: IncomingMessage, end: (result: Result<HttpAnswer, HostError>) => void): void {
+    const connection = response.socket;
+    const chunks: Buffer[] = [];
+    let size = 0;
+    response.on("data", (chunk: Buffer) => {
+      size += chunk.length;
+      this.traffic.bytesIn += chunk.length;
+      if (size <= this.limits.bodyBytesMax) chunks.push(chunk);
+      else end(fail({ kind: "tooLarge", message: msg`it is longer than ${this.limits.bodyBytesMax} bytes` }));
+    });
+
+    response.on("error", (error: NodeJS.ErrnoException) => {
+      const failure = hostError(error, this.isTls);
+      end(fail(failure.kind === "closed" ? { ...failure, kind: "cutOff" } : failure));
+    });
+    response.on("end", () =>
+      end(
+        response.complete
+          ? this.unpack(response, Buffer.concat(chunks), connection)
+          : fail({ kind: "cutOff", message: msg`the answer was cut off` }),
+      ),
+    );
+  }
+
+  private unpack(
+    { statusCode = 0, headers }: IncomingMessage,
+    bytes: Buffer,
+    connection: object,
+  ): Result<HttpAnswer, HostError> {
+    const { bodyBytesMax: maxOutputLength } = this.limits;
+    try {
+      const isPacked = headers["content-encoding"] === "gzip" && bytes.length > 0;
+      return ok({
+        status: statusCode,
+        headers,
+        connection,
+        body: isPacked ? gunzipSync(bytes, { maxOutputLength }) : bytes,
+      });
+    } catch (error) {
+      return error instanceof RangeError
+        ? fail({ kind: "tooLarge", message: msg`it is longer than ${maxOutputLength} bytes` })
+        : fail({ kind: "failed", message: msg`its compressed answer is damaged` });
+    }
+  }
+}
+
+function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): RequestOptions {
+  const client = {
+    ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),
+    ...(clientKey === undefined ? {} : { key: clientKey }),
+  };
+  return {
+    ...VERIFIED,
+    ...client,
+    ...(ca === undefined ? machineTrust(client) : { ca, ...TRUST_INTERMEDIATES }),
+    ...(serverName === undefined ? {} : { servername: serverName }),
+  };
+}
+
+export const KIND_OF_CODE: Readonly<Record<string, HostFailure>> = {
+  ECONNREFUSED: "refused",
+  ENOENT: "refused",
+  EHOSTUNREACH: "unreachable",
+  ENETUNREACH: "unreachable",
+  EADDRNOTAVAIL: "unreachable",
+  ENOTFOUND: "unresolved",
+  EAI_AGAIN: "unresolved",
+  ETIMEDOUT: "timeout",
+  ECONNRESET: "closed",
+  EPIPE: "closed",
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "untrusted",
+  UNABLE_TO_GET_ISSUER_CERT: "untrusted",
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "untrusted",
+  SELF_SIGNED_CERT_IN_CHAIN: "untrusted",
+  DEPTH_ZERO_SELF_SIGNED_CERT: "untrusted",
+  CERT_UNTRUSTED: "untrusted",
+  CERT_SIGNATURE_FAILURE: "untrusted",
+  CERT_HAS_EXPIRED: "expired",
+  CERT_NOT_YET_VALID: "expired",
+  ERR_TLS_CERT_ALTNAME_INVALID: "wrongName",
+};
+
+/** The TLS alerts for a missing or rejected client certificate. Source: RFC 8446, section 6.2. */
+const REFUSED_CERTIFICATE =
+  /alert ((?:no|bad|unsupported) certificate|certificate (?:required|expired|revoked|unknown)|unknown ca|access denied|handshake failure)/i;
+
+/** Classifies an error of Node or OpenSSL. */
+function hostError(error: NodeJS.ErrnoException & { cert?: PeerCertificate }, isTls: boolean): HostError {
+  const { code = "", message } = error;
+  if (error instanceof TunnelError) return { kind: "unreachable", message, problem: error.problem };
+  const known = KIND_OF_CODE[code];
+  if (known === "wrongName") return { kind: known, message, altNames: error.cert?.subjectaltname };
+  if (known !== undefined) return { kind: known, message };
+  if (code.startsWith("HPE_")) return { kind: "notHttp", message };
+  // OpenSSL puts its reason into the code or, for errors while writing, only into the message.
+  const reason = `${code} ${message}`.replaceAll("_", " ");
+  if (isTls && /wrong version number|packet length too long|http request/i.test(reason))
+    return { kind: "plainServer", message };
+  const alert = REFUSED_CERTIFICATE.exec(reason)?.[1];
+  if (isTls && alert !== undefined) return { kind: "clientCertificate", message: alert.toLowerCase() };
+  return { kind: "failed", message: code === "" ? message : code };
+}
+
+/** A public CA signs for anybody's name, so a file with one of them vouches for no more than the system's roots. */
+function isOwnCa(ca = ""): boolean {
+  const bare = (pem: string): string => pem.replace(/\s/g, "");
+  const file = bare(ca);
+  return file !== "" && !rootCertificates.some((root) => file.includes(bare(root)));
+}
+
+/** Every agent's certificate has `localhost`, so that name counts only if there is no other. */
+function hostNamesIn(altNames: string): string[] {
+  const names = altNames.split(", ").flatMap((entry) => /^DNS:([\w.-]+)$/.exec(entry)?.[1] ?? []);
+  return names.length > 1 ? names.filter((name) => name !== "localhost") : names;
+}
+
+/** Finds what is wrong with the files for an HTTPS address before anything is sent. */
+export function tlsProblem(tls: TlsIdentity, nowMs: number): PoolProblem | undefined {
+  if (tls.ca !== undefined && certificateIn(tls.ca) === undefined)
+    return {
+      ...problem(msg`The CA file has no PEM certificate.`, msg`Give the certificate of the CA as PEM.`),
+      needs: "ca",
+    };
+
+  const ofClient = clientProblem(tls, nowMs);
+  return ofClient && { ...ofClient, needs: "clientCertificate" };
+}
+
+function clientProblem(
+  { clientCertificate, clientKey }: TlsIdentity,
+  nowMs: number,
+): PoolProblem | undefined {
+  if (clientCertificate === undefined && clientKey === undefined) return undefined;
+  if (clientCertificate === undefined)
+    return problem(msg`A client key was given without its certificate.`, msg`Give both.`);
+  if (clientKey === undefined)
+    return problem(msg`A client certificate was given without its key.`, msg`Give both.`);
+
+  const certificate = certificateIn(clientCertificate);
+  if (certificate === undefined)
+    return problem(
+      msg`The client certificate file has no PEM certificate.`,
+      msg`Give the certificate as PEM.`,
+    );
+  const key = keyIn(clientKey);
+  if (key === undefined)
+    return problem(
+      msg`The client key file has no PEM key, or the key has a passphrase.`,
+      msg`Give a PEM key without a passphrase.`,
+    );
+  if (!certificate.checkPrivateKey(key))
+    return problem(
+      msg`The client key does not belong to the client certificate.`,
+      msg`Give the key that belongs to this certificate.`,
+    );
+
+  const { validFrom, validTo } = certificate;
+  if (Date.parse(validTo) < nowMs)
+    return problem(msg`Your client certificate has expired: it was valid until ${validTo}.`, msg`Renew it.`);
+  return Date.parse(validFrom) > nowMs
+    ? problem(
+        msg`Your client certificate is not valid before ${validFrom}.`,
+        msg`Check this machine's clock.`,
+      )
+    : undefined;
+}
+
+function certificateIn(pem: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate(pem);
+  } catch {
+    return undefined;
+  }
+}
+
+function keyIn(pem: string): KeyObject | undefined {
+  try {
+    return createPrivateKey(pem);
+  } catch {
+    return undefined;
+  }
+}
+
+function problem(message: Message, advice: Message): PoolProblem {
+  return { kind: "tls", message, advice };
+}

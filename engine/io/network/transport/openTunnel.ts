@@ -1,0 +1,38 @@
+/** Opens the tunnel for a request. A thread's requests share one ssh login per host, until the thread ends. */
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { t } from "../../../base/message.ts";
+import { formatVia } from "../../../base/via.ts";
+import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
+import type { SshVia } from "./sshLogin.ts";
+import { SocksTunnel, type Tunnel } from "./tunnel.ts";
+
+type Opened = Result<Tunnel, PoolProblem>;
+
+const shared = new Map<string, Promise<Opened>>();
+
+/** Undefined for a request without `via`. */
+export async function openTunnel({
+  via,
+  sshSocket,
+}: Pick<AttachRequest, "via" | "sshSocket">): Promise<Result<Tunnel | undefined, PoolProblem>> {
+  if (via?.kind !== "ssh") return ok(via && new SocksTunnel(via));
+  const name = formatVia(via);
+  const opening = shared.get(name) ?? logIn(via, sshSocket);
+  shared.set(name, opening);
+  const opened = await opening;
+  // A refused login is never repeated, but a host that was down may be back.
+  if (!opened.ok && opened.error.kind !== "login") shared.delete(name);
+  return opened;
+}
+
+async function logIn(via: SshVia, lent: string | undefined): Promise<Opened> {
+  const [{ SshLogin }, { SshTunnel }] = await Promise.all([import("./sshLogin.ts"), import("./ssh.ts")]);
+  const login = new SshLogin(via, lent);
+  const mayAsk = process.stderr.isTTY;
+  if (mayAsk) process.stderr.write(`lanekeeper: ${t`logging in to ${via.host} with ssh`}\n`);
+  const problem = await login.open(mayAsk);
+  if (problem === undefined) return ok(new SshTunnel(via, login));
+  login.end();
+  return fail(problem);
+}

@@ -1,0 +1,83 @@
+/** What is left to report once the accepted conditions are set aside. */
+import { compareNames } from "../../view/members/nameOrder.ts";
+import type { Seen } from "../../view/cluster/survey.ts";
+import { fullName } from "../../view/kinds/subject.ts";
+import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../reason.ts";
+import { isSignOfCut } from "./acceptable.ts";
+import type { SetAside } from "./setAside.ts";
+
+/** The reasons that weren't set aside. A check's note about failed members goes with the last of them. */
+export function stillOpen({ reasons, seen }: Gathered, accepted: readonly SetAside[]): Reason[] {
+  const aside = new Set(accepted.flatMap((each) => each.reasons));
+  const members = new Set([...aside].flatMap(({ member }) => member?.name ?? []));
+  const open = reasons.filter(
+    (reason) => !aside.has(reason) && reason.aboutFailed?.every((name) => members.has(name)) !== true,
+  );
+
+  // An accepted cut must not take trouble with the leader at home along as its effect.
+  return open.map((reason) => {
+    const { explainedBy, ...unexplained } = reason;
+    const isOfHomeLeader = reason.effect?.check === "leader" && isAbout(reason, homeOf(seen));
+    return isOfHomeLeader && explainedBy !== undefined && aside.has(explainedBy) ? unexplained : reason;
+  });
+}
+
+/** What was seen, without the accepted members, datacenters and links, so that they mark no row. */
+export function withoutAccepted(seen: Seen, accepted: readonly SetAside[], isOneLook = false): Seen {
+  if (accepted.length === 0) return seen;
+
+  const home = homeOf(seen);
+  const reasons = [...new Set(accepted.flatMap((each) => each.reasons))];
+  const members = new Set(
+    reasons.filter(({ member }) => member !== undefined).flatMap((reason) => fullNamesIn(reason, home)),
+  );
+  const isShown = (name: string): boolean => !accepted.some(({ datacenter }) => datacenter === name);
+
+  const cuts = reasons.filter(isSignOfCut);
+  const isBehindCut = (name: string): boolean =>
+    name !== home && cuts.some(({ route }) => route?.at(-1) === name);
+  const servers = seen.servers
+    .filter(({ cluster }) => isShown(cluster))
+    .map(({ proof, failure, ...rest }) =>
+      isBehindCut(rest.cluster)
+        ? rest
+        : { ...rest, ...(proof && { proof }), ...(failure !== undefined && { failure }) },
+    );
+
+  const gone = new Map(
+    servers.flatMap(({ cluster, gone = [] }) => gone.map((name) => [fullName(name, cluster), cluster])),
+  );
+  const leftovers = accepted.flatMap(({ condition, reasons }) =>
+    condition.kind === "leftovers" ? reasons : [],
+  );
+  return {
+    ...seen,
+    acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
+    isWaveAccepted: isOneLook && leftovers.some(({ kind }) => kind === "manyLeftovers"),
+    clusters: seen.clusters.filter(isShown),
+    remote: seen.remote.filter(isShown),
+    withoutClients: seen.withoutClients?.filter(isShown),
+    down: seen.down.filter(
+      ({ name, cluster }) => isShown(cluster) && !members.has(fullName(name, cluster || home)),
+    ),
+    servers,
+    acceptedServers: accepted.flatMap(({ member = "", reasons }) =>
+      reasons.length > 0 ? (gone.get(member) ?? []) : [],
+    ),
+    acceptedDatacenters: accepted.flatMap(({ datacenter }) => datacenter ?? []),
+    links: withoutCutLinks(seen, cuts),
+  };
+}
+
+function withoutCutLinks({ links, clusters, remote }: Seen, cuts: readonly Reason[]): Seen["links"] {
+  if (links === undefined) return undefined;
+
+  const count = cuts
+    .filter(({ kind, whollyFailed }) => kind === "datacenterCut" && whollyFailed === undefined)
+    .reduce(
+      (sum, { subject }) => sum + (subject?.kind === "link" ? 1 : clusters.length + remote.length - 1),
+      0,
+    );
+  const accepted = Math.min(count, links.failing);
+  return { ...links, all: links.all - accepted, failing: links.failing - accepted };
+}

@@ -1,0 +1,132 @@
+/** Sets aside the reasons that the user has accepted, and says of each condition whether it still applies. */
+import type { Condition } from "../../view/report/background.ts";
+import { isMerge } from "../../view/kinds/findingKinds.ts";
+import { isDoubt, isLeftovers, isPeering } from "../../view/kinds/problemKinds.ts";
+import type { Accepted } from "../../view/report/report.ts";
+import { leadershipOf } from "../../view/cluster/survey.ts";
+import { whereIs } from "../../view/kinds/subject.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { peeringsIn } from "../gather/peerings.ts";
+import { fullNamesIn, homeOf, type Gathered, type Reason } from "../reason.ts";
+import { isSignOfCut, isAbsence } from "./acceptable.ts";
+import { datacentersOf, listedMembers, memberCalled, type Listed } from "./names.ts";
+
+export interface SetAside extends Pick<Accepted, "condition" | "state" | "datacenter"> {
+  readonly reasons: readonly Reason[];
+  /** The member that the rows leave out, as `name.datacenter`. */
+  readonly member?: string;
+}
+
+export function setAside(
+  conditions: readonly Condition[],
+  gathered: Gathered,
+  cluster: WholeCluster | undefined,
+): SetAside[] {
+  const { seen } = gathered;
+  const names = conditions.flatMap((condition) => (condition.kind === "name" ? condition.name : []));
+  const listed = names.length === 0 ? [] : listedMembers(gathered, cluster);
+  const members = new Set(names.flatMap((name) => memberCalled(name, listed)?.key ?? []));
+
+  return conditions.map((condition): SetAside => {
+    if (condition.kind === "leftovers")
+      return { condition, ...ofLeftovers(condition.max, members, gathered) };
+    if (condition.kind === "link") return { condition, ...ofLink(condition.between, gathered) };
+    if (condition.name === homeOf(seen)) return { condition, state: "home", reasons: [] };
+    if (datacentersOf(gathered).includes(condition.name))
+      return { condition, ...ofDatacenter(condition.name, names, gathered) };
+    if (peeringsIn(seen).some(({ name }) => name === condition.name))
+      return { condition, ...ofPeering(condition.name, gathered) };
+    return { condition, ...ofMember(memberCalled(condition.name, listed), members, gathered) };
+  });
+}
+
+type Outcome = Omit<SetAside, "condition">;
+
+/** More leftovers than accepted are a warning again. They are an error only if those of unknown age are too many. */
+function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, seen }: Gathered): Outcome {
+  const all = reasons.filter(isLeftovers);
+  const countIn = (some: readonly Reason[]): number =>
+    new Set(some.flatMap((reason) => fullNamesIn(reason, homeOf(seen))).filter((name) => !members.has(name)))
+      .size;
+  if (countIn(all) <= max) return { state: "applies", reasons: all };
+
+  const errors = all.filter(({ finding }) => finding !== undefined);
+  return { state: "exceeded", reasons: countIn(errors) <= max ? errors : [] };
+}
+
+function ofLink(between: readonly string[], gathered: Gathered): Outcome {
+  const { seen } = gathered;
+  const reasons = gathered.reasons.filter((reason) => {
+    const ends = reason.subject?.kind === "link" ? reason.subject.between : (reason.route ?? []);
+    return isSignOfCut(reason) && between.every((end) => ends.includes(end));
+  });
+
+  // A datacenter that is known only through this link is out of sight.
+  const far = between.includes(homeOf(seen)) ? between.find((end) => seen.remote.includes(end)) : undefined;
+  if (reasons.length > 0) return { state: "applies", reasons, ...(far !== undefined && { datacenter: far }) };
+  if (!between.every((end) => datacentersOf(gathered).includes(end))) return { state: "unknown", reasons };
+
+  const { all = 0, passing = 0 } = seen.links ?? {};
+  const isProved =
+    (all > 0 && passing === all) || (far !== undefined && leadershipOf(far, seen).proof === "reached");
+  return { state: isProved ? "back" : "applies", reasons };
+}
+
+/** `accepted` are all accepted names. What the datacenter's own pool still shows is no part of its absence. */
+function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathered): Outcome {
+  const { reasons, seen } = gathered;
+  const home = homeOf(seen);
+  const isAt = (place: string, { subject }: Reason): boolean =>
+    subject !== undefined && whereIs(subject).join() === place;
+
+  // If all other datacenters are gone, home looks cut off.
+  const isHomeAlone = datacentersOf(gathered).every((each) => each === home || accepted.includes(each));
+  const isCut = (reason: Reason): boolean =>
+    isSignOfCut(reason) &&
+    (isAt(name, reason) || (isHomeAlone && reason.finding !== undefined && isAt(home, reason)));
+
+  const isRead = seen.lists?.some((list) => list.poolType === "lan" && list.datacenter === name) === true;
+  const { running = 0, leader } = leadershipOf(name, seen);
+  const isUnreachable = reasons.some(
+    (reason) => isCut(reason) && reason.kind === "datacenterCut" && !isDoubt(reason),
+  );
+  const isGone = !isRead && (isUnreachable || (running === 0 && leader === undefined));
+
+  const covered = reasons.filter((reason) => {
+    if (reason.kind === "silent" || reason.kind === "question" || (reason.finding && isMerge(reason.finding)))
+      return false;
+    return isCut(reason) || (isAt(name, reason) && (isGone || reason.subject?.kind === "source"));
+  });
+  const isOutOfSight = isGone || (!isRead && covered.length > 0);
+  return {
+    state: isGone || covered.length > 0 ? "applies" : "back",
+    reasons: covered,
+    ...(isOutOfSight && { datacenter: name }),
+  };
+}
+
+function ofPeering(name: string, gathered: Gathered): Outcome {
+  const reasons = gathered.reasons.filter(
+    ({ kind, subject }) => isPeering({ kind }) && subject?.kind === "link" && subject.between[1] === name,
+  );
+  return { state: reasons.length > 0 ? "applies" : "back", reasons };
+}
+
+/** A reason is set aside only if all its members are accepted, so a second dead server brings back the first. */
+function ofMember(
+  member: Listed | undefined,
+  accepted: ReadonlySet<string>,
+  { reasons, seen }: Gathered,
+): Outcome {
+  if (member === undefined) return { state: "unknown", reasons: [] };
+
+  const covered = reasons.filter((reason) => {
+    const names = fullNamesIn(reason, homeOf(seen));
+    return names.includes(member.key) && names.every((name) => accepted.has(name)) && isAbsence(reason, seen);
+  });
+  return {
+    state: member.isAlive && covered.length === 0 ? "back" : "applies",
+    reasons: covered,
+    member: member.key,
+  };
+}

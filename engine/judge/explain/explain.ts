@@ -1,0 +1,29 @@
+/** Applies the table in `explanations.ts`. It records each effect's cause, and removes nothing. */
+import { groupBy } from "../../base/collections.ts";
+import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
+import { EXPLANATIONS } from "./explanations.ts";
+import type { Reason } from "../reason.ts";
+import { SHARED } from "./sharedSubjects.ts";
+
+export function explain(reasons: readonly Reason[]): Reason[] {
+  const byKind = groupBy(reasons, ({ kind }) => kind);
+  const explained = new Map<Reason, Reason>();
+  const unexplained = (kinds: readonly ProblemKind[]): Reason[] =>
+    kinds.flatMap((kind) => byKind.get(kind) ?? []).filter((reason) => !explained.has(reason));
+
+  for (const row of EXPLANATIONS) {
+    const causes = unexplained(row.causes).filter(
+      ({ finding }) => row.evenIfPossible === true || finding?.certainty !== "possible",
+    );
+    if (causes.length === 0) continue;
+
+    for (const effect of unexplained(row.effects)) {
+      const cause = causes.find(
+        (each) => each !== effect && !explained.has(each) && SHARED[row.share](each, effect),
+      );
+      if (cause !== undefined)
+        explained.set(effect, { ...effect, explainedBy: cause, keepsRow: row.keepsRow === true });
+    }
+  }
+  return reasons.map((reason) => explained.get(reason) ?? reason);
+}

@@ -1,0 +1,104 @@
+/**
+ * Marks the failed clients that are no news. Consul lists a terminated client as failed for 72 hours.
+ *
+ * A leftover is known to be a client, wasn't seen to fail in the last ten minutes, and belongs to no open wave.
+ */
+import { listed, msg } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
+import { isWave, NEWS_MS, type Background } from "../../view/report/background.ts";
+import { hasNature, isDoubt, isKind, PROBLEMS } from "../../view/kinds/problemKinds.ts";
+import { isOrWasMerge } from "../../view/report/report.ts";
+import { roleOf } from "../../view/members/role.ts";
+import { isKnownClient } from "../../view/cluster/survey.ts";
+import { fullName } from "../../view/kinds/subject.ts";
+import { idsWith, stateCode } from "../../view/pool/poolView.ts";
+import { fullNamesIn, homeOf, type Gathered, type Named, type Reason } from "../reason.ts";
+import { SHARED } from "./sharedSubjects.ts";
+
+export function withLeftovers(gathered: Gathered, background: Background): Gathered {
+  const { reasons, seen } = gathered;
+  const home = homeOf(seen);
+  const keyOf = ({ name, cluster }: Named): string => fullName(name, cluster || home);
+  const old = oldFailedClients(gathered);
+  if (old.length === 0) return gathered;
+
+  // A count of clients that we never saw fail is about leftovers, unless an earlier watch saw them fail.
+  const undated = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
+  const failed = new Set(
+    reasons.flatMap(({ kind, member }) => (kind === "failed" && member ? keyOf(member) : [])),
+  );
+  const isUndatedCount = (reason: Reason): boolean => {
+    if (!isKind(reason, "clientsDown", "networkDown")) return false;
+    // The source that counts may not have heard yet that one of them is back.
+    const names = fullNamesIn(reason, home).filter((name) => failed.has(name));
+    return names.length > 0 && names.every((name) => undated.has(name));
+  };
+  const sorted = reasons.map((reason): Reason => {
+    if (!isUndatedCount(reason)) return reason;
+    return inheritedWave(reason, background, home) ?? asLeftovers(reason);
+  });
+
+  // Any other finding that names a client knows more about it.
+  const named = new Set(
+    sorted.flatMap((reason) =>
+      reason.finding === undefined || reason.kind === "manyLeftovers" ? [] : fullNamesIn(reason, home),
+    ),
+  );
+  const leftovers = new Set(old.map(keyOf).filter((name) => !named.has(name)));
+  const isLeftover = (member: Named | undefined): boolean =>
+    member !== undefined && leftovers.has(keyOf(member));
+
+  return {
+    reasons: sorted.map((reason) =>
+      reason.kind === "failed" && isLeftover(reason.member) ? { ...reason, kind: "leftovers" } : reason,
+    ),
+    seen: { ...seen, down: seen.down.map((member) => ({ ...member, isLeftover: isLeftover(member) })) },
+  };
+}
+
+/** The count keeps its row and its status. */
+function asLeftovers(count: Reason): Reason {
+  const effect = { check: PROBLEMS[count.kind].check, status: isDoubt(count) ? "warning" : "error" } as const;
+  return { ...count, kind: "manyLeftovers", effect };
+}
+
+/** Leaves out the datacenters that are merged or split, where failed members may be running on the other side. */
+function oldFailedClients({ reasons, seen }: Gathered): Named[] {
+  if (!hasWanPool(seen.kind)) return [];
+  const divisions = reasons.filter((reason) => isOrWasMerge(reason) || hasNature(reason, "split"));
+
+  return reasons
+    .filter(
+      (reason) => reason.kind === "failed" && !divisions.some((each) => SHARED.datacenter(each, reason)),
+    )
+    .flatMap(({ member }) => member ?? [])
+    .filter((member) => (member.seenForMs ?? Infinity) >= NEWS_MS)
+    .filter((member) => isKnownClient({ ...member, cluster: member.cluster || homeOf(seen) }, seen));
+}
+
+/** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */
+function inheritedWave(count: Reason, background: Background, home: string): Reason | undefined {
+  const { kind, live, subject } = count;
+  const keys = fullNamesIn(count, home);
+  const { samples = [] } = background;
+  if (2 * samples.filter((name) => keys.includes(name)).length > samples.length) return count;
+
+  const inWaves = new Set(background.inWaves);
+  const names = (count.names ?? []).filter((_, at) => inWaves.has(keys[at] ?? ""));
+  if (names.length === 0) return undefined;
+  if (kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return count;
+
+  const { view } = live;
+  const running = idsWith(view, view.columns.state, stateCode("alive")).filter(
+    (id) => roleOf(view, id) === "client",
+  ).length;
+  if (!isWave(names.length, running)) return undefined;
+
+  return {
+    ...count,
+    names,
+    subject: { ...subject, names },
+    sentence: msg`${names.length} of ${names.length + running} clients have failed, and haven't come back.`,
+    step: [{ text: msg`Check whether the hosts of ${listed(names)} still exist.` }],
+  };
+}

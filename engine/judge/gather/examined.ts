@@ -1,0 +1,109 @@
+/** Gathers what one look has shown, and joins pings with what the watched pools show. */
+import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { clockText } from "../../view/text/formatting.ts";
+import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
+import type { EarlierPings, Examined } from "../../view/report/inputs.ts";
+import { namesIn, type Seen } from "../../view/cluster/survey.ts";
+import { distinctDatacenters } from "../../view/kinds/subject.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { isSameProblem } from "../explain/duplicates.ts";
+import { joinStates, statesInList } from "./memberStates.ts";
+import { ofFinding, type Gathered, type Reason } from "../reason.ts";
+import { rate } from "../rate/severity.ts";
+
+export function gatherExamined({ findings, seen, gaps }: Examined): Gathered {
+  return {
+    reasons: [...findings.map((finding) => ofFinding(finding)), ...statesInList(seen), ...gaps],
+    seen,
+  };
+}
+
+/** Joins a check's pings with the other sources. They replace the guest's view of the same pool, which is older. */
+export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
+  const isReplaced = (reason: Reason): boolean =>
+    reason.pool === own &&
+    own.info.attach !== "api" &&
+    !hasNature(reason, "merge") &&
+    reason.kind !== "offWan";
+  return {
+    reasons: [
+      ...pinged.reasons.map((reason): Reason => ({ ...reason, pool: own, isPinged: true })),
+      ...watched.reasons.filter((reason) => !isReplaced(reason)),
+    ],
+    seen: pools.length === 1 ? pinged.seen : withOtherSources(pinged.seen, watched.seen),
+  };
+}
+
+/** Adds the pings between datacenters. */
+export function withLinks({ reasons, seen }: Gathered, links: Examined | undefined): Gathered {
+  if (links === undefined) return { reasons, seen };
+
+  const failed = namesIn(links.seen.down, "failed");
+  const cuts = links.findings.map((finding): Reason => {
+    const { members } = finding;
+    const hasAllFailed = members.length > 0 && members.every((name) => failed.includes(name));
+    return { ...ofFinding(finding), isPinged: true, whollyFailed: hasAllFailed ? "earlier" : undefined };
+  });
+
+  // Of two accounts that are equally sure, the first is kept. Pings know a possible cut better, and lists a complete one.
+  const possible = cuts.filter(isDoubt);
+  const complete = cuts.filter((cut) => !isDoubt(cut));
+  return {
+    reasons: [...possible, ...reasons, ...complete, ...links.gaps],
+    seen: { ...seen, links: links.seen.links },
+  };
+}
+
+/** What the pings saw of their own pool, and the other sources of all else. */
+function withOtherSources(own: Seen, all: Seen): Seen {
+  const { poolTypes, clusters, remote, withoutClients, federated } = all;
+  const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];
+  const isElsewhere = ({ cluster }: { readonly cluster: string }): boolean => others.includes(cluster);
+
+  const servers = [...own.servers.filter((each) => !isElsewhere(each)), ...all.servers.filter(isElsewhere)];
+  const down = [...own.down, ...all.down.filter(isElsewhere)];
+  return {
+    ...own,
+    poolTypes,
+    clusters: distinctDatacenters([...own.clusters, ...clusters]),
+    remote,
+    withoutClients,
+    federated,
+    servers,
+    down,
+  };
+}
+
+/**
+ * Adds what an earlier check has found, unless the watch reports the same problem. It may have been repaired since, so
+ * it is only a warning.
+ */
+export function withEarlierPings(
+  { reasons, seen }: Gathered,
+  { atMs, pools, skipped }: EarlierPings,
+): Gathered {
+  const dated = (text: Message): Message => msg`Checked at ${clockText(atMs)}: ${text}`;
+  const found = pools.map(gatherExamined).flatMap((pool) => {
+    const news = pool.reasons.filter((reason) => !reasons.some((known) => isSameProblem(reason, known)));
+    return rate({ ...pool, reasons: joinStates(news) }).problems;
+  });
+
+  const doubts = found.map(({ check, status, subject, label, sentence }): Reason => ({
+    kind: "earlierCheck",
+    tone: status === "error" ? "trouble" : "doubt",
+    subject,
+    label: msg`${label} (at ${clockText(atMs)})`,
+    sentence: dated(sentence),
+    effect: { check, status: status === "error" ? "warning" : status },
+    step: [{ text: msg`See the result of the check, below the picture.` }],
+  }));
+
+  const proofs = pools.flatMap(({ name, seen: { pinged } }) =>
+    pinged === undefined ? [] : msg`${name}: ${pinged}`,
+  );
+  const isProved = skipped.length === 0 && proofs.length === pools.length;
+  return {
+    reasons: [...reasons, ...doubts],
+    seen: { ...seen, pinged: isProved ? dated(joinMessages(proofs, "; ")) : undefined },
+  };
+}

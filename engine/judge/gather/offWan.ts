@@ -1,0 +1,79 @@
+/** Servers that are alive in their LAN pool, but not in the WAN pool. */
+import { msg } from "../../base/message.ts";
+import { serversOf } from "../../view/cluster/linkedPools.ts";
+import { countsServers } from "../../view/kinds/findingKinds.ts";
+import { hasCrashed, hasServerJustLeft } from "../../view/members/poolFacts.ts";
+import { datacentersIn } from "../../view/kinds/subject.ts";
+import type { MemberId } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { stateAt, type Place, type PoolFinding } from "../../view/cluster/wholeCluster.ts";
+import { stateReason } from "./memberStates.ts";
+import { homePoolOf } from "./poolFindings.ts";
+import type { Reason } from "../reason.ts";
+
+const OPEN_PORT = msg`Open the WAN gossip port between all servers, for TCP and UDP.`;
+
+export function offWan(cluster: WholeCluster): Reason[] {
+  const counts = cluster.findings.filter(
+    ({ view, finding }) => view.info.poolType === "wan" && countsServers(finding),
+  );
+  const rows = [...cluster.offWan, ...counts.flatMap((count) => neverListed(count, cluster))];
+
+  return rows.flatMap((row) => {
+    const inWan = cluster.placesOf(row).filter(({ view }) => view.info.poolType === "wan");
+    const place = inWan.find((each) => stateAt(each) !== "alive") ?? cluster.placeOf(row);
+
+    return stateReason("offWan", place, cluster).map((reason): Reason => {
+      if (inWan.some((each) => mayPass(each, cluster)))
+        return { ...reason, effect: { check: "wan", status: "warning" } };
+
+      const count = counts.find(({ shown }) => shown.members.every((each) => rows.includes(each)));
+      return { ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) };
+    });
+  });
+}
+
+/** Whether the server is only suspected, or is shutting down: `consul leave` leaves the WAN pool first. */
+function mayPass({ view, id }: Place, { pools }: WholeCluster): boolean {
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
+  const state = stateAt({ view, id });
+  return (
+    state === "suspect" ||
+    (state === "left" && hasServerJustLeft(view, id, nowMs) && !hasCrashed(view, id, nowMs))
+  );
+}
+
+/** Takes the blame off servers of several datacenters that are only suspected. Any of their accusers may be at fault. */
+export function withoutBlame(reason: Reason): Reason {
+  const { kind, effect, subject } = reason;
+  if (
+    kind !== "offWan" ||
+    effect?.status !== "warning" ||
+    subject === undefined ||
+    datacentersIn(subject).length < 2
+  )
+    return reason;
+  return {
+    ...reason,
+    names: [],
+    subject: { kind: "sides", datacenters: [] },
+    sentence: msg`Servers of several datacenters are suspected over the WAN.`,
+    label: msg`suspicions over the WAN`,
+  };
+}
+
+/** The WAN pool has too few servers of a datacenter, and has never heard of these. A new server gets that long to join. */
+function neverListed(count: PoolFinding, cluster: WholeCluster): MemberId[] {
+  const view = homePoolOf(count, cluster);
+  if (view === undefined) return [];
+
+  return serversOf(view)
+    .filter(({ id, state }) => state === "alive" && cluster.otherPlaces({ view, id }).length === 0)
+    .flatMap(({ id }) => cluster.rowOf({ view, id }) ?? []);
+}
+
+/** The WAN pool takes them for down. Its finding shows that this has lasted, and gives the alarm its id. */
+function corrected({ view, finding, shown }: PoolFinding, { sentence }: Reason): PoolFinding {
+  const words = { kind: "wanUnreachable", sentence, firstStep: OPEN_PORT, toBeCertain: "" };
+  return { view, finding: { ...finding, ...words }, shown: { ...shown, ...words } };
+}

@@ -1,0 +1,129 @@
+/** What Autopilot and the catalog of Consul's other datacenters add to a report. */
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import {
+  federatedLine,
+  goneServers,
+  runningVoters,
+  UNREAD_WORDS,
+  type FederatedDatacenter,
+} from "../../view/pool/otherDatacenters.ts";
+import type { Seen } from "../../view/cluster/survey.ts";
+import { findMember, type PoolView } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { stateReason } from "./memberStates.ts";
+import { ofFinding, type Reason } from "../reason.ts";
+
+export function federatedProblems(cluster: WholeCluster): Reason[] {
+  const { datacenters = [], areClientsCounted = false } = cluster.federated ?? {};
+  // The WAN pool knows more of the servers: how many there should be, and which have left gracefully.
+  const isWanRead = cluster.pools.some(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
+
+  return cluster.forwarded.flatMap((view) => {
+    const datacenter = datacenters.find(({ name }) => name === view.info.name);
+    if (datacenter === undefined || datacenter.unread !== undefined) return [];
+    return [
+      ...(isWanRead ? [] : ofServers(datacenter, view, cluster)),
+      ...(areClientsCounted ? inState("failed", datacenter.failedClients, view, cluster) : []),
+    ];
+  });
+}
+
+function ofServers(datacenter: FederatedDatacenter, view: PoolView, cluster: WholeCluster): Reason[] {
+  const gone = goneServers(datacenter);
+  if (gone.some(({ isDown }) => isDown)) return [serversDown(datacenter)];
+  if (gone.length > 0)
+    return gone.flatMap(({ node, state }) =>
+      inState(state === "left" ? "serverLeft" : "failed", [node], view, cluster),
+    );
+
+  const voters = runningVoters(datacenter).length;
+  return voters < datacenter.size || (voters > 1 && datacenter.mayFail === 0) ? [tooFew(datacenter)] : [];
+}
+
+function inState(
+  kind: "failed" | "serverLeft",
+  names: readonly string[],
+  view: PoolView,
+  cluster: WholeCluster,
+): Reason[] {
+  return names.flatMap((name) => stateReason(kind, { view, id: findMember(view, name) ?? -1 }, cluster));
+}
+
+function serversDown(datacenter: FederatedDatacenter): Reason {
+  const { name, mayFail } = datacenter;
+  const names = goneServers(datacenter).map(({ node }) => node);
+  const count = names.length;
+  return ofFinding({
+    id: `serversDown/${name}/${names.join()}`,
+    kind: "serversDown",
+    certainty: "likely",
+    subject: { kind: "datacenter", name },
+    members: names,
+    sentence: joinMessages([
+      msg`${count}{Server|Servers} ${listed(names)} of ${name} ${count}{is|are} down.`,
+      mayFail === 0 ? msg`${name} has no server to spare.` : "",
+    ]),
+    evidence: [msg`Autopilot in ${name} has ${count}{it|them} as failed, or has removed ${count}{it|them}.`],
+    toBeCertain: msg`Check an agent of ${name}.`,
+    firstStep: msg`Start ${listed(names)} again, with ${count}{its|their} data. Don't stop another server of ${name}.`,
+  });
+}
+
+/** Raft doesn't say whom it has lost, or how many servers it should have. */
+function tooFew(datacenter: FederatedDatacenter): Reason {
+  const { name, mayFail } = datacenter;
+  const voters = runningVoters(datacenter).length;
+  return {
+    kind: "fewServers",
+    subject: { kind: "datacenter", name },
+    sentence:
+      mayFail === 0
+        ? msg`${name} has ${voters}{1 voter|# voters}, and no server to spare.`
+        : msg`${name} has ${voters}{1 voter|# voters}, so a server may be missing.`,
+    label: mayFail === 0 ? msg`no server to spare in ${name}` : msg`too few servers in ${name}`,
+    step: [
+      {
+        text: msg`Don't stop a server of ${name}. Check an agent there, to see which one is missing or behind.`,
+      },
+    ],
+  };
+}
+
+/** Whether the servers of all other datacenters were read, or it was read that there are none. */
+export function isFederationRead({ federated, remote }: Seen): boolean {
+  const isRead = (name: string): boolean =>
+    federated?.datacenters.some((each) => each.name === name && each.unread === undefined) === true;
+  return federated !== undefined && remote.every(isRead);
+}
+
+const CLIENTS_NAMED_MAX = 5;
+
+/** The line below the rows, about the other datacenters that miss a member. The WAN row has room for only one problem. */
+export function federatedNews({ federated, remote }: Seen): Message {
+  const short = (federated?.datacenters ?? [])
+    .filter(({ name, unread }) => remote.includes(name) && unread === undefined)
+    .filter((each) => each.failedClients.length > 0 || runningVoters(each).length < each.size);
+  const isAnyUncounted = !federated?.areClientsCounted && short.some((each) => each.failedClients.length > 0);
+  return joinMessages([
+    ...short.map((each) => federatedLine(each, CLIENTS_NAMED_MAX)),
+    isAnyUncounted ? CLI.notCounted : "",
+  ]);
+}
+
+/** The clauses for the WAN row about what wasn't read. */
+export function federatedFacts({ federated, remote, poolTypes }: Seen): Message[] {
+  const all = (federated?.datacenters ?? []).filter(({ name }) => remote.includes(name));
+  const hidden = all.filter(({ unread, areClientsRead }) => unread === undefined && !areClientsRead);
+
+  const unread = all.flatMap(({ name, unread: why }) => {
+    if (why === undefined) return [];
+    return poolTypes.includes("wan")
+      ? msg`the votes and clients of ${name} weren't checked, because ${UNREAD_WORDS[why]}`
+      : msg`${name} wasn't checked, because ${UNREAD_WORDS[why]}`;
+  });
+  return [
+    hidden.length === 0 ? "" : msg`failed clients of ${listed(hidden.map(({ name }) => name))} may be hidden`,
+    ...unread,
+  ];
+}

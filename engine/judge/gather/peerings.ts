@@ -1,0 +1,65 @@
+/** What Consul's peerings add to a report: a problem for each that isn't connected, and a clause in the WAN row. */
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import type { Seen } from "../../view/cluster/survey.ts";
+import type { Peering } from "../../view/pool/raft.ts";
+import type { Reason } from "../reason.ts";
+
+export function peeringProblems(seen: Seen): Reason[] {
+  return [...peeringsByDatacenter(seen)].flatMap(([datacenter, peerings]) =>
+    peerings
+      .filter(({ state }) => state === "failing" || state === "connecting")
+      .map((peering) => notConnected(datacenter, peering)),
+  );
+}
+
+/** `peered with oslo; the peering with riga is pending`. "" if no peering is in such a state, or none was read. */
+export function peeringFacts(seen: Seen): Message {
+  const all = peeringsIn(seen);
+  const clause = (wanted: Peering["state"], words: (names: Message, count: number) => Message): Message => {
+    const names = all.filter(({ state }) => state === wanted).map(({ name }) => name);
+    return names.length === 0 ? "" : words(listed(names), names.length);
+  };
+
+  return joinMessages(
+    [
+      clause("active", (names) => msg`peered with ${names}`),
+      clause(
+        "pending",
+        (names, count) => msg`the ${count}{peering|peerings} with ${names} ${count}{is|are} pending`,
+      ),
+      clause("ended", (names) => msg`no longer peered with ${names}`),
+    ],
+    "; ",
+  );
+}
+
+export function peeringsIn(seen: Seen): Peering[] {
+  return [...peeringsByDatacenter(seen).values()].flat();
+}
+
+export function arePeeringsRead(seen: Seen): boolean {
+  return peeringsByDatacenter(seen).size > 0;
+}
+
+/** Several sources may have read the same datacenter. */
+function peeringsByDatacenter({ servers }: Seen): Map<string, readonly Peering[]> {
+  return new Map(servers.flatMap(({ cluster, peerings }) => (peerings ? [[cluster, peerings]] : [])));
+}
+
+function notConnected(datacenter: string, { name, state }: Peering): Reason {
+  const isFailing = state === "failing";
+  return {
+    kind: isFailing ? "peeringFails" : "peeringConnects",
+    subject: { kind: "link", between: [datacenter, name] },
+    sentence: isFailing
+      ? msg`The peering of ${datacenter} with ${name} is failing.`
+      : msg`The peering of ${datacenter} with ${name} isn't connected yet.`,
+    label: isFailing ? msg`peering with ${name} failing` : msg`peering with ${name} not connected`,
+    step: [
+      {
+        text: msg`Check that ${name} has a leader, then the gRPC port or mesh gateways between the clusters. The leaders' logs say why. For details:`,
+        commands: [`consul peering read -name ${name}`],
+      },
+    ],
+  };
+}

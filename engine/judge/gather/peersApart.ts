@@ -1,0 +1,102 @@
+/** The named peers that answer, but that other peers don't list. */
+import { listed, msg, type Message } from "../../base/message.ts";
+import { namedPeers, runningPeers } from "../../view/members/namedPeers.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
+import { peerName } from "../../view/pool/peerName.ts";
+import { reconnectPeers } from "../../view/report/peerSteps.ts";
+import { hostOf, productIn } from "../../view/members/ringRoles.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
+import type { MemberRow, PoolView } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import type { Reason } from "../reason.ts";
+import { aliasesOf, allRows, currentLists, hasJustChanged, runsIn } from "./peerLists.ts";
+
+export function peersApart(cluster: WholeCluster): Reason[] {
+  const lists = currentLists(cluster);
+  if (lists === undefined || lists.views.length < 2) return [];
+
+  const { views } = lists;
+  const peers = views.flatMap(answererOf);
+  const apart = mostMissed(peers, views);
+  if (apart.length === 0) return [];
+
+  // The lists are read at different moments, so they differ while a peer starts or stops.
+  const rows = allRows(lists).filter(({ address }) => apart.some((peer) => peer.address === address));
+  const isNew = hasJustChanged(rows, lists, SETTLED_MS);
+
+  const names = [...new Set(apart.map(peerName).map(hostOf))].sort(compareNames);
+  const who = listed(names);
+  const areAll = apart.length === peers.length;
+  const sides = twoSides(views);
+  const sentence = areAll
+    ? msg`${who} run, but don't all list each other.`
+    : msg`${who} ${names.length}{runs, but is|run, but are} cut off from the other peers.`;
+  return [
+    {
+      kind: "peersApart",
+      subject: { kind: "sides", datacenters: [] },
+      aliases: aliasesOf(views.flatMap((view) => runningPeers(view))),
+      sentence:
+        sides === undefined
+          ? sentence
+          : msg`The pool is split in two: ${sides[0]} on one side, ${sides[1]} on the other.`,
+      label: sides === undefined ? msg`${who} cut off` : msg`split in two`,
+      effect: { check: "network", status: isNew ? "warning" : "error" },
+      step: reconnectPeers(
+        productIn(views[0]),
+        sides?.[1] ?? (areAll ? msg`each peer` : who),
+        apart[0]?.port,
+      ),
+    },
+  ];
+}
+
+/** Failing writes page sooner than the split that causes them, so they go by its name. */
+export function withSplitAsCause(reason: Reason): Reason {
+  const { kind, label, step } = reason.explainedBy ?? {};
+  if (reason.kind !== "ringUnusable" || kind !== "peersApart" || label === undefined) return reason;
+  return { ...reason, label, step };
+}
+
+/**
+ * The names on each side, the larger first, if the peers form two groups of several. Peers are on one side if they list
+ * each other, because one side may give the other up much later.
+ */
+function twoSides(views: readonly PoolView[]): readonly [Message, Message] | undefined {
+  const asked = views.flatMap((view) => answererOf(view).map((peer) => ({ view, peer })));
+  const groups = asked.map((one) => {
+    const mutual = asked.filter((other) => runsIn(one.view, other.peer) && runsIn(other.view, one.peer));
+    return [...new Set(mutual.map(({ peer }) => hostOf(peerName(peer))))].sort(compareNames);
+  });
+
+  const distinct = [...new Map(groups.map((names) => [names.join(), names])).values()];
+  const [a = [], b = [], third] = distinct.sort((one, other) => other.length - one.length);
+  const areTwo = third === undefined && b.length > 1 && !a.some((name) => b.includes(name));
+  return areTwo ? [listed(a), listed(b)] : undefined;
+}
+
+/** The peers that the most lists lack: the smaller side of a split, or all if the sides are equal. */
+function mostMissed(peers: readonly MemberRow[], views: readonly PoolView[]): MemberRow[] {
+  const misses = peers.map(
+    (peer) => views.filter((view) => !runsIn(view, peer) || isForgottenBy(view, peer)).length,
+  );
+  const most = Math.max(1, ...misses);
+  return peers.filter((_, at) => misses[at] === most);
+}
+
+/** The peer that gave this list. If the page doesn't say, and it is behind a tunnel, any that it lists may have. */
+function answererOf(view: PoolView): readonly MemberRow[] {
+  const asked = runningPeers(view).filter(({ id }) => id === view.reporters[0]?.member);
+  return [asked, namedPeers(view)].find(({ length }) => length > 0) ?? runningPeers(view);
+}
+
+/** A guest's view has the members of all lists that it reads, so the named peer's own list may still lack one. */
+function isForgottenBy(view: PoolView, { address }: MemberRow): boolean {
+  const [own] = view.reporters;
+  if (own === undefined || own.problem !== undefined) return false;
+
+  const { id = 0, stateSinceMs = Infinity } =
+    runningPeers(view).find((peer) => peer.address === address) ?? {};
+  const isAnswering = view.reporters.some(({ member, problem }) => member === id && problem === undefined);
+  return isAnswering && !own.states[id] && own.answeredAtMs > stateSinceMs + SETTLED_MS;
+}

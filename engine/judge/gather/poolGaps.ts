@@ -1,0 +1,225 @@
+/** What a watched pool leaves open: it is silent, its list isn't whole, or it has a question for the user. */
+import { msg, type Message } from "../../base/message.ts";
+import { hasRaft, hasWanPool } from "../../base/products.ts";
+import { ownDatacenter } from "../../view/members/datacenters.ts";
+import { serversOf } from "../../view/cluster/linkedPools.ts";
+import { durationText } from "../../view/text/formatting.ts";
+import { unansweredQuestion } from "../../view/separation/declaredPools.ts";
+import { isRaftOnly, lastAnswerMs, mayLackMembers } from "../../view/members/poolFacts.ts";
+import type { Effect } from "../../view/kinds/reportParts.ts";
+import { isApiOf } from "../../view/cluster/sameCluster.ts";
+import { isLeaderRead } from "../../view/pool/raft.ts";
+import { shownName, stateOf, tagRecord, type PoolProblem, type PoolView } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
+import type { Reason } from "../reason.ts";
+import { isSilent, seenIn } from "./surveyPools.ts";
+
+const WAN_UNREAD: Effect = { check: "wan", status: "unchecked" };
+
+export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
+  const { view } = pool;
+  const datacenter = view.info.poolType === "lan" ? ownDatacenter(view) : "";
+  const subject = { kind: "source", address: view.reporters[0]?.address ?? "", datacenter } as const;
+  return [...questionsOf(pool, cluster), ...unread(pool, cluster)].map((gap) => ({
+    subject,
+    ...gap,
+    pool: view,
+  }));
+}
+
+function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
+  const { view } = pool;
+  const hasListByGossip = cluster.pools.some(
+    (other) => !other.isStale && other.view.info.attach !== "api" && isApiOf(other.view, view),
+  );
+  // The guest has the members. An API that has never listed any was added only for Raft.
+  if (hasListByGossip && isRaftOnly(view) && view.count === 0) return;
+  if (hasListByGossip && pool.isStale && hasRaft(view.info.kind)) {
+    yield lostApi(pool);
+    return;
+  }
+
+  if (pool.isStale && hasOtherUrl(view, cluster)) {
+    yield spareUrl(pool);
+    return;
+  }
+
+  const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD, route: [ownDatacenter(cluster.own)] };
+  if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
+
+  if (mayLackMembers(view) && !hasListByGossip) {
+    const sentence = msg`Can't tell whether pools have merged, because members may be missing from this list.`;
+    yield { kind: "incomplete", sentence, ...row };
+  }
+
+  const knowsNoServer = view.problems.some(({ cause }) => cause === "noServers");
+  if (knowsNoServer && serversOf(view).length === 0 && !mayLackMembers(view)) yield withoutServers(view);
+
+  for (const { kind, message: sentence, advice } of view.problems) {
+    if (kind === "partial" && !mayLackMembers(view) && !areVotersReadElsewhere(view))
+      yield { kind: "gap", sentence, effect: effectOfGap(view) };
+    if (kind === "severalAgents")
+      yield {
+        kind: "gap",
+        sentence,
+        effect: { check: "servers", status: "warning" },
+        step: [{ text: advice }],
+      };
+  }
+
+  const { alive, down } = seenIn(view);
+  if (!isRaftOnly(view) && alive + down.length === 0)
+    yield { kind: "gap", sentence: msg`No member is alive.` };
+}
+
+/** A client that lists no server, not even a failed one, and says itself that it knows none. */
+function withoutServers(view: PoolView): Reason {
+  return {
+    kind: "noServer",
+    sentence: msg`This client has joined no server.`,
+    step: [
+      {
+        text: msg`Check that its \`retry_join\` leads to running servers, and that their \`datacenter\` is ${ownDatacenter(view)} too. Its log says why a join fails.`,
+      },
+    ],
+  };
+}
+
+/** A server that has lost its leader can't show the voters, but another URL of the cluster has. */
+function areVotersReadElsewhere({ raftAnswers: [own, ...others] = [] }: PoolView): boolean {
+  return (
+    own?.leader === "" &&
+    others.some(
+      ({ forwardedTo, hasOnlyAddresses }) => forwardedTo === undefined && hasOnlyAddresses === false,
+    )
+  );
+}
+
+export const NO_ANSWER = msg`No member answers, so this is the last known state.`;
+
+export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
+  return {
+    kind: "silent",
+    sentence: (isFailing ? undefined : whyNoList(view)) ?? NO_ANSWER,
+    label: msg`no answer for ${durationText(nowMs - lastAnswerMs(view))}`,
+    cause: causeOf(view),
+  };
+}
+
+/** The pool gives no list, while something else about its cluster is current. */
+function unheard(pool: ClusterPool): Reason {
+  const { view } = pool;
+  const sentence = (isSilent(pool) ? undefined : whyNoList(view)) ?? unheardSentence(view);
+  return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}`, cause: causeOf(view) };
+}
+
+function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
+  const isAlike = ({ info }: PoolView): boolean =>
+    info.attach === "api" && hasRaft(info.kind) && info.poolType === view.info.poolType;
+  return (
+    isAlike(view) &&
+    pools.some(
+      (other) => !other.isStale && isAlike(other.view) && ownDatacenter(other.view) === ownDatacenter(view),
+    )
+  );
+}
+
+/** Another URL reads the same members and the same Raft, so we aren't blind. Every restart of a server looks like this. */
+function spareUrl(pool: ClusterPool): Reason {
+  return { ...unheard(pool), effect: { check: "members", status: "warning" } };
+}
+
+/** Other servers may still say who leads. Only the named agent is asked for Autopilot and the other datacenters. */
+function lostApi(pool: ClusterPool): Reason {
+  const { view } = pool;
+  const { address = view.info.name, member, problem } = view.reporters[0] ?? {};
+  const isGone = problem?.kind === "noListener" || problem?.kind === "unreachable";
+  const lost = {
+    ...unheard(pool),
+    sentence: msg`The servers' health is no longer read from ${address}.`,
+    ...(isGone && {
+      step: [{ text: msg`Check that agent. If it was replaced, give Lanekeeper the URL of another.` }],
+    }),
+  };
+  if (!isRaftOnly(view)) return { ...lost, effect: { check: "leader", status: "unchecked" } };
+
+  const names = member === undefined ? [] : [shownName(view, member)];
+  return { ...lost, names, effect: { check: "servers", status: "unchecked" } };
+}
+
+function causeOf({ reporters }: PoolView): PoolProblem | undefined {
+  const problems = reporters.flatMap(({ problem }) => problem ?? []);
+  return problems.find(({ cause }) => cause === "ownKey") ?? problems[0];
+}
+
+function whyNoList({ problems }: PoolView): Message | undefined {
+  return problems.find(({ kind }) => kind === "raftOnly")?.message;
+}
+
+function unheardSentence({ info, reporters: [asked] }: PoolView): Message {
+  return info.attach === "api" && asked !== undefined
+    ? msg`${asked.address} gives no list of ${info.name === asked.address ? msg`members` : info.name}.`
+    : msg`No member of ${info.name} answers.`;
+}
+
+/** With the whole list read, what an API withholds is about Raft, or about the rings. */
+function effectOfGap(view: PoolView): Effect {
+  const { kind, rings, servers, clusters } = seenIn(view);
+  const status = "unchecked";
+  if (!hasRaft(kind)) return { check: rings === "none" ? "members" : "rings", status };
+
+  const own = servers.filter(({ cluster }) => clusters.includes(cluster));
+  if (own.length === 0 || !own.every(isLeaderRead)) return { check: "leader", status };
+  return {
+    check: own.some(({ mayFail }) => mayFail === undefined) || !hasWanPool(kind) ? "servers" : "wan",
+    status,
+  };
+}
+
+function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
+  return view.info.poolType === "wan" && view !== own;
+}
+
+function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reason[] {
+  const question = unansweredQuestion(view, meant);
+  if (question === undefined) return [];
+
+  // A question without sides counts voters, and only a datacenter's own pool can tell those from standbys.
+  if (question.sides.length === 0 && isWanBeside(view, cluster)) return [];
+
+  const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;
+  if (stray !== undefined) return [stillInWan(stray)];
+
+  const { sentence, step } = question;
+  const datacenters = view.info.poolType === "lan" ? seenIn(view).clusters : [];
+  return [{ kind: "question", sentence, step, subject: { kind: "sides", datacenters } }];
+}
+
+/** The one server that a WAN pool's question is about, if it has left its LAN pool. */
+function strayThatLeft(wan: PoolView, pools: readonly ClusterPool[]): string | undefined {
+  const { groups = [], question } = wan.census ?? {};
+  if (question?.sides.length !== 2) return undefined;
+
+  const nodeIds = groups
+    .filter(({ selector, members }) => members === 1 && question.sides.includes(selector))
+    .flatMap(({ ids = [] }) => ids.filter((id) => stateOf(wan.columns.state[id]) !== "left"))
+    .flatMap((id) => tagRecord(wan, id)["id"] ?? []);
+  return pools
+    .filter(({ view, isStale }) => view.info.poolType === "lan" && !isStale)
+    .flatMap(({ view }) => serversOf(view))
+    .find(({ state, tags }) => state === "left" && nodeIds.includes(tags["id"] ?? ""))?.name;
+}
+
+function stillInWan(name: string): Reason {
+  return {
+    kind: "gap",
+    sentence: msg`${name} has left the LAN pool, but is still in the WAN pool.`,
+    effect: { check: "wan", status: "warning" },
+    step: [
+      {
+        text: msg`If ${name} was stopped, check again in two minutes: the WAN pool is slower to notice. If this lasts, it still runs.`,
+      },
+    ],
+  };
+}

@@ -1,0 +1,123 @@
+/** What the servers' own answers show: no leader, too few servers, one that isn't ready, or a failed request. */
+import { joinMessages, msg, technical, type Message } from "../../base/message.ts";
+import { leadershipOf } from "../../view/cluster/survey.ts";
+import { noLeaderSentence, type Leadership, type UnreadyServer } from "../../view/pool/raft.ts";
+import { distinctDatacenters } from "../../view/kinds/subject.ts";
+import type { Gathered, Reason } from "../reason.ts";
+import { leaderStatus } from "../rate/severity.ts";
+
+/** `home` are the datacenters through which requests are sent. */
+export function withServers(gathered: Gathered, home: readonly string[]): Gathered {
+  const { reasons, seen } = gathered;
+  const added = [...new Set(seen.servers.map(({ cluster }) => cluster))]
+    .map((name) => leadershipOf(name, seen))
+    .flatMap((servers) =>
+      servers.leader === ""
+        ? noLeader(servers, reasons)
+        : [
+            ...tooFewServers(servers, gathered),
+            ...unreadyServers(servers),
+            ...failedRequest(servers, reasons, home),
+          ],
+    );
+  return { reasons: [...reasons, ...added], seen };
+}
+
+function noLeader(servers: Leadership, reasons: readonly Reason[]): Reason {
+  const { cluster, mayHaveLeader } = servers;
+  const place = placeOf(servers);
+  return {
+    kind: "election",
+    subject: { kind: "datacenter", name: cluster },
+    sentence: joinMessages([noLeaderSentence(place, mayHaveLeader), whyLeaderless(servers, reasons)]),
+    label: mayHaveLeader ? msg`no leader seen in ${place}` : msg`no leader in ${place}`,
+    effect: { check: "leader", status: leaderStatus(servers) },
+  };
+}
+
+/** Servers that a list has as down have a reason of their own. So has one that is back, but not yet counted. */
+function tooFewServers(servers: Leadership, { seen, reasons }: Gathered): Reason[] {
+  const { cluster, size = 0, running = 0, gone = [] } = servers;
+  const down = seen.down.filter((member) => member.isServer && ["", cluster].includes(member.cluster));
+  const returned = reasons.flatMap(({ kind, member }) =>
+    kind === "returned" && member?.cluster === cluster ? member.name : [],
+  );
+  const back = gone.filter((name) => returned.includes(name) && !down.some((member) => member.name === name));
+  if (running + down.length + back.length >= size) return [];
+
+  const place = placeOf(servers);
+  return [
+    {
+      kind: "fewServers",
+      subject: { kind: "datacenter", name: cluster },
+      sentence: msg`Only ${running} of the ${size} servers of ${place} ${running}{runs|run}.`,
+      label: msg`too few servers in ${place}`,
+      effect: { check: "servers", status: "warning" },
+    },
+  ];
+}
+
+const UNREADY: Readonly<Record<UnreadyServer["why"], (name: string, place: Message) => Message>> = {
+  leaving: (name, place) => msg`Server ${name} of ${place} is leaving.`,
+  noVote: (name, place) => msg`Server ${name} of ${place} runs, but has no vote yet.`,
+  behind: (name, place) => msg`Server ${name} of ${place} hasn't caught up with the leader.`,
+};
+
+/** Every restart has these moments, so they are warnings: they hold up a rolling restart, and page nobody. */
+function unreadyServers(servers: Leadership): Reason[] {
+  const { cluster, unready = [] } = servers;
+  return unready.map(({ name, why }) => ({
+    kind: "serverUnready",
+    subject: { kind: "members", names: [name], datacenters: distinctDatacenters([cluster]) },
+    names: [name],
+    sentence: UNREADY[why](name, placeOf(servers)),
+    label: msg`${name} isn't ready`,
+    effect: { check: "servers", status: "warning" },
+    step: [
+      {
+        text: msg`Don't stop another server yet. Check again in a minute. If it lasts, read the log of ${name}.`,
+      },
+    ],
+  }));
+}
+
+const CHECK_AGAIN = msg`Check again in a minute. If it lasts, read the log of the agent, or of its proxy.`;
+const ASK_ANOTHER = msg`The asked agent is that leader. Check through another agent whether requests reach its RPC port.`;
+
+function failedRequest(servers: Leadership, reasons: readonly Reason[], home: readonly string[]): Reason[] {
+  const { cluster, proof, failure } = servers;
+  const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
+  // The source itself reports a request at home that the agent has refused.
+  const isRefused =
+    home.includes(cluster) && reasons.some((each) => each.kind === "gap" && each.effect?.check === check);
+  if (failure === undefined || isRefused) return [];
+
+  const place = placeOf(servers);
+  const what =
+    check === "leader"
+      ? msg`A request to the leader of ${place} failed.`
+      : msg`The health of the servers of ${place} wasn't read.`;
+  return [
+    {
+      kind: "requestFailed",
+      subject: { kind: "datacenter", name: cluster },
+      route: [...home, cluster],
+      sentence: msg`${what}${technical(failure)}`,
+      label: msg`failed requests to ${place}`,
+      effect: { check, status: "unchecked" },
+      step: [{ text: servers.isProofOwn ? ASK_ANOTHER : CHECK_AGAIN }],
+    },
+  ];
+}
+
+function placeOf({ cluster }: Leadership): Message {
+  return cluster || msg`the cluster`;
+}
+
+function whyLeaderless({ isPastElection, suspectPort }: Leadership, reasons: readonly Reason[]): Message {
+  if (isPastElection !== true) return msg`An election may be under way.`;
+  if (suspectPort === undefined) return "";
+  return reasons.some(({ kind }) => kind === "raft")
+    ? msg`Is TCP port ${String(suspectPort)} blocked between the sides? Then waiting won't help. Copy Raft's folder and start the runbook before you open it.`
+    : msg`Is TCP port ${String(suspectPort)} blocked between the servers?`;
+}

@@ -1,0 +1,46 @@
+/** Which of a cluster's reasons concern one of its pools. JSON and the metrics have an answer for each pool. */
+import { isMerge } from "../../view/kinds/findingKinds.ts";
+import { hasNature, isKind, isPeering } from "../../view/kinds/problemKinds.ts";
+import { isApiOf } from "../../view/cluster/sameCluster.ts";
+import { shownName, type PoolView } from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
+import { silence } from "./poolGaps.ts";
+import { isAbout, type Gathered, type Reason } from "../reason.ts";
+import { isSilent, seenIn } from "./surveyPools.ts";
+
+export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
+  const own = reasons.filter((reason) => concerns(reason, pool.view, cluster));
+  return {
+    reasons: isSilent(pool) ? [silence(pool), ...own.filter((reason) => hasNature(reason, "merge"))] : own,
+    seen: seenIn(pool.view),
+  };
+}
+
+function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolean {
+  const { kind, finding, subject, pool, names = [] } = reason;
+  if (pool === view) return true;
+  if (finding !== undefined && isMerge(finding))
+    return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
+  if (subject === undefined || subject.kind === "source") {
+    if (pool === undefined) return view === cluster.own || isApiOf(cluster.own, view);
+    return kind === "unheard" && isApiOf(view, pool);
+  }
+
+  const isWan = view.info.poolType === "wan";
+  if (isKind(reason, "offWan", "wanUnreachable", "datacenterCut")) return isWan;
+  if (isPeering(reason)) return seenIn(view).servers.some(({ peerings }) => peerings !== undefined);
+
+  // A pool has what an API says about the leaders of all datacenters, and a LAN pool all about its own.
+  const { clusters, servers } = seenIn(view);
+  const troubled = servers
+    .filter(({ leader, failure }) => leader === "" || failure !== undefined)
+    .map(({ cluster }) => cluster);
+  if (subject.kind === "datacenter" && troubled.includes(subject.name)) return true;
+  if (!isWan) return clusters.length === 0 || clusters.some((name) => isAbout(reason, name));
+
+  // The WAN pool has the servers of all.
+  const named = new Set(names);
+  const rows = [...Array(view.count).keys()].flatMap((id) => cluster.rowOf({ view, id }) ?? []);
+  return rows.some((row) => named.has(shownName(cluster.view, row)));
+}

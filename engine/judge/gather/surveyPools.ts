@@ -1,0 +1,229 @@
+/** What the views of watched pools cover, and what they count. */
+import { memoize } from "../../base/collections.ts";
+import { hasWanPool, productOfRole } from "../../base/products.ts";
+import { isServer, ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
+import { isInPool } from "../../view/members/memberStates.ts";
+import { namedPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
+import {
+  isByGossip,
+  isOnePartition,
+  isOnlyInCatalog,
+  isRaftOnly,
+  leadershipIn,
+  mayLackMembers,
+} from "../../view/members/poolFacts.ts";
+import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../../view/members/ringRoles.ts";
+import { rpcAddressOf } from "../../view/members/role.ts";
+import { peerCount, placesOf, type DownMember, type Seen } from "../../view/cluster/survey.ts";
+import type { Leadership } from "../../view/pool/raft.ts";
+import {
+  countStates,
+  idsWith,
+  memberDatacenter,
+  memberName,
+  shownName,
+  stateCode,
+  stateOf,
+  tagRecord,
+  type PoolView,
+} from "../../view/pool/poolView.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
+
+export const seenIn = memoize((view: PoolView): Seen => {
+  const { info, columns } = view;
+  const alive = stateCode("alive");
+  const states = columns.state.subarray(0, view.count);
+  const isRing = isRingView(view);
+
+  // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
+  const tags = tagRecord(view, Math.max(0, states.indexOf(alive)));
+  const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
+
+  const servers = leadershipIn(view);
+  // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded. A recording doesn't say.
+  const isForwarded = (cluster: string): boolean =>
+    view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) ?? view.servers !== undefined;
+  const own = servers
+    .filter(({ cluster, running }) => running || !isForwarded(cluster))
+    .map(({ cluster }) => cluster);
+
+  return {
+    kind: isRing ? "ring" : (product ?? info.kind),
+    poolTypes: [info.poolType],
+    ...placesOf([ownDatacenter(view), ...own], servers),
+    unlistedAt: view.count === 0 && isRaftOnly(view) ? view.reporters[0]?.address : undefined,
+    isOnePartition: isOnePartition(view),
+    alive: countStates(view).alive,
+    down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
+    servers,
+    rings: isRing ? ringsIn(view) : "none",
+    hasLoneIngester: view.hasLoneIngester,
+    isAnonymous:
+      isRing &&
+      states.some(
+        (state, id) => state === alive && systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0,
+      ),
+    mayHavePartitions:
+      isRing &&
+      !states.some((_, id) =>
+        [ALERTMANAGER, "loki"].includes(systemOf(view, id) || systemOfName(memberName(view, id))),
+      ),
+    hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
+    links: view.links,
+    hasLogs: false,
+  };
+});
+
+function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
+  return idsWith(view, view.columns.state, stateCode(state)).map((id) => ({
+    name: shownName(view, id),
+    state,
+    cluster: shownDatacenter(view, id),
+    isServer: isServer(view, id),
+    ...(isOnlyInCatalog(view, id) && { isOnlyInCatalog: true }),
+  }));
+}
+
+function ringsIn(view: PoolView): Seen["rings"] {
+  if (productIn(view) === ALERTMANAGER) return "none";
+  // Through Kubernetes, a ring's page that can't be read is a problem of the view.
+  const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
+  if (isOfPods || view.deadInstances !== undefined) return "read";
+
+  // A recording has only the rings of each member.
+  return view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
+}
+
+/** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */
+export function seenInCluster(cluster: WholeCluster): Seen {
+  const { pools, view, federated, forwarded } = cluster;
+  const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
+  const links = pools.find((pool) => !pool.isStale && pool.view.links !== undefined)?.view.links;
+  const joined = {
+    ...seenIn(view),
+    ...(forwarded.length > 0 && withoutUncounted(cluster)),
+    federated,
+    links,
+    wan: currentWan(pools),
+    lists: currentLists(pools),
+    poolTypes: pools.map((pool) => pool.view.info.poolType),
+  };
+  if (!hasWanPool(joined.kind)) return withCurrentSources(joined, pools);
+  if (lans.length === 0) return joined;
+
+  const local = lans.map((pool) => ownDatacenter(pool.view));
+  const remote = datacentersInWan(pools).filter((name) => !local.includes(name));
+  const wan = pools.find((pool) => !lans.includes(pool))?.view;
+  const counted = [...local, ...remote].map((cluster) => ({
+    ...wan?.servers?.find((each) => each.cluster === cluster),
+    cluster,
+    leader: undefined,
+    areFollowersRead: false,
+  }));
+  const asked = lans.filter((pool) => !isSilent(pool)).flatMap((pool) => leadershipIn(pool.view));
+  const servers = [...asked.map((each) => withAutopilot(each, wan, forwarded)), ...counted];
+  const elsewhere = [...remote, ...forwarded.map(({ info }) => info.name)];
+
+  return {
+    ...joined,
+    ...placesOf(
+      lans.flatMap((pool) => seenIn(pool.view).clusters),
+      servers,
+    ),
+    withoutClients: remote,
+    isOnePartition: lans.some((pool) => isOnePartition(pool.view)),
+    alive: elsewhere.length === 0 ? joined.alive : aliveOutside(elsewhere, view),
+    servers,
+  };
+}
+
+/** Another datacenter's failed clients are only named, unless the user wants them counted. */
+function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Seen, "down"> {
+  const names = federated?.areClientsCounted ? [] : forwarded.map(({ info }) => info.name);
+  return { down: seenIn(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
+}
+
+/** Adds another datacenter's votes, and a name for its leader. The WAN pool's name says where that is, so it comes first. */
+function withAutopilot(
+  servers: Leadership,
+  wan: PoolView | undefined,
+  forwarded: readonly PoolView[],
+): Leadership {
+  const named = withLeaderName(servers, wan);
+  const summary = forwarded.find(({ info }) => info.name === servers.cluster)?.servers?.[0];
+  if (summary === undefined || !servers.leader) return named;
+  return { ...servers, ...summary, ...(named !== servers && { leader: named.leader }) };
+}
+
+/** All sources read the same pool here, so any that answers stands in for the first. */
+function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
+  const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
+  const current = views.map((view) => seenIn(view));
+  const { rings, hasLoneIngester } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
+  const isNamed = views.some((view) => view.named !== undefined);
+  if (!isNamed) return { ...joined, rings, hasLoneIngester, servers: current[0]?.servers ?? joined.servers };
+
+  const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
+  return {
+    ...joined,
+    rings,
+    hasLoneIngester,
+    peers: peerCount(joined.kind, named, unnamedPeers(views).length),
+  };
+}
+
+function currentWan(pools: readonly ClusterPool[]): Seen["wan"] {
+  const views = pools.flatMap(({ view, isStale }) => (view.info.poolType === "wan" && !isStale ? view : []));
+  const [view] = views;
+  if (view === undefined) return undefined;
+
+  const alive = idsWith(view, view.columns.state, stateCode("alive")).map((id) => shownDatacenter(view, id));
+  return { alive: [...new Set(alive)], passing: views.flatMap(({ passingLinks = [] }) => passingLinks) };
+}
+
+function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]> {
+  return pools
+    .filter(({ isStale }) => !isStale)
+    .map(({ view }) => ({
+      poolType: view.info.poolType,
+      datacenter: ownDatacenter(view),
+      isWhole: !mayLackMembers(view),
+      isByGossip: isByGossip(view),
+    }));
+}
+
+/** Whether nothing of the pool is current. An API without a member list may still say that nobody leads, or that it reaches no leader. */
+export function isSilent({ view, isStale, isFailing }: ClusterPool): boolean {
+  const saysNoLeader =
+    !isFailing &&
+    isRaftOnly(view) &&
+    leadershipIn(view).some(({ leader, proof }) => leader === "" || proof === "broken");
+  return isStale && !saysNoLeader;
+}
+
+/** Another datacenter's leader is known by its RPC address. The WAN pool has its name, unless it advertises another. */
+function withLeaderName(servers: Leadership, wan: PoolView | undefined): Leadership {
+  if (wan === undefined) return servers;
+  const id = [...Array(wan.count).keys()].find(
+    (each) =>
+      memberDatacenter(wan, each) === servers.cluster &&
+      stateOf(wan.columns.state[each]) === "alive" &&
+      rpcAddressOf(wan, each) === servers.leader,
+  );
+  return id === undefined ? servers : { ...servers, leader: memberName(wan, id) };
+}
+
+function aliveOutside(datacenters: readonly string[], view: PoolView): number {
+  const alive = idsWith(view, view.columns.state, stateCode("alive"));
+  return alive.filter((id) => !datacenters.includes(memberDatacenter(view, id))).length;
+}
+
+function datacentersInWan(pools: readonly ClusterPool[]): string[] {
+  const names = new Set<string>();
+  for (const { view } of pools.filter((pool) => pool.view.info.poolType !== "lan"))
+    for (let id = 0; id < view.count; id += 1)
+      if (isInPool(stateOf(view.columns.state[id]))) names.add(memberDatacenter(view, id));
+  names.delete("");
+  return [...names].sort();
+}

@@ -1,0 +1,86 @@
+/** Gathers what the watched pools of a cluster show: their findings, their gaps, and the states of their members. */
+import { joinMessages, msg } from "../../base/message.ts";
+import { hasForceLeave } from "../../base/products.ts";
+import { shownDatacenter } from "../../view/members/datacenters.ts";
+import { isDown } from "../../view/members/memberStates.ts";
+import { opposingReporters } from "../../view/members/poolFacts.ts";
+import type { Gap } from "../../view/report/inputs.ts";
+import { distinctDatacenters } from "../../view/kinds/subject.ts";
+import { shownName, stateOf, type MemberId, type PoolView, type Reporter } from "../../view/pool/poolView.ts";
+import type { ClusterPool, WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { federatedProblems } from "./otherDatacenters.ts";
+import { statesInCluster } from "./memberStates.ts";
+import { offWan } from "./offWan.ts";
+import { peersApart } from "./peersApart.ts";
+import { missingPeers } from "./missingPeers.ts";
+import { refusingPeers } from "./refusingPeers.ts";
+import { findingsOfPools } from "./poolFindings.ts";
+import { gapsOf } from "./poolGaps.ts";
+import type { Gathered, Reason } from "../reason.ts";
+import { seenInCluster } from "./surveyPools.ts";
+
+export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gathered {
+  return {
+    reasons: [
+      ...findingsOfPools(cluster),
+      ...cluster.pools.flatMap(splitOf),
+      ...cluster.pools.flatMap((pool) => gapsOf(pool, cluster)),
+      ...peersApart(cluster),
+      ...refusingPeers(cluster, gaps),
+      ...missingPeers(cluster, gaps),
+      ...statesInCluster(cluster),
+      ...offWan(cluster),
+      ...federatedProblems(cluster),
+    ],
+    seen: seenInCluster(cluster),
+  };
+}
+
+function splitOf({ view, nowMs }: ClusterPool): Reason[] {
+  const sides = opposingReporters(view, nowMs);
+  if (sides === undefined) return [];
+
+  const lone = onlyLost(sides[0], sides[1]) ?? onlyLost(sides[1], sides[0]);
+  if (lone !== undefined) return [oneApart(view, lone)];
+
+  const ends = sides.map(({ member = 0 }) => shownDatacenter(view, member));
+  const dontRemove = hasForceLeave(view.info.kind)
+    ? msg`Don't force-leave the failed members: they are running.`
+    : "";
+  const sentence = msg`The pool is split in two: both sides run, but don't reach each other.`;
+  return [
+    {
+      kind: "disagreement",
+      sentence,
+      label: msg`split in two`,
+      step: [{ text: joinMessages([msg`Check routes and firewalls between the two sides.`, dontRemove]) }],
+      subject: { kind: "sides", datacenters: distinctDatacenters(ends) },
+      pool: view,
+    },
+  ];
+}
+
+/** A single member is no side of a split. A finding says that it is cut off, once it has lost all others. */
+function onlyLost(side: Reporter, other: Reporter): MemberId | undefined {
+  const kept = side.states.filter((code) => stateOf(code) === "alive");
+  const [lost, another] = [...side.states.keys()].filter(
+    (id) => isDown(stateOf(side.states[id])) && stateOf(other.states[id]) === "alive",
+  );
+  return kept.length > 1 && another === undefined ? lost : undefined;
+}
+
+function oneApart(view: PoolView, id: MemberId): Reason {
+  const name = shownName(view, id);
+  return {
+    kind: "oneApart",
+    sentence: msg`${name} runs, but it and other members list each other as failed.`,
+    label: msg`${name} apart`,
+    names: [name],
+    subject: {
+      kind: "members",
+      names: [name],
+      datacenters: distinctDatacenters([shownDatacenter(view, id)]),
+    },
+    pool: view,
+  };
+}

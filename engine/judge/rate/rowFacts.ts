@@ -1,0 +1,283 @@
+/** What each check shows by itself, before any finding. It is `ok` only for what was read. */
+import { worstMark, type Mark } from "../../base/document.ts";
+import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
+import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import type { Hints } from "../../view/report/inputs.ts";
+import type { Check } from "../../view/kinds/reportParts.ts";
+import {
+  areAllNamed,
+  isLeaderOwnWitness,
+  leadershipOf,
+  namesIn,
+  ownServers,
+  type Seen,
+} from "../../view/cluster/survey.ts";
+import { isLeaderRead, type Leadership } from "../../view/pool/raft.ts";
+import { federatedFacts, isFederationRead } from "../gather/otherDatacenters.ts";
+import { arePeeringsRead, peeringFacts } from "../gather/peerings.ts";
+import { leaderStatus } from "./severity.ts";
+
+export interface Facts {
+  readonly status: Mark;
+  readonly facts: Message;
+}
+
+export const FACTS: Readonly<Record<Check, (seen: Seen, how: Hints) => Facts>> = {
+  members,
+  servers: (seen) => ofEach(ownServers(seen), (each) => servers(each, seen)),
+  leader: (seen, how) => ofEach(ownServers(seen), (each) => leader(each, seen, how)),
+  wan,
+  rings,
+  merges,
+  network: ({ pinged }, { network = CLI.checkNetwork }) =>
+    pinged === undefined
+      ? notChecked(network)
+      : { status: "ok", facts: clauses(pinged, msg`only gossip was tested`) },
+};
+
+export function notChecked(how: Message): Facts {
+  return { status: "unchecked", facts: msg`not checked: ${how}` };
+}
+
+function clauses(...parts: readonly Message[]): Message {
+  return joinMessages(parts, "; ");
+}
+
+/** A number may cover new failures too, so the user has to be able to recognize them. */
+const LEFTOVERS_NAMED_MAX = 10;
+
+/** `40 alive; web-7 and web-9 failed` */
+function members(seen: Seen): Facts {
+  const { kind, alive, remote, rings, acceptedLeftovers = [] } = seen;
+  const down = seen.down.filter(({ cluster }) => !remote.includes(cluster));
+  // Beside a new failure, leftovers are only counted.
+  const news = down.filter(({ isLeftover }) => isLeftover !== true);
+  const named = news.length > 0 ? news : down;
+  const failed = namesIn(named, "failed");
+  const suspect = namesIn(down, "suspect");
+  const facts = clauses(
+    msg`${alive} alive`,
+    failed.length === 0 ? "" : msg`${listed(failed)} failed`,
+    suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
+    named.length === down.length ? "" : msg`${down.length - named.length} failed earlier`,
+    acceptedLeftovers.length === 0
+      ? ""
+      : msg`${listed(acceptedLeftovers, LEFTOVERS_NAMED_MAX)} accepted as failed`,
+    PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
+    seen.isOnePartition === true ? msg`other admin partitions weren't read` : "",
+  );
+
+  if (down.length > 0) return { status: "warning", facts };
+  if (hasWanPool(kind) && !seen.poolTypes.includes("lan"))
+    return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
+  if (
+    hasForceLeave(kind) ||
+    areAllNamed(seen) ||
+    (rings === "read" && (alive > 1 || seen.peers === undefined))
+  )
+    return { status: "ok", facts };
+  return {
+    status: "unchecked",
+    facts: clauses(facts, msg`this pool forgets failed members, so check that number`),
+  };
+}
+
+/** One row for several datacenters. It has room for a few, so those that aren't ok come first. */
+function ofEach(all: readonly Leadership[], factsOf: (each: Leadership) => Facts, isRemote = false): Facts {
+  const rows = all.map((each) => ({ cluster: each.cluster, ...factsOf(each) }));
+  const status = worstMark(rows.map((row) => row.status));
+  const [same, ...others] = distinct(rows.map(({ facts }) => facts));
+  if (same !== undefined && others.length === 0 && rows.length > 1 && !isRemote)
+    return { status, facts: same };
+
+  const isNamed = isRemote || rows.length > 1;
+  const texts = rows
+    .sort((a, b) => Number(b.status === status) - Number(a.status === status))
+    .map(({ cluster, facts }) => (isNamed ? msg`${cluster} (${facts})` : facts));
+  return { status, facts: series(texts, 2) };
+}
+
+const VOTES_UNREAD = msg`which of them vote wasn't checked`;
+
+/** `3 of 3 run; none is behind; one may fail` */
+function servers(each: Leadership, seen: Seen): Facts {
+  const { size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
+  if (size === 0) return notChecked(msg`this needs a list that shows the servers`);
+
+  const count = msg`${running} of ${size} ${running}{runs|run}`;
+  const spare = mayFail === undefined ? "" : mayFailText(mayFail);
+  if (isAnyDown(each, seen) || leader === "") return { status: "warning", facts: clauses(count, spare) };
+  if (leader === undefined) return { status: "unchecked", facts: clauses(count, VOTES_UNREAD) };
+
+  const votes = mayFail === undefined ? VOTES_UNREAD : spare;
+  if (size === 1) return { status: "ok", facts: clauses(count, spare) };
+  if (areFollowersRead) return { status: "ok", facts: clauses(count, votes) };
+  if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, votes) };
+  return {
+    status: "unchecked",
+    facts: clauses(count, spare, msg`Autopilot's API hasn't confirmed that all follow`),
+  };
+}
+
+function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, seen: Seen): boolean {
+  return (
+    running + acceptedIn(cluster, seen) < size ||
+    seen.down.some((member) => member.isServer && member.cluster === cluster)
+  );
+}
+
+function acceptedIn(datacenter: string, { acceptedServers = [] }: Seen): number {
+  return acceptedServers.filter((each) => each === datacenter).length;
+}
+
+function mayFailText(count: number): Message {
+  return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
+}
+
+function leader(each: Leadership, seen: Seen, how: Hints): Facts {
+  const { leader, mayHaveLeader, proof, isAutopilotRead } = each;
+  if (leader === undefined)
+    return notChecked(how.leader ?? msg`run \`${raftProductOf(seen.kind).raft.listPeers}\``);
+  if (leader !== "" && isOnlyNamed(each))
+    return { status: "unchecked", facts: msg`${leader} is named; not checked: whether requests reach it` };
+  if (leader !== "")
+    return {
+      status: "ok",
+      facts: clauses(
+        leader,
+        proof === "reached" && !isAutopilotRead
+          ? msg`without Autopilot's API, its commits weren't checked`
+          : "",
+        each.isProofOwn && isLeaderOwnWitness(seen)
+          ? msg`to test whether others reach it, ask another agent`
+          : "",
+      ),
+    };
+  return {
+    status: leaderStatus(each),
+    facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none`,
+  };
+}
+
+function isOnlyNamed({ proof }: Leadership): boolean {
+  return proof !== undefined && proof !== "reached";
+}
+
+function wan(seen: Seen, how: Hints): Facts {
+  const { status, facts: ofServers } = wanServers(seen, how);
+  const facts = clauses(ofServers, ...federatedFacts(seen), peeringFacts(seen));
+  const { all = 0, passing = 0, failing = 0 } = seen.links ?? {};
+
+  if (passing + failing === 0) {
+    // One datacenter's lists and calls say nothing about the link between two others.
+    const others = seen.clusters.length + seen.remote.length - 1;
+    const isGossipUnread = others > 0 && hasWanPool(seen.kind) && !seen.poolTypes.includes("wan");
+    if (status === "ok" && isGossipUnread)
+      return { status, facts: clauses(facts, msg`WAN gossip wasn't checked`) };
+
+    const hasOtherLinks = status === "ok" && others > 1 && hasWanPool(seen.kind);
+    return {
+      status,
+      facts: hasOtherLinks ? clauses(facts, msg`the links between them weren't pinged`) : facts,
+    };
+  }
+  return {
+    status: passing === all ? status : worstMark([status, "unchecked"]),
+    facts: clauses(
+      facts,
+      msg`UDP pings pass on ${passing} of ${all}{1 link|# links} between datacenters`,
+      all > 1 ? msg`requests weren't tried on every link` : "",
+    ),
+  };
+}
+
+/** `ams (3 of 3 servers, led by ams-server-1)` */
+function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: Hints): Facts {
+  const { kind, poolTypes, clusters, remote, acceptedDatacenters = [] } = seen;
+  const others = ofEach(
+    remote.map((cluster) => leadershipOf(cluster, seen)),
+    (each) => remoteServers(each, seen),
+    true,
+  );
+
+  if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(seen)) {
+    const advice = seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts;
+    return {
+      status: worstMark([others.status, "unchecked"]),
+      facts: clauses(others.facts, seen.federated === undefined ? advice : ""),
+    };
+  }
+  if (remote.length === 0 && clusters.length <= 1 && acceptedDatacenters.length > 0)
+    return {
+      status: "unchecked",
+      facts: msg`${listed(acceptedDatacenters)} can't be reached, which you have accepted`,
+    };
+  if (remote.length === 0 && clusters.length <= 1)
+    return {
+      status: "ok",
+      facts: clauses(msg`no other datacenter`, arePeeringsRead(seen) ? "" : msg`peerings aren't checked`),
+    };
+
+  const facts = remote.length > 0 ? others.facts : msg`${listed(clusters)} are federated`;
+  // A server that is down here is missing from the WAN pool too.
+  const short = ownServers(seen)
+    .filter((each) => isAnyDown(each, seen))
+    .map(({ cluster }) => cluster);
+  if (short.length === 0) return { status: others.status, facts };
+  return {
+    status: worstMark([others.status, "warning"]),
+    facts: clauses(facts, msg`not all servers of ${listed(short)} are alive`),
+  };
+}
+
+function remoteServers(each: Leadership, seen: Seen): Facts {
+  const { size = 0, running = 0, leader, mayFail } = each;
+  // Scripts look for "may fail" before they stop a server at home, so these words must differ.
+  const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(seen.kind);
+  const spare = mayFail === 0 ? msg`none to spare` : msg`${mayFail ?? 0} to spare`;
+  const count = series([
+    size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`,
+    isSpareShown ? spare : "",
+  ]);
+  const withCount = (status: Mark, text: Message): Facts => ({
+    status: worstMark([status, running + acceptedIn(each.cluster, seen) < size ? "warning" : "ok"]),
+    facts: series([count, text]),
+  });
+
+  if (leader === undefined) return withCount("unchecked", msg`for its leader, check it there`);
+  if (leader !== "" && isOnlyNamed(each)) return withCount("unchecked", msg`led by ${leader}, unconfirmed`);
+  return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
+}
+
+function rings({ rings, mayHavePartitions, hasLoneIngester }: Seen): Facts {
+  const partitions = mayHavePartitions
+    ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
+    : "";
+  if (rings !== "read") return notChecked(clauses(msg`open the ring page of the ingesters`, partitions));
+  if (hasLoneIngester === true)
+    return {
+      status: "unchecked",
+      facts: clauses(
+        msg`one ingester, which is enough only with replication factor 1`,
+        msg`a distributor's URL shows the factor`,
+        partitions,
+      ),
+    };
+  return {
+    status: mayHavePartitions ? "unchecked" : "ok",
+    facts: clauses(msg`no unhealthy instance`, partitions),
+  };
+}
+
+function merges(seen: Seen): Facts {
+  const { kind, isAnonymous, lacksTags, servers } = seen;
+  if (isAnonymous && !areAllNamed(seen))
+    return notChecked(msg`peers have random names, so compare their addresses with yours`);
+  if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
+    return {
+      status: "unchecked",
+      facts: msg`none seen without tags: add \`${raftProductOf(kind).commands.membersWithTags}\``,
+    };
+  return { status: "ok", facts: msg`none seen` };
+}

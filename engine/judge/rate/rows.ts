@@ -1,0 +1,115 @@
+/** The rows of a report: what each check shows by itself, and the problems that stand in it. */
+import { worstMark } from "../../base/document.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import { hasRaft, hasWanPool } from "../../base/products.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import { hasNature, isListedDown } from "../../view/kinds/problemKinds.ts";
+import type { Hints } from "../../view/report/inputs.ts";
+import { CHECKS, type Check, type Effect } from "../../view/kinds/reportParts.ts";
+import { hasMerge, hasProblem, type CheckRow, type Problem } from "../../view/report/report.ts";
+import { ownServers, type Seen } from "../../view/cluster/survey.ts";
+import { datacentersIn } from "../../view/kinds/subject.ts";
+import { FACTS, notChecked, type Facts } from "./rowFacts.ts";
+
+/** With the rows and the step, this many fill a terminal. */
+const ERROR_LINES_MAX = 8;
+
+/** `without` are the checks of what the cluster lacks. They get a row only for a problem. */
+export function rowsOf(
+  problems: readonly Problem[],
+  seen: Seen,
+  hints: Hints,
+  without: readonly Check[],
+): CheckRow[] {
+  const isSilent = hasProblem({ problems }, "silent");
+  const withLine = problems.filter(({ status }) => status === "error").slice(0, ERROR_LINES_MAX);
+
+  return CHECKS.flatMap((check) => {
+    const own = problems.filter((problem) => problem.check === check);
+    if (own.length === 0 && (!appliesTo(check, seen) || without.includes(check))) return [];
+
+    const isKnown = !isSilent && (seen.alive > 0 || check === "leader");
+    const facts = isKnown ? FACTS[check](seen, hints) : notChecked(msg`this needs a member list`);
+    if (check === "leader" && facts.status === "warning" && cannotElect(problems, seen))
+      return rowOf(check, { ...facts, status: "error" }, own, withLine);
+
+    return rowOf(
+      check,
+      facts.status === "ok" ? (doubtAbout(check, facts, problems) ?? facts) : facts,
+      own,
+      withLine,
+    );
+  });
+}
+
+function appliesTo(check: Check, { kind, remote, rings }: Seen): boolean {
+  if (check === "servers" || check === "leader") return hasRaft(kind);
+  if (check === "wan") return hasWanPool(kind) || remote.length > 0;
+  return check !== "rings" || rings !== "none";
+}
+
+/** A missing leader is only a warning while an election may be under way. Without a quorum, none can succeed. */
+function cannotElect(problems: readonly Problem[], seen: Seen): boolean {
+  const withoutQuorum = problems
+    .filter(({ kind, status }) => kind === "quorumLost" && status === "error")
+    .flatMap(({ subject }) => datacentersIn(subject));
+  return ownServers(seen).some(({ leader, cluster }) => leader === "" && withoutQuorum.includes(cluster));
+}
+
+export function hidesMembers({ check, status }: Effect): boolean {
+  return check === "members" && status === "unchecked";
+}
+
+/** Lowers a row that looks fine, if a merge or an incomplete list makes its facts unreliable. */
+function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]): Facts | undefined {
+  const isOfRaft = check === "servers" || check === "leader";
+  const isMerged = hasMerge({ problems });
+
+  if (isOfRaft && (isMerged || hasProblem({ problems }, "splitRaft")))
+    return { status: "warning", facts: msg`${facts}; each side may see this differently` };
+  if ((check === "merges" || check === "servers") && problems.some(hidesMembers))
+    return notChecked(msg`this needs the whole member list`);
+  if (check === "rings" && isMerged) return notChecked(msg`open the ring pages of both sides`);
+  return undefined;
+}
+
+function rowOf(
+  check: Check,
+  own: Facts,
+  problems: readonly Problem[],
+  withLine: readonly Problem[],
+): CheckRow {
+  const status = worstMark([own, ...problems].map((each) => each.status));
+  // The members' own facts name those that are down.
+  const down = new Set(problems.flatMap((each) => (isListedDown(each) ? each.names : [])));
+  const isCounted = (problem: Problem): boolean =>
+    check === "members" &&
+    (isListedDown(problem) || problem.kind === "unsteady") &&
+    problem.names.length > 0 &&
+    problem.names.every((name) => down.has(name));
+  const [first, ...others] = problems.filter((problem) => !isCounted(problem));
+  if (first === undefined)
+    return { check, status, facts: own.facts, ownFacts: own.facts, moreErrors: [], problems };
+
+  const moreErrors = others.filter((problem) => withLine.includes(problem)).map(sentenceOf);
+  const unsaid = others.length - moreErrors.length;
+  const text = unsaid === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${unsaid} more${CLI.verbose})`;
+  const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
+  return {
+    check,
+    status,
+    facts: keepsOwn ? msg`${own.facts}. ${text}` : text,
+    ownFacts: keepsOwn ? own.facts : "",
+    moreErrors,
+    problems,
+  };
+}
+
+function sentenceOf({ kind, sentence, finding }: Problem): Message {
+  // The sentence of a merge only counts the newcomers.
+  const names = hasNature({ kind }, "merge") ? (finding?.brief?.names ?? []) : [];
+  const text = names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
+
+  if (finding === undefined || finding.certainty === "certain") return text;
+  return finding.certainty === "likely" ? msg`Likely: ${text}` : msg`Possible: ${text}`;
+}

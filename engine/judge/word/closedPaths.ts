@@ -1,0 +1,110 @@
+/** Where a firewall may cause a problem, and the part of its step that offers the rules for that. */
+import { msg, series, type Message } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { HERE, pathText, type ClosedPath, type SavedBlock } from "../../view/kinds/closedPath.ts";
+import {
+  BLOCKED_ON_PURPOSE,
+  crossesBlock,
+  endName,
+  endsOf,
+  LACKS_AN_END,
+} from "../../view/cluster/pathEnds.ts";
+import { ALLOW_FORMATS } from "../../view/separation/commandSheet.ts";
+import { hasMeshGateways } from "../../view/cluster/linkedPools.ts";
+import { isListedFailed } from "../../view/kinds/problemKinds.ts";
+import type { Hints } from "../../view/report/inputs.ts";
+import { asAlternative, type Step } from "../../view/kinds/reportParts.ts";
+import { rowsNamedBy } from "../../view/report/places.ts";
+import {
+  forbidsOpening,
+  hasProblem,
+  isOnlyMissedHere,
+  type Problem,
+  type Report,
+} from "../../view/report/report.ts";
+import type { Seen } from "../../view/cluster/survey.ts";
+import { fullName } from "../../view/kinds/subject.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { homeOf } from "../reason.ts";
+
+type Rated = Pick<Report, "problems" | "notes" | "explained">;
+
+/** More members than these rarely fail for their own firewalls. */
+const FAILED_MAX = 3;
+
+export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, seen: Seen): Rated {
+  if (forbidsOpening(rated) !== undefined) return rated;
+
+  const withPath = (problem: Problem): Problem => {
+    const closed = pathOf(problem, cluster, seen);
+    return closed === undefined ? problem : { ...problem, closed };
+  };
+  return {
+    ...rated,
+    problems: rated.problems.map(withPath),
+    notes: rated.notes.map((note) => (note.kind === "thisMachine" ? withPath(note) : note)),
+  };
+}
+
+function pathOf(problem: Problem, cluster: WholeCluster | undefined, seen: Seen): ClosedPath | undefined {
+  const { kind, finding, step, names, failedForMs } = problem;
+  if (finding?.brief?.closed !== undefined) return finding.brief.closed;
+
+  // A member behind a closed port looks like one that has died. A leftover is no news, unless its host has just been silent.
+  const areFewFailed = isListedFailed(problem) && names.length <= FAILED_MAX;
+  const silent = areFewFailed ? names.filter((name) => seen.silent?.includes(name)) : [];
+  if (silent.length > 0)
+    return { traffic: "gossip", at: silent.map((name) => fullName(name, homeOf(seen))), to: [] };
+
+  const hasJustFailed = areFewFailed && kind === "failed" && failedForMs !== undefined;
+  if (cluster === undefined || !(hasJustFailed || (kind === "offWan" && step !== undefined)))
+    return undefined;
+
+  const at = rowsNamedBy(problem, cluster).map((row) => endName(cluster, row));
+  return at.length === 0 ? undefined : { traffic: hasJustFailed ? "gossip" : "wan", at, to: [] };
+}
+
+/** Offers rules only if they would cover both ends, and undo no block. */
+export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined, hints: Hints): Step {
+  const { closed } = problem;
+  const { openPorts, blocks = [] } = hints;
+  if (closed === undefined || openPorts === undefined) return [];
+
+  const isGuess = isListedFailed(problem) || problem.kind === "flapping";
+  const ofPings = problem.finding?.brief?.lacksAddress === true ? LACKS_AN_END : undefined;
+  const obstacle = cluster === undefined ? ofPings : whyNoRules(closed, cluster, blocks);
+  if (obstacle !== undefined) return isGuess ? [] : asAlternative([{ text: obstacle }]);
+
+  const question = isGuess ? msg`If a firewall is in the way` : msg`For the hosts' own firewalls`;
+  if (openPorts === "") return asAlternative([{ text: msg`${question}:`, opens: closed }]);
+
+  const [, ...others] = ALLOW_FORMATS;
+  const text = msg`${question} (other formats: ${series(others, others.length)}):`;
+  return asAlternative([{ text, commands: [openCommand(openPorts, closed)], opens: closed }]);
+}
+
+function whyNoRules(
+  path: ClosedPath,
+  cluster: WholeCluster,
+  blocks: readonly SavedBlock[],
+): Message | undefined {
+  if (path.traffic === "wan" && !path.to.includes(HERE) && hasMeshGateways(cluster))
+    return msg`These datacenters talk through mesh gateways. Check those, and don't open the servers' ports between them.`;
+
+  const ends = endsOf(path, cluster);
+  if (!ends.ok) return LACKS_AN_END;
+  return crossesBlock(ends.value, blocks, cluster) ? BLOCKED_ON_PURPOSE : undefined;
+}
+
+/** The members reach one that this machine doesn't. Once none of them answers, nothing shows that any more. */
+export function thisMachineLine(rated: Omit<Rated, "explained">, { openPorts }: Hints): Message {
+  const note = rated.notes.find(isOnlyMissedHere);
+  if (note === undefined || hasProblem(rated, "silent")) return "";
+  if (note.closed === undefined || !openPorts) return note.sentence;
+  return msg`${note.sentence} To admit this machine, run \`${openCommand(openPorts, note.closed)}\`.`;
+}
+
+function openCommand(openPorts: string, path: ClosedPath): string {
+  // A command stays English.
+  return `${openPorts} --only ${quoteIfNeeded(pathText(path))} --format ${ALLOW_FORMATS[0]}`;
+}

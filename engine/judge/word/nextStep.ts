@@ -1,0 +1,125 @@
+/** The one step below a report. `diagnose/steps/steps.ts` has the words of those that findings bring along. */
+import { listed, msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
+import { holdsUpRepairs, isMerge } from "../../view/kinds/findingKinds.ts";
+import { isKind, isListedDown, isListedFailed } from "../../view/kinds/problemKinds.ts";
+import type { Hints } from "../../view/report/inputs.ts";
+import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
+import { checkTitle, type Problem } from "../../view/report/report.ts";
+import { placeOf, type Seen } from "../../view/cluster/survey.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { toOpenPorts } from "./closedPaths.ts";
+import { isMergeInDoubt } from "../reason.ts";
+import { PLAIN_NAME, remediesFor } from "./retireDatacenter.ts";
+
+/** `problems` has the most urgent first. */
+export function nextStep(
+  problems: readonly Problem[],
+  { seen, isListRead, cluster }: { seen: Seen; isListRead: boolean; cluster: WholeCluster | undefined },
+  commands: Hints,
+): Step {
+  const [first] = problems;
+  if (first === undefined) return [];
+
+  const own = stepOf(first);
+  const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
+  const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, seen)];
+  const step = [...urgent, ...own].map((part) => withSource(part, commands));
+
+  if (isMergeInDoubt(first))
+    return [
+      ...step,
+      ...run(msg`If they are one pool:`, commands.onePool),
+      ...run(msg`If they should be two, separate them:`, commands.separate),
+    ];
+  if (first.finding !== undefined) step.push(...remedies);
+  if (!holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
+  if (first.finding !== undefined)
+    return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
+
+  const isCleanUp = isListRead && problems.every((each) => isListedDown(each) || each.status === "unchecked");
+  return [
+    ...step,
+    ...(isListedFailed(first)
+      ? aboutFailed(first, seen, isCleanUp, commands)
+      : withoutFinding(first, seen, commands)),
+    ...remedies,
+  ];
+}
+
+/** A dead server has the headline, but a merge below it puts data at risk. That advice can't wait for its turn. */
+function urgentParts(problems: readonly Problem[], first: Problem, { sides = [], separate }: Hints): Step {
+  const problem = problems.find((each) => stepOf(each).some(isUrgent));
+  if (problem === undefined) return [];
+
+  const parts = stepOf(problem).filter(isUrgent);
+  if (!isMergeInDoubt(problem) || first.check === "merges" || sides.length < 2) return parts;
+  return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
+}
+
+function forMissingServers(problems: readonly Problem[], hints: Hints): Step {
+  const missing = problems.find(
+    (each) => each.status === "error" && isKind(each, "quorumLost", "serversDown"),
+  );
+  return missing === undefined || missing.explainedBy !== undefined
+    ? []
+    : stepOf(missing).map((part) => withSource(part, hints));
+}
+
+function stepOf({ step = [] }: Problem): Step {
+  return step;
+}
+
+export function withSource(part: StepPart, hints: Hints): StepPart {
+  const { needsSource, commands = [], source = hints.source ?? "" } = part;
+  return needsSource && source !== ""
+    ? { ...part, commands: commands.map((line) => msg`${line} ${source}`) }
+    : part;
+}
+
+function run(text: Message, line: string | undefined): Step {
+  return line === undefined ? [] : [{ text, commands: [line] }];
+}
+
+function withoutFinding({ check, status, step }: Problem, seen: Seen, { toSettle, toWait }: Hints): Step {
+  if (step !== undefined) return [];
+  if (status === "unchecked")
+    return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, seen)} row names, and check again.` }];
+  return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those members.` }];
+}
+
+const COMMANDS_MAX = 3;
+
+/** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
+function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leaveAll }: Hints): Step {
+  const { kind, down, clusters } = seen;
+  const count = names.length;
+  const forceLeave = PRODUCTS[kind].commands?.forceLeave;
+  const areOwnClients = down.every(
+    ({ name, cluster, isServer }) =>
+      !isServer && PLAIN_NAME.test(name) && ["", clusters[0]].includes(cluster),
+  );
+
+  if (count === 0) return [{ text: msg`List the members, to see which have failed.` }];
+  if (!isCleanUp || !areOwnClients || clusters.length > 1 || forceLeave === undefined)
+    return [
+      {
+        text: msg`Check whether ${listed(names)} still ${count}{runs|run}, and read ${count}{its log|their logs}.`,
+        offersForceLeave: isCleanUp && forceLeave !== undefined && !down.some(({ isServer }) => isServer),
+      },
+    ];
+
+  const where = down.some((each) => each.isOnlyInCatalog)
+    ? msg`on the leader of ${placeOf(seen)}`
+    : msg`in ${placeOf(seen)}`;
+  const start = msg`Start ${count}{its agent|their agents} again, or read ${count}{its log|their logs}.`;
+  if (count > COMMANDS_MAX && leaveAll !== undefined)
+    return run(msg`${start} If they are gone for good, this prints the commands that remove them:`, leaveAll);
+  return [
+    {
+      text: msg`${start} ${count}{If it|For each that} is gone for good, run this ${where}:`,
+      commands: names.slice(0, COMMANDS_MAX).map((name) => `${forceLeave} ${name}`),
+      offersForceLeave: count > COMMANDS_MAX,
+    },
+  ];
+}

@@ -1,0 +1,269 @@
+/** Cleaning up on an ordinary day: one force-leave for each failed client of a cluster, on an agent that lists it. */
+import { addTo, groupBy } from "../../base/collections.ts";
+import { listed, t } from "../../base/message.ts";
+import { hasForceLeave, hasRaft, hasWanPool } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { NEWS_MS } from "../../view/report/background.ts";
+import {
+  refusedSheet,
+  type ChosenMember,
+  type CommandGroup,
+  type CommandSheet,
+} from "../../view/separation/commandSheet.ts";
+import { CLI } from "../../view/text/commandWords.ts";
+import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
+import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
+import { isActive } from "../../view/members/memberStates.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
+import { isAnswering, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
+import { withCurrentLists } from "../../view/separation/remediation.ts";
+import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
+import type { Problem, Report } from "../../view/report/report.ts";
+import { roleOf } from "../../view/members/role.ts";
+import { isKnownClient } from "../../view/cluster/survey.ts";
+import { clusterCommand, type TestClusterInfo } from "../../view/pool/testClusterInfo.ts";
+import { agentName } from "../../view/testCluster/testMembers.ts";
+import {
+  idsWith,
+  memberName,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+} from "../../view/pool/poolView.ts";
+import { stateAt, type Place, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { lineText } from "../firewall/plainText.ts";
+import { rosterOfView } from "../firewall/roster.ts";
+import { partitionsOf } from "./leavePlan.ts";
+import { forceLeaveLine } from "./leaveStyles.ts";
+import { agentsThatList, membersThatList } from "./listingAgents.ts";
+
+const NAMES_MAX = 20;
+
+/** Without `chosen`, it is about every member that some agent lists as failed. */
+export function cleanUpSheet(
+  whole: WholeCluster,
+  report: Report,
+  chosen?: readonly ChosenMember[],
+): CommandSheet {
+  const refusal = refusalOf(whole, report);
+  if (refusal !== undefined) return refusedSheet(refusal);
+
+  const rows = chosen === undefined ? failedRows(whole) : chosenRows(whole, chosen);
+  const divisions = new Map(rows.map((row) => [row, divisionOf(row, whole, report)]));
+  const [first = divisionAt(report, whole.own)] = divisions.values();
+  if (first !== undefined && rows.every((row) => divisions.get(row) !== undefined))
+    return refusedSheet(t`Don't force-leave any member yet. ${notYet(first)}`);
+
+  const troubles = troublesByRow(whole, report);
+  const byReason = groupBy(rows, (row) => {
+    const division = divisions.get(row);
+    return division === undefined
+      ? whyLeftOut(row, whole, report, troubles.get(row))
+      : t`Don't force-leave them yet. ${notYet(division)}`;
+  });
+  const removable = byReason.get(undefined) ?? [];
+
+  const warnings = [...byReason].flatMap(([reason, leftOut]) => {
+    const names = leftOut.map((row) => lineText(memberName(whole.view, row))).sort(compareNames);
+    return reason === undefined ? [] : t`Left out: ${listed(names, NAMES_MAX)}. ${reason}`;
+  });
+  const { testCluster } = whole.own.info;
+  const groups = [...groupBy(removable, (row) => shownDatacenter(whole.view, row))]
+    .sort(([a], [b]) => compareNames(a, b))
+    .flatMap(([datacenter, own]) =>
+      testCluster === undefined
+        ? commandsIn(datacenter, own, whole)
+        : commandsInTest(testCluster, datacenter, own, whole),
+    );
+
+  const prune = t`They are then listed as left, which is harmless. Add \`-prune\` after \`force-leave\` only if a name must vanish at once, or is stuck at leaving.`;
+  return {
+    summary: summaryOf(removable.length, rows.length, testCluster !== undefined),
+    warnings: [...aboutFresh(removable, whole), ...warnings],
+    groups,
+    notes: [
+      ...(groups.length > 0 && testCluster === undefined ? [prune] : []),
+      ...(chosen === undefined ? aboutUnread(whole, report) : []),
+    ],
+  };
+}
+
+/** They may only be restarting. */
+function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): string[] {
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
+  const fresh = rows.filter((row) => (seenForMs(view, row, nowMs) ?? Infinity) < NEWS_MS);
+  const names = fresh.map((row) => lineText(memberName(view, row))).sort(compareNames);
+  return names.length === 0
+    ? []
+    : [t`${listed(names, NAMES_MAX)} failed within the last ten minutes, and may come back.`];
+}
+
+function summaryOf(removable: number, considered: number, isTest: boolean): string {
+  if (removable > 0 && isTest) return t`${removable}{1 failed member|# failed members} can be removed.`;
+  if (removable > 0)
+    return t`${removable}{1 failed member|# failed members} can be removed. ${removable}{If it is|For each that is} gone for good, run its command.`;
+  return considered > 0
+    ? t`None of these members gets a command.`
+    : t`No agent that was asked lists a failed member.`;
+}
+
+function refusalOf({ pools }: WholeCluster, report: Report): string | undefined {
+  if (pools.every(({ isStale }) => isStale))
+    return t`No agent gives a current member list, so nothing is known to have failed.`;
+  if (!hasForceLeave(report.seen.kind))
+    return t`This pool has no force-leave. It forgets failed members by itself.`;
+  return undefined;
+}
+
+/** In a merge or a split, the failed members may be running on the other side. */
+function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem | undefined {
+  const datacenter = shownDatacenter(whole.view, row);
+  const inLan = whole.placesOf(row).filter(({ view }) => view.info.poolType === "lan");
+  const places = inLan.length > 0 ? inLan : whole.placesOf(row);
+  return places.map(({ view }) => divisionAt(report, view, datacenter)).find((each) => each !== undefined);
+}
+
+function notYet({ sentence }: Problem): string {
+  return t`${sentence} ${CLI.checkPool} shows what to do.`;
+}
+
+function failedRows(whole: WholeCluster): MemberId[] {
+  const isFailed = ({ view, id }: Place): boolean =>
+    stateAt({ view, id }) === "failed" ||
+    (stateAt({ view, id }) !== "left" &&
+      view.reporters.some(({ states }) => stateOf(states[id]) === "failed"));
+  return [...Array(whole.view.count).keys()].filter((row) => whole.placesOf(row).some(isFailed));
+}
+
+function chosenRows(whole: WholeCluster, chosen: readonly ChosenMember[]): MemberId[] {
+  const rows = chosen.flatMap(({ poolId, member: id }) => {
+    const view = [...whole.pools.map((pool) => pool.view), ...whole.forwarded].find(
+      ({ info }) => info.id === poolId,
+    );
+    return view === undefined || id >= view.count ? [] : (whole.rowOf({ view, id }) ?? []);
+  });
+  return [...new Set(rows)];
+}
+
+/** The findings that know more about a member than that it has failed, such as a wave of failures or a crash loop. */
+function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Map<MemberId, Problem> {
+  const troubles = [...explained, ...problems].filter(
+    ({ kind, finding }) =>
+      finding !== undefined &&
+      kind !== "manyLeftovers" &&
+      (isAboutHealth(finding) || kind === "nameConflict"),
+  );
+  return new Map(
+    troubles.flatMap((problem) => rowsNamedBy(problem, whole).map((row) => [row, problem] as const)),
+  );
+}
+
+function whyLeftOut(
+  row: MemberId,
+  whole: WholeCluster,
+  { seen }: Report,
+  trouble: Problem | undefined,
+): string | undefined {
+  const { view } = whole;
+  const places = whole.placesOf(row);
+  if (places.every((place) => place.view.info.isForwarded))
+    return t`A force-leave works only in their own datacenter. Ask an agent there.`;
+
+  const states = places.filter((place) => isAnswering(place.view)).flatMap(currentStates);
+  if (states.some(isActive)) return t`A member that some agent still sees alive would come back at once.`;
+
+  const member = {
+    cluster: shownDatacenter(view, row),
+    isServer: places.some((place) => isServer(place.view, place.id)),
+    isClient: roleOf(view, row) === "client",
+  };
+  if (hasRaft(seen.kind) && member.isServer)
+    return t`Removing a server changes Raft, so use ${CLI.leaveOne} for one server at a time.`;
+  if (states.length > 0 && !states.includes("failed")) return t`A member that has left needs no force-leave.`;
+  if (places.every((place) => isOnlyInCatalog(place.view, place.id)))
+    return t`Only Consul's catalog has them, and no agent that was asked. Ask a server of their datacenter.`;
+  if (listersOf(row, whole).length === 0) return t`No agent that lists them answers now.`;
+  if (hasRaft(seen.kind) && !isKnownClient(member, seen))
+    return t`Gossip has forgotten which are servers. Add the URL of an agent that lists them.`;
+
+  if (trouble !== undefined) return t`Settle this first: ${trouble.sentence}`;
+  if (/[\r\n]/.test(memberName(view, row))) return t`A name with a line break can't be copied safely.`;
+  return undefined;
+}
+
+/** What a pool and each of its agents say about a member, without the lists that are behind. */
+function currentStates(place: Place): MemberState[] {
+  const lists = withCurrentLists(place.view, place.id).reporters.filter(
+    ({ problem }) => problem === undefined,
+  );
+  return [stateAt(place), ...lists.map(({ states }) => stateOf(states[place.id]))];
+}
+
+function listersOf(row: MemberId, whole: WholeCluster): string[] {
+  return [...new Set(placesToAsk(row, whole).flatMap(agentsThatList))];
+}
+
+function placesToAsk(row: MemberId, whole: WholeCluster): Place[] {
+  return whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view) && !view.info.isForwarded);
+}
+
+/** Prefers the agents that list the most, so that the user logs in to few hosts. */
+function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeCluster): CommandGroup[] {
+  const byAgent = new Map<string, MemberId[]>();
+  for (const row of rows) for (const agent of listersOf(row, whole)) addTo(byAgent, agent, row);
+
+  const remaining = new Set(rows);
+  return [...byAgent]
+    .sort(([, some], [, others]) => others.length - some.length)
+    .flatMap(([agent, known]) => {
+      const places = known.filter((row) => remaining.delete(row)).map((row) => whole.placeOf(row));
+      if (places[0] === undefined) return [];
+
+      const roster = rosterOfView(places[0].view);
+      const [partition = ""] = partitionsOf(roster);
+      const names = places.map(({ view, id }) => memberName(view, id)).sort(compareNames);
+      return {
+        where: datacenter === "" ? t`On ${agent}` : t`In ${lineText(datacenter)}, on ${agent}`,
+        lines: names.map((name) => forceLeaveLine({ ...roster, partition }, name)),
+      };
+    });
+}
+
+/** The usual commands would go to whichever agent the user's shell names. */
+function commandsInTest(
+  cluster: TestClusterInfo,
+  datacenter: string,
+  rows: readonly MemberId[],
+  whole: WholeCluster,
+): CommandGroup[] {
+  const [lister] = rows.flatMap((row) => placesToAsk(row, whole)).flatMap(membersThatList);
+  if (lister === undefined) return [];
+
+  const agent = agentName(lister);
+  const members = rows.map((row) => memberName(whole.view, row)).sort(compareNames);
+  const line = clusterCommand(cluster, "force-leave", ...[agent, ...members].map(quoteIfNeeded));
+  return [{ where: t`In ${lineText(datacenter)}`, lines: [line], forceLeave: { agent, members } }];
+}
+
+function aboutUnread({ pools }: WholeCluster, { seen }: Report): string[] {
+  const lans = pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  const hasAskedClient = (view: PoolView): boolean =>
+    view.info.attach !== "api" &&
+    view.reporters.some(({ member }) => member !== undefined && !isServer(view, member));
+  const hasLivingClient = (view: PoolView): boolean =>
+    idsWith(view, view.columns.state, stateCode("alive")).some((id) => !isServer(view, id));
+  const { withoutClients = [] } = seen;
+  const notes: string[] = [];
+
+  if (hasWanPool(seen.kind) && lans.some(hasLivingClient) && !lans.some(hasAskedClient))
+    notes.push(
+      t`Clients may remember more failed members, because a server forgets them when it restarts. To ask them, add a gossip address with ${CLI.memberRanges}.`,
+    );
+  if (withoutClients.length > 0)
+    notes.push(t`The clients of ${listed(withoutClients)} weren't read. Ask an agent there too.`);
+  if (lans.length > 0 && lans.every(mayLackMembers))
+    notes.push(t`ACLs may hide more members from this token.`);
+  return notes;
+}

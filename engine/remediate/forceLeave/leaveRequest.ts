@@ -1,0 +1,84 @@
+/** Force-leave commands outside a runbook, for the command line and for the editor: whom they name, or why not. */
+import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
+import { makeReport } from "../../judge/makeReport.ts";
+import { isGone } from "../../view/members/memberStates.ts";
+import { forceLeaveObstacle } from "../../view/separation/remediation.ts";
+import { divisionAt } from "../../view/report/places.ts";
+import type { Report } from "../../view/report/report.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import type { ReportedList, Roster } from "../firewall/roster.ts";
+import {
+  LEAVE_DEFAULTS,
+  planForceLeave,
+  type LeaveOptions,
+  type LeavePlan,
+  type LeaveSet,
+} from "./leavePlan.ts";
+import { agentLists, reportedLists } from "../runbook/state/observation.ts";
+import { clusterCommand, type TestClusterInfo } from "../../view/pool/testClusterInfo.ts";
+import { t } from "../../base/message.ts";
+
+export interface LeaveSource {
+  readonly roster: Roster;
+  /** The live pool, or else the lists that were pasted. */
+  readonly view: PoolView | undefined;
+  /** The report on its cluster. The command line reads only this pool, so there it is made from the view. */
+  readonly report?: Report | undefined;
+  readonly lists?: readonly ReportedList[];
+}
+
+export interface LeaveAnswer {
+  readonly plan: LeavePlan;
+  /** The sides on which commands run. Against "the rest", only the chosen members leave. */
+  readonly sets: readonly LeaveSet[];
+  /** What must happen before any commands are given; "" if nothing. */
+  readonly obstacle: string;
+}
+
+/** Every member must have a side. */
+export function requestForceLeave(
+  { roster, view, report, lists = [] }: LeaveSource,
+  sides: SidesRule,
+  pace: Pick<LeaveOptions, "batchSize" | "pauseSeconds">,
+): LeaveAnswer {
+  const split = splitMembers(roster.members, sides);
+  const leaving = sides.rest === "b" ? split.a : split.b;
+  const isUnmerged =
+    view !== undefined &&
+    divisionAt(report ?? makeReport({ cluster: new WholeCluster({ view }) }), view) === undefined;
+  const plan = planForceLeave(
+    roster,
+    split,
+    { a: sides.a.name, b: sides.b.name },
+    {
+      ...LEAVE_DEFAULTS,
+      ...pace,
+      isCleanUp: sides.rest !== undefined && isUnmerged && leaving.every(({ state }) => isGone(state)),
+      lists: view === undefined ? reportedLists(lists, split) : agentLists(view, split),
+    },
+  );
+  const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
+
+  const isOne = sides.rest !== undefined && leaving.length === 1;
+  // A script for several names checks each one again where it runs, and leaves out those that still answer.
+  const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);
+  if (isScript && roster.testCluster !== undefined) {
+    const warning = notForTestCluster(roster.testCluster);
+    // Built-in members still get the script, as an example to read.
+    const obstacle = roster.testCluster.real === undefined ? "" : warning;
+    return { plan: { ...plan, notes: [warning, ...plan.notes] }, sets, obstacle };
+  }
+
+  const ids = leaving.map(({ id }) => id);
+  return {
+    plan,
+    sets,
+    obstacle: view === undefined || isScript ? "" : forceLeaveObstacle(view, ids),
+  };
+}
+
+export function notForTestCluster(cluster: TestClusterInfo): string {
+  const line = clusterCommand(cluster, "force-leave", "AGENT", "NAME...");
+  return t`Don't run a script for a test cluster, because it would ask your shell's agent. Use this instead: ${line}`;
+}

@@ -1,0 +1,59 @@
+/** Where a force-leave works. Consul refuses a name that the agent doesn't list, and a restarted agent has forgotten the dead. */
+import { t } from "../../base/message.ts";
+import { isServer } from "../../view/members/datacenters.ts";
+import { isObserver } from "../../view/members/role.ts";
+import {
+  idsWith,
+  memberName,
+  memberRow,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type PoolView,
+} from "../../view/pool/poolView.ts";
+import { stateAt, type Place } from "../../view/cluster/wholeCluster.ts";
+import { isDown } from "../../view/members/memberStates.ts";
+import { lineText } from "../firewall/plainText.ts";
+
+/** The running agents that list this failed member, each as `fra-1 (10.1.0.4)`. Servers come first. */
+export function agentsThatList(place: Place): string[] {
+  return listersOf(place).map(({ member, address }) =>
+    member === undefined ? t`the agent at ${address}` : agentText(place.view, member),
+  );
+}
+
+/** The names of those agents, where they are known. */
+export function membersThatList(place: Place): string[] {
+  return listersOf(place).flatMap(({ member }) =>
+    member === undefined ? [] : memberName(place.view, member),
+  );
+}
+
+function listersOf({
+  view,
+  id,
+}: Place): { readonly member?: MemberId | undefined; readonly address: string }[] {
+  const answering = view.reporters.filter(
+    ({ problem, answeredAtMs }) => problem === undefined && answeredAtMs > 0,
+  );
+  const lists = answering.filter(({ member }) => member === undefined || isAgent(view, member));
+
+  // A test cluster, or a Lanekeeper that has joined, has only its own list.
+  if (lists.length === 0) {
+    const agent = idsWith(view, view.columns.state, stateCode("alive")).find((each) => isAgent(view, each));
+    return agent === undefined ? [] : [{ member: agent, address: "" }];
+  }
+
+  return lists
+    .filter(({ states }) => isDown(stateOf(states[id])))
+    .sort((a, b) => Number(isServer(view, b.member ?? -1)) - Number(isServer(view, a.member ?? -1)));
+}
+
+function isAgent(view: PoolView, id: MemberId): boolean {
+  return stateAt({ view, id }) === "alive" && !isObserver(view, id);
+}
+
+function agentText(view: PoolView, id: MemberId): string {
+  const { name, ip } = memberRow(view, id);
+  return `${lineText(name, 128)} (${ip})`;
+}

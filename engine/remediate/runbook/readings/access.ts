@@ -1,0 +1,231 @@
+/**
+ * How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself.
+ */
+import { formatAddress, isLoopback, parseHostPort } from "../../../base/address.ts";
+import { t } from "../../../base/message.ts";
+import { raftProductOf } from "../../../base/products.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
+import { coveringRanges, missingRanges } from "../../../observe/client/connection/ranges.ts";
+import { addressesOfOwner } from "../../../observe/client/connection/secretOwners.ts";
+import { looksLikeTunnel, splitMember } from "../../../observe/client/connection/tunnels.ts";
+import { parseApiUrl } from "../../../protocol/products/apiUrl.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
+import { NO_POD } from "../../../diagnose/evidence/pods.ts";
+import type { SecretOwner } from "../../../view/requests/poolProtocol.ts";
+import { commandBlocks } from "../../../view/separation/remediation.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import { addressesOf, hasSharedRaft, isShortCure, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { agentsToRead } from "./listChecks.ts";
+import type { Access, Journal } from "../state/journal.ts";
+
+/** The command line option of each field. */
+export const ACCESS_OPTIONS: Readonly<Record<keyof Access, string>> = {
+  via: "--via",
+  gossip: "--from",
+  cidr: "--cidr",
+  keyFile: "--key-file",
+  label: "--label",
+  http: "--http",
+  rpc: "--rpc",
+  kube: "--kube",
+  kubeContext: "--kube-context",
+  tokenFile: "--token-file",
+  tokenFileB: "--token-file-b",
+  authFile: "--auth-file",
+  authFileB: "--auth-file-b",
+  caFile: "--ca-file",
+  clientCertFile: "--client-cert-file",
+  clientKeyFile: "--client-key-file",
+  tlsServerName: "--tls-server-name",
+  assign: "--assign",
+};
+
+const FIELDS = Object.keys(ACCESS_OPTIONS) as (keyof Access)[];
+
+/** The record as options of a command, quoted for a shell and always in the same order. */
+export function accessArguments(access: Access): string {
+  return FIELDS.flatMap((field) => {
+    const values = field === "cidr" ? access.cidr?.join(",") : access[field];
+    return [values ?? []].flat().map((value) => `${ACCESS_OPTIONS[field]} ${quoteIfNeeded(value)}`);
+  }).join(" ");
+}
+
+export function hasAddress({ gossip = [], http = [], rpc = [], kube = [] }: Access): boolean {
+  return gossip.length + http.length + rpc.length + kube.length > 0;
+}
+
+/** The journal's access settings. Release 0.1.0 stored options as text, without the gossip address. */
+export function rememberedAccess({ access, readBy }: Journal): Access {
+  if (access !== undefined) return access;
+  const options = `${readBy?.gossip ?? ""} ${readBy?.api ?? ""}`;
+  const pairs = [...options.matchAll(/(--[a-z-]+) (?!--)(?:'([^']*)'|(\S+))/g)];
+  return Object.fromEntries(
+    pairs.flatMap(([, option, quoted, plain = ""]) => {
+      const field = FIELDS.find((each) => ACCESS_OPTIONS[each] === option);
+      if (field === undefined || field === "gossip" || field === "cidr" || field === "kube") return [];
+      const value = quoted ?? plain;
+      return [[field, field === "http" || field === "rpc" ? [value] : value]];
+    }),
+  );
+}
+
+/** The record's addresses that look like tunnels which the user made. `ownIps` are those of this machine. */
+export function tunnelsOf(
+  { case: { members } }: Journal,
+  access: Access,
+  ownIps: readonly string[],
+): string[] {
+  const { via, gossip = [], http = [], rpc = [] } = access;
+  if (via !== undefined) return [];
+  return [
+    ...gossip.filter((text) => looksLikeTunnel(placeOf(text, members[0]?.port), members, ownIps)),
+    ...[...http, ...rpc].filter((text) => looksLikeTunnel({ host: placeOf(text).host }, members, ownIps)),
+  ];
+}
+
+export function withoutLoopback({ gossip = [], http = [], rpc = [], assign = [], ...rest }: Access): Access {
+  const isRemote = (text: string): boolean => !isLoopback(placeOf(text.replace(/=[ab]$/, "")).host);
+  const kept = Object.entries({ gossip, http, rpc, assign })
+    .map(([field, all]) => [field, all.filter(isRemote)] as const)
+    .filter(([, all]) => all.length > 0);
+  return { ...rest, ...Object.fromEntries(kept) };
+}
+
+export function isOnSideB({ case: { members } }: Journal, url: string): boolean {
+  return members.some(({ side, ip }) => side === "b" && ip !== "" && ip === placeOf(url).host);
+}
+
+/** A side as the owner of a secret, still without that secret. */
+export function ownerOfSide({ names, members }: RunbookCase, side: SideKey): SecretOwner {
+  const own = members.filter((member) => member.side === side);
+  const everywhere = own.flatMap((member) => addressesOf(member).map(({ ip }) => ({ ...member, ip })));
+  return { name: names[side], ...addressesOfOwner(everywhere), login: {}, ifMissing: "" };
+}
+
+function placeOf(text: string, usualPort = 1): { readonly host: string; readonly port: number } {
+  const place = text.includes("://") ? parseApiUrl(text) : parseHostPort(splitMember(text).place, usualPort);
+  return place.ok ? place.value : { host: "", port: 0 };
+}
+
+/**
+ * The fields to change so that every agent can be read, also while the rules are in place; empty if none.
+ * `usualApi` is an API address that the user works with elsewhere. Nothing here is contacted before the user
+ * has given it as an option.
+ */
+export function suggestAccess(journal: Journal, access: Access, usualApi?: string): Access {
+  const { gossip = [], cidr = [], http = [], rpc = [] } = access;
+  const agents = agentsToRead(journal).filter(({ ip }) => ip !== "");
+  if (access.kube !== undefined) return otherInstallations(agents, access.kube);
+  const ips = agents.map(({ ip }) => ip);
+  const isReadByApi = http.length + rpc.length >= agents.length;
+  // Behind the rules, a member lists only its own side.
+  const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
+  const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
+  const knownUrl = http[0] ?? usualApi;
+  const apis = needsRaft(journal)
+    ? serverApis(journal, knownUrl).filter((url) => !mayHaveOtherCa(journal, knownUrl, url))
+    : [];
+  return {
+    ...(isReadByApi || seeds.length === gossip.length ? {} : { gossip: seeds }),
+    ...(isReadByApi || ranges.length === cidr.length ? {} : { cidr: ranges }),
+    ...(http.length >= apis.length ? {} : { http: union(http, apis) }),
+  };
+}
+
+/** Sides whose Rafts TLS has kept apart have a CA each. The user's is known to fit only the side of `knownUrl`. */
+function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undefined, url: string): boolean {
+  if (runbookCase.hasForeignPeers !== true || !url.startsWith("https:")) return false;
+
+  const sideAt = (text = "") =>
+    runbookCase.members.find(({ ip }) => ip !== "" && ip === placeOf(text).host)?.side;
+  return sideAt(url) !== sideAt(knownUrl);
+}
+
+/** Extends `kube` from the plan's one installation to those of both sides. The one with the token stays first. */
+function otherInstallations(agents: readonly CaseMember[], [first, ...others]: readonly string[]): Access {
+  const releases = agents.map(({ release = "" }) => release).filter((each) => !["", NO_POD].includes(each));
+  const withToken = releases.filter((each) => each === first);
+  const kube = union(withToken, releases);
+  return others.length === 0 && kube.length > 1 ? { kube } : {};
+}
+
+/** The likely URL of each server's HTTP API, since gossip doesn't advertise it. */
+export function serverApis(journal: Journal, knownUrl = ""): string[] {
+  const servers = agentsToRead(journal).filter((member) => isServer(member) && member.ip !== "");
+  // The tag is about RPC. It is the best sign there is, and a wrong guess sends no token in the clear.
+  const usesTls = journal.access?.caFile !== undefined || servers.some(({ agent }) => agent.usesTls);
+  const { scheme, port } = likelyApi(journal, knownUrl, usesTls);
+  return servers.map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
+}
+
+/** The scheme of `knownUrl`, and also its port if that URL is a member's own. */
+function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "", usesTls = false) {
+  const parsed = parseApiUrl(knownUrl);
+  const known = parsed.ok ? parsed.value : undefined;
+  const scheme = (known?.url.startsWith("https:") ?? usesTls) ? "https" : "http";
+  const usualPort = raftProductOf(poolKind).api.ports[scheme];
+  const port = known !== undefined && members.some(({ ip }) => ip === known.host) ? known.port : usualPort;
+  return { scheme, port, isDefault: scheme === "http" && port === usualPort };
+}
+
+/** A line that calls the product's command line, by itself or through one of our scripts. */
+const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|(?:^|until )sh (?:force-leave|cure\.sh (?!reset))/;
+
+/** What a host needs to call its own API over TLS. `cure.sh` says that itself. */
+export function hostAccessNotes(journal: Journal, lines: readonly string[]): string[] {
+  const usesTls = likelyApi(journal, journal.access?.http?.[0]).scheme === "https";
+  if (!usesTls || isShortCure(journal.case) || !lines.some((line) => CALLS_API.test(line))) return [];
+
+  const { variablePrefix, tokenVariable } = raftProductOf(journal.case.poolKind).api;
+  return [
+    t`Each host needs its own side's ${variablePrefix}_CACERT and any client certificate. With ACLs, export that side's management token as ${tokenVariable}.`,
+  ];
+}
+
+/**
+ * If the API uses TLS or a non-default port, exports its address at the top of each block that calls it. The user's
+ * certificate files are left out: they are on another machine, and may be the other side's.
+ */
+export function withApiSettings(journal: Journal, lines: readonly string[]): readonly string[] {
+  const { http = [], tlsServerName } = journal.access ?? {};
+  const { scheme, port, isDefault } = likelyApi(journal, http[0]);
+  if (isDefault || journal.isApiUnreached === true) return lines;
+
+  const { addressVariable, variablePrefix } = raftProductOf(journal.case.poolKind).api;
+  const settings = Object.entries({
+    [addressVariable]: `${scheme}://127.0.0.1:${port}`,
+    [`${variablePrefix}_TLS_SERVER_NAME`]: tlsServerName,
+  }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
+  );
+
+  // Stays English: it is a command. A host's own settings stand.
+  return commandBlocks(lines).flatMap((block) => [
+    ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
+    ...(block.lines.some((line) => CALLS_API.test(line))
+      ? [`[ -n "\${${addressVariable}:-}" ] || export ${settings.join(" ")}`]
+      : []),
+    ...block.lines,
+  ]);
+}
+
+function needsRaft({ case: runbookCase }: Journal): boolean {
+  return runbookCase.kind === "raft" || runbookCase.kind === "lan-wan" || hasSharedRaft(runbookCase);
+}
+
+/** A gossip address on each side: one of `known` if possible, else that of a member that was alive. */
+function oneMemberPerSide(agents: readonly CaseMember[], known: readonly string[]): string[] {
+  return (["a", "b"] as const).flatMap((key) => {
+    const side = agents.filter((agent) => agent.side === key);
+    const agent =
+      side.find((each) => known.includes(formatAddress(each))) ??
+      side.find(({ state }) => state === "alive") ??
+      side[0];
+    return agent === undefined ? [] : [formatAddress(agent)];
+  });
+}
+
+function union(first: readonly string[], second: readonly string[]): string[] {
+  return [...new Set([...first, ...second])];
+}

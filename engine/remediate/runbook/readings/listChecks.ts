@@ -1,0 +1,224 @@
+/** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
+import { flattened, groupBy, memoize } from "../../../base/collections.ts";
+import { listed, msg, type Message } from "../../../base/message.ts";
+import { takesPart } from "../../../view/members/memberStates.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { mayRun } from "../../firewall/roster.ts";
+import type { MemberState } from "../../../view/pool/poolView.ts";
+import { otherSide, wanAliases, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { downMembers, type Journal } from "../state/journal.ts";
+import type { ListReading, Observation } from "../state/observation.ts";
+import type { Check, Context, SideCount } from "../state/step.ts";
+
+/**
+ * The agents whose lists must be read: all that may be running on either side, except those declared stopped.
+ */
+export function agentsToRead(journal: Journal): CaseMember[] {
+  const down = downMembers(journal);
+  return agentsOf(journal.case).filter(({ id }) => !down.has(id));
+}
+
+const agentsOf = memoize((runbookCase: RunbookCase): readonly CaseMember[] => {
+  const { members } = runbookCase;
+  const aliases = wanAliases(runbookCase);
+  const running = new Set(
+    (["a", "b"] as const).flatMap((key) => mayRun(members.filter(({ side }) => side === key))),
+  );
+  return members.filter((member) => running.has(member) && !aliases.has(member.id));
+});
+
+/** Members that had left when the runbook was opened, and that a list shows as active again. */
+export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
+  return members.filter(
+    ({ id, state }) => state === "left" && lists.some((list) => takesPart(list.stateOf(id))),
+  );
+}
+
+/** The newest list of each agent, if it was read after `sinceMs`. */
+export function readingsSince({ journal, seen }: Context, sinceMs: number): Map<number, ListReading> {
+  const newest = new Map<number, ListReading>();
+  for (const reading of seen.lists) {
+    if (reading.atMs <= sinceMs || journal.case.members[reading.agent] === undefined) continue;
+    const known = newest.get(reading.agent);
+    if (known === undefined || known.atMs < reading.atMs) newest.set(reading.agent, reading);
+  }
+  return newest;
+}
+
+/** The state of one member in the list of one agent. */
+export interface Sighting {
+  readonly agent: CaseMember;
+  readonly member: CaseMember;
+  readonly state: MemberState | undefined;
+}
+
+/** Members of the other side whose state is `wanted`, in lists that were read after `sinceMs`. */
+export function otherSideSightings(
+  context: Context,
+  sinceMs: number,
+  wanted: (state: MemberState | undefined) => boolean,
+  on?: SideKey,
+): Sighting[] {
+  return sightings(context, sinceMs, on, otherSide).filter(({ state }) => wanted(state));
+}
+
+/** The same for members of the agent's own side. */
+export function ownSideSightings(
+  context: Context,
+  sinceMs: number,
+  wanted: (state: MemberState | undefined) => boolean,
+  on?: SideKey,
+): Sighting[] {
+  return sightings(context, sinceMs, on, (side) => side).filter(({ state }) => wanted(state));
+}
+
+function sightings(
+  context: Context,
+  sinceMs: number,
+  on: SideKey | undefined,
+  sideSeenFrom: (agentSide: SideKey) => SideKey,
+): Sighting[] {
+  const { members } = context.journal.case;
+  const down = downMembers(context.journal);
+  return flattened([...readingsSince(context, sinceMs).values()], (reading) => {
+    const agent = members[reading.agent];
+    if (agent === undefined || agent.side === "apart" || (on !== undefined && agent.side !== on)) return [];
+    if (down.has(agent.id)) return [];
+
+    const side = sideSeenFrom(agent.side);
+    // A member that was stopped on purpose isn't missing on its own side. It must still disappear from the
+    // other side's lists.
+    return members
+      .filter((member) => member.side === side && !(side === agent.side && down.has(member.id)))
+      .map((member) => ({ agent, member, state: shownState(context.journal, reading, member.id) }));
+  });
+}
+
+/**
+ * A member that ACLs may hide counts as gone only after every agent has shown the whole other side as failed
+ * or left.
+ */
+function shownState(
+  { verified, leftAtMs }: Journal,
+  { stateOf, isPartial }: ListReading,
+  id: number,
+): MemberState | undefined {
+  const state = stateOf(id);
+  const wasFailed = verified.waitFailed !== undefined || leftAtMs !== undefined;
+  return state === "unknown" && isPartial === true && wasFailed ? undefined : state;
+}
+
+/** Names the agents whose lists may lack members, and the ACL rule that shows all. */
+function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[]): Message[] {
+  const readings = readingsSince(context, sinceMs);
+  const hiding = found.filter(
+    ({ agent, state }) => state === "unknown" && readings.get(agent.id)?.isPartial === true,
+  );
+  return hiding.length === 0
+    ? []
+    : [
+        msg`ACLs may hide names from the lists of ${memberNames([...new Set(hiding.map(({ agent }) => agent))])}, so members that are missing there may still be in the pool. Read the members with a token that has node_prefix "" { policy = "read" }, or paste \`consul info\` of the same agent with each list.`,
+      ];
+}
+
+const PROGRESS = {
+  failed: (good: number, all: number) =>
+    msg`${good} of ${all} agents show every member of the other side as failed`,
+  left: (good: number, all: number) =>
+    msg`${good} of ${all} agents show every member of the other side as left`,
+  out: (good: number, all: number) =>
+    msg`${good} of ${all} agents show every member of the other side as left or gone`,
+};
+
+/**
+ * Checks that every agent's list was read after `sinceMs`, and shows every member of the other side in a
+ * `wanted` state. With `on`, only the agents of that side count.
+ */
+export function everyAgentShows(
+  context: Context,
+  sinceMs: number,
+  what: keyof typeof PROGRESS,
+  wanted: (state: MemberState | undefined) => boolean,
+  on?: SideKey,
+): Check {
+  const agents = agentsToRead(context.journal).filter(({ side }) => on === undefined || side === on);
+  const read = readingsSince(context, sinceMs);
+  const unread = agents.filter(({ id }) => !read.has(id));
+  const offending = otherSideSightings(context, sinceMs, (state) => !wanted(state), on);
+
+  const culprits = new Set(offending.map(({ agent }) => agent.id));
+  const good = agents.filter(({ id }) => read.has(id) && !culprits.has(id));
+  const bySide = (["a", "b"] as const).flatMap((side): SideCount[] => {
+    const here = agents.filter((agent) => agent.side === side);
+    const goodHere = good.filter((agent) => agent.side === side);
+    return here.length === 0 ? [] : [{ side, good: goodHere.length, of: here.length }];
+  });
+
+  const isDone = agents.length > 0 && unread.length === 0 && offending.length === 0;
+  return {
+    isDone,
+    progress: PROGRESS[what](good.length, agents.length),
+    missing: isDone
+      ? []
+      : [
+          ...unreadText(unread, agents),
+          ...unreadSideText(agents, unread),
+          ...hiddenText(context, sinceMs, offending),
+          ...sightingText(offending),
+        ],
+    bySide,
+  };
+}
+
+/** An observer that starts when the rules are already in place can read only one side. */
+function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMember[]): Message[] {
+  const sides = [...new Set(agents.map(({ side }) => side))];
+  const isUnread = (key: CaseMember["side"]): boolean =>
+    agents.every((agent) => agent.side !== key || unread.includes(agent));
+  return sides.length > 1 && sides.some(isUnread) && !sides.every(isUnread)
+    ? [msg`No member of one side was read. While the rules are in place, observe one member of each side.`]
+    : [];
+}
+
+/**
+ * Agents that didn't answer, or that their own side doesn't show as active. When they restart, they may
+ * rejoin the other side.
+ */
+export function missingAgents(context: Context): CaseMember[] {
+  const answering = new Set(context.seen.lists.map(({ agent }) => agent));
+  const inactive = new Set(
+    ownSideSightings(context, 0, (state) => !takesPart(state)).map(({ member }) => member.id),
+  );
+  return agentsToRead(context.journal).filter(({ id }) => inactive.has(id) || !answering.has(id));
+}
+
+export function unreadText(unread: readonly CaseMember[], agents: readonly CaseMember[]): Message[] {
+  if (unread.length === 0) return [];
+  // With half or more unread, the problem is access. Don't advise stopping them: that would be an outage.
+  if (2 * unread.length >= agents.length)
+    return [msg`Not read since this step began: ${memberNames(unread)}.`];
+  return [
+    msg`Not read since this step began: ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,
+  ];
+}
+
+/** The first few sightings, such as `b1 is alive on a1 and a2`. */
+export function sightingText(found: readonly Sighting[]): Message[] {
+  const byMember = groupBy(found, ({ member, state = "absent" }) => `${member.id} ${state}`);
+  return [...byMember.values()]
+    .slice(0, 10)
+    .map((same) =>
+      same[0]?.state === undefined
+        ? msg`${name(same[0]?.member)} is absent on ${memberNames(same.map(({ agent }) => agent))}.`
+        : msg`${name(same[0].member)} is ${same[0].state} on ${memberNames(same.map(({ agent }) => agent))}.`,
+    );
+}
+
+export function memberNames(members: readonly CaseMember[]): Message {
+  return listed(members.map((member) => name(member)));
+}
+
+function name(member: CaseMember | undefined): string {
+  return lineText(member?.name ?? "", 40);
+}

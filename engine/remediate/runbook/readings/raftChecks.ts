@@ -1,0 +1,158 @@
+/**
+ * Checks the Raft configurations of both sides, and whether a server can be removed without losing the
+ * majority.
+ */
+import { msg } from "../../../base/message.ts";
+import { stateOfRafts, type PlacedRaft, type RaftState } from "../../../diagnose/census/raftState.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import type { CaseMember, RunbookCase } from "../state/case.ts";
+import type { RaftMember, RaftReading } from "../state/observation.ts";
+import type { Check, Context } from "../state/step.ts";
+import { agentsToRead, memberNames } from "./listChecks.ts";
+
+export function serversOf({ journal }: Pick<Context, "journal">, side?: SideKey): CaseMember[] {
+  return agentsToRead(journal).filter(
+    (member) => isServer(member) && (side === undefined || member.side === side),
+  );
+}
+
+/** The newest configuration of each server, if it was read after `sinceMs`. */
+export function raftSince({ seen }: Context, sinceMs: number): Map<number, RaftReading> {
+  const newest = new Map<number, RaftReading>();
+  for (const reading of seen.raft) {
+    if (reading.server === undefined || reading.atMs <= sinceMs) continue;
+    const known = newest.get(reading.server);
+    if (known === undefined || known.atMs < reading.atMs) newest.set(reading.server, reading);
+  }
+  return newest;
+}
+
+/** Peers that are not of that side, or that the case does not know. */
+export function otherSidePeers({ journal }: Context, { peers }: RaftReading, side: SideKey): RaftMember[] {
+  return peers.filter(({ id }) => id === undefined || journal.case.members[id]?.side !== side);
+}
+
+/**
+ * Checks that every server of the side was read after `sinceMs`, and that its Raft has a leader and only own
+ * peers.
+ */
+export function ownPeersOnly(context: Context, side: SideKey, sinceMs: number): Check {
+  const servers = serversOf(context, side);
+  const read = raftSince(context, sinceMs);
+  const unread = servers.filter(({ id }) => !read.has(id));
+  const merged = servers.filter(({ id }) => {
+    const reading = read.get(id);
+    return reading !== undefined && otherSidePeers(context, reading, side).length > 0;
+  });
+  const leaderless = servers.filter(({ id }) => read.get(id)?.peers.every(({ leader }) => !leader) ?? false);
+
+  const isDone = servers.length > 0 && unread.length + merged.length + leaderless.length === 0;
+  const sideName = context.journal.case.names[side];
+  return {
+    isDone,
+    progress: msg`${servers.length - unread.length - merged.length} of ${servers.length} servers of ${sideName} have own peers only`,
+    missing: [
+      ...(unread.length === 0
+        ? []
+        : [msg`Raft was not read since this step began on ${memberNames(unread)}.`]),
+      ...(merged.length === 0
+        ? []
+        : [msg`Raft still holds servers of the other side on ${memberNames(merged)}.`]),
+      ...(leaderless.length === 0 ? [] : [msg`No leader is seen by ${memberNames(leaderless)}.`]),
+    ],
+  };
+}
+
+/** Whether servers were read after `sinceMs` and none of them names a leader. */
+export function isLeaderless(context: Context, sinceMs: number): boolean {
+  const read = [...raftSince(context, sinceMs).values()];
+  return read.length > 0 && read.every(({ peers }) => peers.every(({ leader }) => !leader));
+}
+
+/**
+ * The server that reports itself as the leader, unless a server read after `sinceMs` names another. Servers that name
+ * no leader are ignored: a server whose log is longer than the leader's keeps its old peers, and can't show which
+ * leader it follows. With `side`, only that side's servers count, because the other side may have its own leader by
+ * now.
+ */
+export function agreedLeader(context: Context, sinceMs: number, side?: SideKey): CaseMember | undefined {
+  const read = raftSince(context, sinceMs);
+  const named = [...read.values()]
+    .filter(({ server }) => side === undefined || isOn(context, server, side))
+    .flatMap(({ peers }) => peers.filter(({ leader }) => leader));
+  const [id, ...others] = new Set(named.map((peer) => peer.id));
+  if (id === undefined || others.length > 0) return undefined;
+  return read.get(id)?.peers.some(({ leader }) => leader) === true
+    ? context.journal.case.members[id]
+    : undefined;
+}
+
+/**
+ * The servers of `side` that still have the leaderless side's old Raft, which lists servers of both sides. Their log is
+ * longer than the leader's and in the same term, so they acknowledge the leader's entries but store none.
+ */
+export function stalledServers(
+  context: Context,
+  leader: CaseMember,
+  side: SideKey,
+  sinceMs: number,
+): CaseMember[] {
+  const read = raftSince(context, sinceMs);
+  const isWithLeader = ({ id }: RaftMember): boolean => isOn(context, id, leader.side);
+  return serversOf(context, side).filter(({ id }) => {
+    const peers = read.get(id)?.peers ?? [];
+    const voters = peers.filter(({ voter }) => voter);
+    return (
+      peers.some(isWithLeader) && !voters.every(isWithLeader) && !voters.some((peer) => peer.id === leader.id)
+    );
+  });
+}
+
+/**
+ * Whether `peer` may be removed from Raft now. Of the voters that stay, those that answered must be
+ * a majority with one to spare, since one may die before the command has run.
+ */
+export function keepsQuorum(context: Context, side: SideKey, peer: number, sinceMs: number): boolean {
+  const leader = agreedLeader(context, sinceMs, side);
+  if (leader?.side !== side) return false;
+  const read = raftSince(context, sinceMs);
+  const voters = (read.get(leader.id)?.peers ?? []).filter(({ voter, id }) => voter && id !== peer);
+  const hasSafeMajority = (group: readonly RaftMember[]): boolean => {
+    const answering = group.filter(({ id }) => id !== undefined && read.has(id)).length;
+    const majority = Math.floor(group.length / 2) + 1;
+    // A Raft of one or two voters has none to spare.
+    const spare = group.length > 2 ? 1 : 0;
+    return answering >= majority + spare;
+  };
+  const ownVoters = voters.filter(({ id }) => isOn(context, id, side));
+  return hasSafeMajority(voters) && hasSafeMajority(ownVoters);
+}
+
+type ServerPeers = Pick<RaftReading, "server" | "peers">;
+
+export function placedReading({ members }: RunbookCase, { server = -1, peers }: ServerPeers): PlacedRaft {
+  return {
+    owner: members[server]?.side,
+    peers: peers.map((peer) => ({ ...peer, group: members[peer.id ?? -1]?.side })),
+  };
+}
+
+export function stateOfReadings(runbookCase: RunbookCase, readings: readonly ServerPeers[]): RaftState {
+  return stateOfRafts(readings.map((reading) => placedReading(runbookCase, reading)));
+}
+
+/** What the configurations that were read after `sinceMs` show. `unreadRaft` names those that are missing. */
+export function raftState(context: Context, sinceMs: number): RaftState {
+  return stateOfReadings(context.journal.case, [...raftSince(context, sinceMs).values()]);
+}
+
+/** Peers of the other side count as a merge, unless two readings have shown that they are only listed. */
+export function isMerged(context: Context, sinceMs: number): boolean {
+  const state = raftState(context, sinceMs);
+  return state === "merged" || (state === "undecided" && context.journal.case.hasForeignPeers !== true);
+}
+
+export function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {
+  return id !== undefined && journal.case.members[id]?.side === side;
+}

@@ -1,0 +1,118 @@
+/**
+ * What a runbook remembers of earlier readings: the newest member list of each agent, and the newest Raft
+ * configuration of each server. Each keeps its time, so a remembered reading proves no more than the same
+ * file given again.
+ */
+import { MEMBER_STATES, stateCode } from "../../../view/pool/poolView.ts";
+import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "../state/journal.ts";
+import { NOTHING_SEEN, type ListReading, type Observation } from "../state/observation.ts";
+
+export interface SourceReading {
+  /** The address that answered; "" for pasted output. */
+  readonly source: string;
+  readonly seen: Observation;
+}
+
+/** Limit on member states across a journal's lists: enough for every agent of a pool of 2,000. */
+const STATES_MAX = 4_000_000;
+const UNKNOWN_MEMBERS_MAX = 20;
+/** In place of a state's code, for a member that a list doesn't name. */
+const ABSENT = "-";
+
+/**
+ * Adds the readings to the journal. Earlier readings of the same agents are replaced, unless they are newer.
+ */
+export function rememberReadings(journal: Journal, readings: readonly SourceReading[]): Journal {
+  const { members } = journal.case;
+  const lists = readings.flatMap(({ source, seen }) => toStoredLists(journal, source, seen));
+  const wan = readings.flatMap(({ source, seen }) =>
+    toStoredLists(journal, source, seen.wan ?? NOTHING_SEEN),
+  );
+  const raft = readings.flatMap(({ source, seen }) =>
+    seen.raft.flatMap(({ server, atMs, peers }): StoredRaft[] =>
+      server === undefined ? [] : [{ agent: server, atMs: Math.floor(atMs), source, peers }],
+    ),
+  );
+  if (lists.length + raft.length + wan.length === 0) return journal;
+
+  const known = journal.readings ?? { lists: [], raft: [] };
+  return {
+    ...journal,
+    readings: {
+      ...known,
+      ...(wan.length > 0 && { wan: newestPerAgent([...(known.wan ?? []), ...wan]) }),
+      lists: newestPerAgent([...known.lists, ...lists]).slice(0, STATES_MAX / members.length),
+      raft: newestPerAgent([...known.raft, ...raft]),
+    },
+  };
+}
+
+/**
+ * Drops what these addresses gave earlier, so that an old answer never stands in for an agent that is silent
+ * now.
+ */
+export function forgetSources(journal: Journal, sources: readonly string[]): Journal {
+  if (journal.readings === undefined) return journal;
+  const isKept = ({ source }: { readonly source: string }): boolean => !sources.includes(source);
+  const { lists, raft, wan } = journal.readings;
+  return {
+    ...journal,
+    readings: {
+      lists: lists.filter(isKept),
+      raft: raft.filter(isKept),
+      ...(wan && { wan: wan.filter(isKept) }),
+    },
+  };
+}
+
+/** The remembered readings that are newer than the last possible change to the pool. */
+export function recallReadings(journal: Journal, nowMs: number): Observation {
+  const sinceMs = lastChangeMs(journal);
+  const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];
+  const raft = journal.readings?.raft.filter(({ atMs }) => atMs > sinceMs) ?? [];
+  const wan = journal.readings?.wan?.filter(({ atMs }) => atMs > sinceMs) ?? [];
+  return {
+    ...toObservation(lists, nowMs),
+    raft: raft.map(({ agent, atMs, peers }) => ({ server: agent, atMs, peers })),
+    ...(wan.length > 0 && { wan: toObservation(wan, nowMs) }),
+  };
+}
+
+function toStoredLists({ case: { members } }: Journal, source: string, seen: Observation): StoredList[] {
+  return seen.lists.map(({ agent, atMs, stateOf, isPartial = false }) => {
+    const states = members.map(({ id }) => stateOf(id));
+    return {
+      agent,
+      atMs: Math.floor(atMs),
+      source,
+      states: states.map((state) => (state === undefined ? ABSENT : stateCode(state))).join(""),
+      isPartial,
+      unknownMembers: seen.unknownMembers.slice(0, UNKNOWN_MEMBERS_MAX),
+    };
+  });
+}
+
+function toObservation(lists: readonly StoredList[], nowMs: number): Observation {
+  return {
+    ...NOTHING_SEEN,
+    atMs: nowMs,
+    lists: lists.map(toListReading),
+    unknownMembers: [...new Set(lists.flatMap(({ unknownMembers }) => unknownMembers))],
+  };
+}
+
+function toListReading({ agent, atMs, states, isPartial }: StoredList): ListReading {
+  return {
+    agent,
+    atMs,
+    isPartial,
+    stateOf: (id) => (states[id] === ABSENT ? undefined : (MEMBER_STATES[Number(states[id])] ?? "unknown")),
+  };
+}
+
+/** Newest first. Of two readings of the same time, the later one in `readings` wins. */
+function newestPerAgent<Reading extends StoredList | StoredRaft>(readings: readonly Reading[]): Reading[] {
+  const oldestFirst = [...readings].sort((one, other) => one.atMs - other.atMs);
+  const newest = new Map(oldestFirst.map((reading) => [reading.agent, reading]));
+  return [...newest.values()].sort((one, other) => other.atMs - one.atMs);
+}

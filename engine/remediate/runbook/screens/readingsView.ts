@@ -1,0 +1,83 @@
+/**
+ * What a runbook has read of each agent and when, for the dashboard, and which agents it has no recent
+ * reading of.
+ */
+import { listPeers } from "../../../diagnose/model/checks.ts";
+import { either, textOf } from "../../../base/message.ts";
+import { agentProductOf, isWanPool, membersCommandOf } from "../../../base/products.ts";
+import type { ReadingCount, ReadingsView } from "../../../view/separation/remediation.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import { hasSharedRaft, isLabelRunbook, wanCaseOf, type CaseMember } from "../state/case.ts";
+import { agentsToRead, readingsSince } from "../readings/listChecks.ts";
+import { raftSince, serversOf } from "../readings/raftChecks.ts";
+import type { Context } from "../state/step.ts";
+import { freshMs } from "../../waitTimes.ts";
+
+/** The page lists at most this many agents, those with the oldest readings. */
+const AGENTS_MAX = 100;
+
+export function unreadAgents(context: Context): Record<"withoutList" | "withoutRaft", CaseMember[]> {
+  const { journal, seen, nowMs } = context;
+  const sinceMs = nowMs - freshMs(journal.case.members.length);
+  const lists = readingsSince(context, sinceMs);
+  const raft = raftSince(context, sinceMs);
+  // A ring's lists belong to addresses, not to agents.
+  const isRead = ({ id, ip }: CaseMember): boolean =>
+    lists.has(id) || (seen.rings ?? []).some(({ from }) => from.includes(`${ip}:`));
+  return {
+    withoutList: agentsToRead(journal).filter((agent) => !isRead(agent)),
+    withoutRaft: raftServers(context).filter(({ id }) => !raft.has(id)),
+  };
+}
+
+/** `problems`: why a server's Raft configuration isn't read now, by the server's id. */
+export function readingsView(
+  context: Context,
+  problems: ReadonlyMap<number, string>,
+): ReadingsView | undefined {
+  const { names, poolKind, poolType } = context.journal.case;
+  if (isLabelRunbook(context.journal.case)) return undefined;
+
+  const lists = readingsSince(context, 0);
+  const raft = raftSince(context, 0);
+  const servers = new Set(raftServers(context));
+  const agents = agentsToRead(context.journal).map((agent) => ({
+    id: agent.id,
+    name: lineText(agent.name, 60),
+    side: agent.side === "apart" ? "" : names[agent.side],
+    listAtMs: lists.get(agent.id)?.atMs ?? 0,
+    raftAtMs: servers.has(agent) ? (raft.get(agent.id)?.atMs ?? 0) : undefined,
+    problem: lineText(problems.get(agent.id) ?? "", 400),
+  }));
+  const oldest = ({ listAtMs, raftAtMs = Infinity }: (typeof agents)[number]): number =>
+    Math.min(listAtMs, raftAtMs);
+
+  const members =
+    agentProductOf(poolKind).commands.membersWithTags + (isWanPool(poolKind, poolType) ? " -wan" : "");
+  const commands = [
+    members,
+    ...(wanCaseOf(context.journal.case) === undefined ? [] : [membersCommandOf(poolKind, "wan")]),
+    ...(servers.size === 0 ? [] : [listPeers(poolKind)]),
+  ];
+
+  return {
+    lists: countOf(agents.map(({ listAtMs }) => listAtMs)),
+    raft: countOf(agents.flatMap(({ raftAtMs }) => raftAtMs ?? [])),
+    agents: [...agents]
+      .sort((a, b) => oldest(a) - oldest(b))
+      .slice(0, AGENTS_MAX)
+      .sort((a, b) => a.id - b.id),
+    commands: textOf(either(commands.map((command) => `\`${command}\``))),
+  };
+}
+
+/** The servers whose Raft configuration the runbook depends on. */
+function raftServers(context: Context): CaseMember[] {
+  const runbookCase = context.journal.case;
+  return runbookCase.kind === "raft" || hasSharedRaft(runbookCase) ? serversOf(context) : [];
+}
+
+function countOf(times: readonly number[]): ReadingCount {
+  const read = times.filter((atMs) => atMs > 0).sort((a, b) => a - b);
+  return { read: read.length, of: times.length, oldestAtMs: read[0] ?? 0 };
+}

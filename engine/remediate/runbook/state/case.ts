@@ -1,0 +1,368 @@
+/** The merge that a runbook undoes: its kind, each member's side, and the firewall format. Plain JSON. */
+import type { Address } from "../../../base/address.ts";
+import { memoize } from "../../../base/collections.ts";
+import { t, type Message } from "../../../base/message.ts";
+import { CONSUL, hasWanPool } from "../../../base/products.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { sharedRaft, stateBetween } from "../../../diagnose/census/raftBetween.ts";
+import { isListedTogether } from "../../../diagnose/census/raftState.ts";
+import {
+  namesOfSplit,
+  splitMembers,
+  type Lane,
+  type SideKey,
+  type SidesRule,
+  type Split,
+} from "../../../diagnose/census/sides.ts";
+import type { Evidence } from "../../../diagnose/evidence/evidence.ts";
+import { clusterName, isServer, kindOfSide, type RosterMember } from "../../../diagnose/evidence/member.ts";
+import { mayShareRaft, sharedCluster } from "../../../diagnose/evidence/raft.ts";
+import { examine } from "../../../diagnose/examine/examine.ts";
+import { wanName } from "../../../protocol/products/wanNames.ts";
+import { CLI, withValues } from "../../../view/text/commandWords.ts";
+import { isMerge, type Certainty, type MergeKind } from "../../../view/kinds/findingKinds.ts";
+import { isGone } from "../../../view/members/memberStates.ts";
+import type { PoolKind, PoolType, PoolView } from "../../../view/pool/poolView.ts";
+import type { FirewallFormatId } from "../../firewall/format.ts";
+import { fingerprint, lineText, slug } from "../../firewall/plainText.ts";
+import {
+  isFederation,
+  isRaftUndecided,
+  lanWanMerge,
+  namesText,
+  oneCluster,
+  RAFT_UNDECIDED,
+  sharedRaftText,
+  unreadRows,
+} from "../../firewall/refusal.ts";
+import { agentCount, type Roster } from "../../firewall/roster.ts";
+import { ambiguousNames } from "../../forceLeave/leavePlan.ts";
+
+/** One agent. `id` is its position in `RunbookCase.members`. */
+export interface CaseMember extends RosterMember {
+  readonly side: SideKey | "apart";
+  /** Further addresses that the list gave for it: of the other IP family, or from before it moved. */
+  readonly alsoAt?: readonly Address[];
+}
+
+/** A side that is one server, whose data the user doesn't want. */
+export interface Stray {
+  readonly side: SideKey;
+  /** Whether it was seen to have the other side's Raft data. If not, it still may. */
+  readonly hasRaftData: boolean;
+  /** The other side's servers that never vote. */
+  readonly replicas: readonly number[];
+}
+
+export interface RunbookCase {
+  readonly id: string;
+  /**
+   * The version of the steps, so that a stored runbook keeps the steps that it began with. Absent in the first edition.
+   * Edition 3 adds the short cure.
+   */
+  readonly edition?: 2 | 3;
+  /** Why a shared Raft is separated with a firewall, and not by the short cure. */
+  readonly firewallReason?: string;
+  /** The short cure only removes this server. */
+  readonly stray?: Stray;
+  /** The side that stays is one stopped server, which the short cure starts alone. */
+  readonly strayToRecover?: SideKey;
+  /** Two readings have shown a Raft on each side, although it lists the other side's servers. */
+  readonly hasForeignPeers?: boolean;
+  /** The runbook for LAN pools separates the servers' WAN pool too. A stored one without this keeps its steps and rules. */
+  readonly coversWan?: true;
+  readonly kind: MergeKind;
+  readonly certainty: Certainty;
+  readonly pool: string;
+  /** The members are those of a test cluster in the editor, which has no hosts. */
+  readonly isPractice?: true;
+  readonly poolKind: PoolKind;
+  readonly poolType: PoolType;
+  /** The names of the sides, safe to print. For kind `lan-wan`, all members are on side `a`. */
+  readonly names: Readonly<Record<SideKey, string>>;
+  readonly members: readonly CaseMember[];
+  readonly firewallFormat: FirewallFormatId;
+  /** The findings that the kind follows from, one sentence each. */
+  readonly findings: readonly string[];
+  /** ms since 1970. */
+  readonly openedAtMs: number;
+}
+
+/** The part of a finding that a case needs; findings of a view and of pasted text both have it. */
+export interface CaseFinding {
+  readonly kind: string;
+  readonly certainty: Certainty;
+  readonly sentence: Message;
+}
+
+/** Every merge in a live pool, or else in pasted text. */
+export function mergesShownBy(
+  { view, evidence }: { readonly view: PoolView | undefined; readonly evidence: Evidence },
+  lanes: readonly Lane[] = [],
+): CaseFinding[] {
+  const findings: readonly CaseFinding[] = (view ?? examine(evidence, lanes)).findings;
+  return findings.filter(isMerge);
+}
+
+export interface CaseOptions {
+  readonly firewallFormat: FirewallFormatId;
+  readonly findings: readonly CaseFinding[];
+  /** The kind that a person chose; without it, the findings decide. */
+  readonly kind?: MergeKind;
+  readonly nowMs: number;
+}
+
+/** In order of precedence: kinds in which firewall rules do harm come first. */
+const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", "one-sided", "pools"];
+
+/**
+ * The error gives the reason and advice. Merged LAN and WAN pools are always of kind `lan-wan`, whatever was
+ * chosen.
+ */
+export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
+  if (roster.testCluster?.real !== undefined)
+    return fail(
+      t`A runbook needs a host for each agent. To practice a merge, start a test cluster of built-in members.`,
+    );
+
+  const split = splitMembers(roster.members, rule);
+  const isLanWanMerged = lanWanMerge(roster) !== undefined;
+  const refused = kindRefusal(roster, rule, options.kind);
+  if (refused !== undefined) return fail(refused);
+
+  const raft = stateBetween({ ...split, lanes: rule }, roster.raft ?? []);
+  const isShared = isListedTogether(raft) && options.kind !== "lan-wan";
+  const provenKind = isLanWanMerged ? "lan-wan" : "raft";
+  const detected =
+    isLanWanMerged || isShared
+      ? ({
+          kind: provenKind,
+          certainty: isLanWanMerged || raft === "merged" ? "certain" : "possible",
+        } as const)
+      : chooseKind(roster, split, options);
+
+  const unread = unreadRows(roster);
+  if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);
+  if (detected.kind !== "lan-wan") {
+    const undecided = [...split.unassigned, ...split.contested];
+    if (undecided.length > 0)
+      return fail(
+        t`These have no side: ${namesText(undecided)}. A single missing member keeps the pools connected.`,
+      );
+    const empty = (["a", "b"] as const).find((side) => split[side].length === 0);
+    if (empty !== undefined) return fail(t`No members are on the side "${lineText(rule[empty].name, 40)}".`);
+    const torn = detected.kind === "bridge" ? undefined : oneCluster(roster, split);
+    if (torn !== undefined) return fail(t`${torn.message} ${torn.advice}`);
+  }
+
+  const names = namesOfSplit(rule, split, roster.kind);
+  const runbookCase: RunbookCase = {
+    id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
+    ...detected,
+    pool: lineText(roster.name),
+    poolKind: roster.kind,
+    poolType: roster.poolType,
+    names: { a: lineText(names.a, 40), b: lineText(names.b, 40) },
+    members: caseMembers(roster, split, detected.kind),
+    firewallFormat: options.firewallFormat,
+    findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
+    openedAtMs: options.nowMs,
+  };
+
+  // While Raft is unread, the `raft` runbook is the safe choice: it saves the data first, then checks for a merge.
+  // Raft soon drops a stray server that was stopped, which may have changed the data before.
+  const stray = straySide(runbookCase);
+  const isStrayGone = stray !== undefined && split[stray].every(({ state }) => isGone(state));
+  const isRaftUnknown = options.kind === undefined && ((roster.raft ?? []).length === 0 || isStrayGone);
+  const mayBeRaft = detected.kind === "pools" && isRaftUnknown && hasSharedRaft(runbookCase);
+  return ok(mayBeRaft ? { ...withKind(runbookCase, "raft"), certainty: "possible" } : withKind(runbookCase));
+}
+
+/** Sets the case's kind and the current edition. A shared Raft gets the short cure, unless that is unsafe here. */
+export function withKind(runbookCase: RunbookCase, kind = runbookCase.kind): RunbookCase {
+  const firewallReason = kind === "raft" ? whyNotShortCure(runbookCase) : undefined;
+  const certainty = kind === runbookCase.kind ? runbookCase.certainty : "certain";
+  const coversWan = kind === "pools" && hasWanPool(runbookCase.poolKind) && hasSharedRaft(runbookCase);
+  return {
+    ...runbookCase,
+    edition: 3,
+    kind,
+    certainty,
+    ...(coversWan && { coversWan }),
+    ...(firewallReason && { firewallReason }),
+  };
+}
+
+function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
+  const { members } = runbookCase;
+  if (!hasSharedRaft(runbookCase)) return t`This list doesn't show two clusters with their servers.`;
+  if (isInKubernetes(runbookCase)) return t`Kubernetes starts a stopped pod again, with its old data.`;
+  const ambiguous = ambiguousMembers(runbookCase);
+  const namesakes = members.filter(({ id }) => ambiguous.has(id));
+  if (namesakes.length > 0) return t`A force-leave could hit either side: ${namesText(namesakes)}.`;
+  const split = caseSplit(runbookCase);
+  const shared = sharedCluster(split);
+  const unplaced = split.apart.filter(
+    (member) => isServer(member) && clusterName(member) === shared && member.state === "alive",
+  );
+  return unplaced.length === 0 ? undefined : t`These servers are on neither side: ${namesText(unplaced)}.`;
+}
+
+/**
+ * Why a runbook of this kind is refused: its rules would split a Raft cluster that has servers of both sides.
+ */
+export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
+  if (kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined) return undefined;
+  const split = splitMembers(roster.members, rule);
+  if (isRaftUndecided(roster, split, rule))
+    return t`${RAFT_UNDECIDED} Use ${CLI.raftKind}: it copies Raft, and reads every server twice. If Raft is separate, it goes on as the runbook for pools.`;
+
+  const shared = sharedRaft({ ...split, lanes: rule }, roster.raft);
+  if (shared === undefined) return undefined;
+  return t`${sharedRaftText(shared, rule)} A runbook ${withValues(CLI.withKind, kind)} would cost the quorum. Use the one for merged pools and Raft${CLI.kindRaft}.`;
+}
+
+/** Rings are separated by labels: their runbook reads members' pages, and has no firewall rules. */
+export function isLabelRunbook({ poolKind }: RunbookCase): boolean {
+  return poolKind === "ring";
+}
+
+export function isInKubernetes({ members }: RunbookCase): boolean {
+  return members.some(({ release = "" }) => release !== "");
+}
+
+export function isShortCure({ kind, edition, firewallReason }: RunbookCase): boolean {
+  return kind === "raft" && edition === 3 && firewallReason === undefined;
+}
+
+/** The side that is only one server, in a pool with a larger cluster. */
+export function straySide(runbookCase: RunbookCase): SideKey | undefined {
+  const split = caseSplit(runbookCase);
+  return SIDES.find(
+    (side) => split[side].length === 1 && split[side].every(isServer) && split[otherSide(side)].length > 1,
+  );
+}
+
+/** The roster of a case, for the modules that generate commands. */
+export function caseRoster({ pool, poolKind, poolType, members }: RunbookCase): Roster {
+  return { name: pool, kind: poolKind, poolType, members, unread: [] };
+}
+
+/** All addresses of an agent. Rules must name each of them, and a list may show any of them. */
+export function addressesOf({ ip, port, alsoAt = [] }: CaseMember): readonly Address[] {
+  return [{ ip, port }, ...alsoAt];
+}
+
+export function caseSplit({ members }: Pick<RunbookCase, "members">): Split {
+  const on = (side: CaseMember["side"]): CaseMember[] => members.filter((member) => member.side === side);
+  return { a: on("a"), b: on("b"), apart: on("apart"), unassigned: [], contested: [] };
+}
+
+/** The product of each side. They differ if a Serf cluster has merged with Consul. */
+export function sideKinds(runbookCase: RunbookCase): Readonly<Record<SideKey, PoolKind>> {
+  const { a, b } = caseSplit(runbookCase);
+  return { a: kindOfSide(runbookCase.poolKind, a), b: kindOfSide(runbookCase.poolKind, b) };
+}
+
+/**
+ * The side with more agents comes first. Behind the rules, it is the first to show the other side as failed.
+ */
+export function largerFirst({ members }: Pick<RunbookCase, "members">): readonly [SizedSide, SizedSide] {
+  const sized = (key: SideKey): SizedSide => ({
+    key,
+    count: agentCount(members.filter(({ side }) => side === key)),
+  });
+  const a = sized("a");
+  const b = sized("b");
+  return b.count > a.count ? [b, a] : [a, b];
+}
+
+export interface SizedSide {
+  readonly key: SideKey;
+  readonly count: number;
+}
+
+/**
+ * Kind `lan-wan`: ids of the WAN names whose server is also in the case under its LAN name. These aren't
+ * separate agents.
+ */
+export function wanAliases(runbookCase: RunbookCase): ReadonlySet<number> {
+  return new Set(lanWanMerge(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
+}
+
+/** The same sides and ids in the WAN pool, if the runbook covers that too: `prod-1` is `prod-1.dc1` there. */
+export const wanCaseOf = memoize(({ coversWan, ...runbookCase }: RunbookCase): RunbookCase | undefined => {
+  if (coversWan !== true || runbookCase.kind !== "pools" || runbookCase.isPractice === true) return undefined;
+
+  const members = runbookCase.members.map((member): CaseMember => {
+    if (!isServer(member)) return { ...member, side: "apart" };
+    const { datacenter, wanJoinPort } = member.agent;
+    return { ...member, name: wanName(member.name, datacenter), port: wanJoinPort || CONSUL.wanPort };
+  });
+  return { ...runbookCase, poolType: "wan", members };
+});
+
+/** Whether the sides may share a Raft cluster, so that Raft must be read before anything is blocked. */
+export function hasSharedRaft(runbookCase: RunbookCase): boolean {
+  return mayShareRaft(caseRoster(runbookCase), caseSplit(runbookCase));
+}
+
+/** Ids of the members that share their name with another member. */
+export function ambiguousMembers(runbookCase: RunbookCase): ReadonlySet<number> {
+  const names = ambiguousNames(runbookCase, caseSplit(runbookCase));
+  return new Set(runbookCase.members.flatMap(({ id, name }) => (names.has(name) ? [id] : [])));
+}
+
+export const SIDES = ["a", "b"] as const;
+
+export function otherSide(side: SideKey): SideKey {
+  return side === "a" ? "b" : "a";
+}
+
+/** The id is part of file names. IP ranges would make those hard to read. */
+function idPrefix({ a, b }: SidesRule): string {
+  return a.ranges.length + b.ranges.length > 0 ? "unmix" : slug(`${a.name}_${b.name}`, 16);
+}
+
+function chooseKind(
+  roster: Roster,
+  split: Split,
+  { findings, kind }: CaseOptions,
+): { readonly kind: MergeKind; readonly certainty: Certainty } {
+  // Rings merge in one way only.
+  if (roster.kind === "ring") return { kind: "pools", certainty: "certain" };
+  if (kind !== undefined) {
+    const found = findings.find((finding) => finding.kind === kind);
+    return { kind, certainty: found?.certainty ?? "possible" };
+  }
+  for (const certainty of ["certain", "likely", "possible"] as const) {
+    const found = KINDS.find((each) =>
+      findings.some((finding) => finding.kind === each && finding.certainty === certainty),
+    );
+    if (found !== undefined) return { kind: found, certainty };
+  }
+  return { kind: isFederation(roster, split) ? "federation" : "pools", certainty: "possible" };
+}
+
+/**
+ * Names are unique in a pool, so all rows with one name on one side are one agent. The row that is alive
+ * gives its address.
+ */
+function caseMembers(roster: Roster, split: Split, kind: MergeKind): CaseMember[] {
+  const sides = new Map<number, CaseMember["side"]>();
+  for (const side of ["a", "b", "apart"] as const) for (const { id } of split[side]) sides.set(id, side);
+  const agents = new Map<string, CaseMember>();
+  for (const member of roster.members) {
+    const side = kind === "lan-wan" ? "a" : (sides.get(member.id) ?? "apart");
+    const key = `${side} ${member.name}`;
+    const known = agents.get(key);
+    const line = { ...member, id: known?.id ?? agents.size, side };
+    agents.set(key, known === undefined ? line : mergeRows(known, line));
+  }
+  return [...agents.values()];
+}
+
+function mergeRows(known: CaseMember, line: CaseMember): CaseMember {
+  const [main, other] = known.state !== "alive" && line.state === "alive" ? [line, known] : [known, line];
+  return { ...main, alsoAt: [...(known.alsoAt ?? []), { ip: other.ip, port: other.port }] };
+}

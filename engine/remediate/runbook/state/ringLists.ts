@@ -1,0 +1,78 @@
+/**
+ * Member lists of rings and Alertmanagers, for their runbooks. Each restart gives a member another name, and
+ * a pod another address too, so members are counted by side and not looked up one by one.
+ */
+import { formatAddress } from "../../../base/address.ts";
+import { sideFinder, type Named } from "../../../diagnose/census/sides.ts";
+import type { Evidence } from "../../../diagnose/evidence/evidence.ts";
+import { isPresent } from "../../../diagnose/evidence/member.ts";
+import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
+import {
+  stateOf,
+  type OwnedPartition,
+  type PoolView,
+  type StrayInstance,
+  type Reporter,
+} from "../../../view/pool/poolView.ts";
+import type { CaseMember, RunbookCase } from "./case.ts";
+
+export interface RingList {
+  /** The address or file that it came from, for display. */
+  readonly from: string;
+  /** ms since 1970. */
+  readonly atMs: number;
+  /** The running members. The side is undefined if nothing shows it. */
+  readonly members: readonly (Named & { readonly side: CaseMember["side"] | undefined })[];
+  /** Undefined unless the rings were read together with the list. */
+  readonly strays: readonly StrayInstance[] | undefined;
+  readonly partitions?: readonly OwnedPartition[];
+}
+
+/** Counts addresses, because after a crash a member is also listed under its old name for a while. */
+export function addressCount(members: readonly Named[]): number {
+  return new Set(members.map((member) => (member.ip === "" ? member.name : formatAddress(member)))).size;
+}
+
+/** The lists of the reporters that answered. */
+export function ringListsOfView(
+  view: PoolView,
+  runbookCase: RunbookCase,
+  aheadMs: number,
+  reporters: readonly Reporter[],
+): RingList[] {
+  const reader = new ViewReader();
+  const rows = sided(
+    Array.from({ length: view.count }, (_, id) => reader.member(view, id)),
+    runbookCase,
+  );
+
+  return reporters
+    .filter(({ answeredAtMs, problem }) => answeredAtMs > 0 && problem === undefined)
+    .map(({ address, answeredAtMs, states, strays, partitions = [] }) => ({
+      from: address,
+      atMs: answeredAtMs - aheadMs,
+      members: rows.filter((_, id) => isPresent({ state: stateOf(states[id]) })),
+      strays,
+      partitions,
+    }));
+}
+
+/** Only whole lists count: any row that is missing may be of the other side. */
+export function ringListsOfText({ lists }: Evidence, runbookCase: RunbookCase, atMs: number): RingList[] {
+  return lists
+    .filter(
+      ({ ring, isPartial, coverage }) =>
+        ring !== "instances" && !isPartial && coverage.unread.length + coverage.truncated.length === 0,
+    )
+    .map(({ from, members }) => ({
+      from,
+      atMs,
+      members: sided(members.filter(isPresent), runbookCase),
+      strays: undefined,
+    }));
+}
+
+function sided(members: readonly Named[], runbookCase: RunbookCase): RingList["members"] {
+  const sideOf = sideFinder(runbookCase.members);
+  return members.map(({ name, ip, port }) => ({ name, ip, port, side: sideOf({ name, ip, port }) }));
+}

@@ -1,0 +1,241 @@
+/**
+ * Reads what `cure.sh` prints on a server. A report names its server, so several can be pasted at once. The script's
+ * output stays English.
+ */
+import { chunks } from "../../../base/collections.ts";
+import { t } from "../../../base/message.ts";
+import { hasWanPool, PRODUCTS } from "../../../base/products.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import type { MemberList } from "../../../diagnose/evidence/evidence.ts";
+import { clusterName, isPresent, isServer } from "../../../diagnose/evidence/member.ts";
+import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
+import { readPaste } from "../../../diagnose/input/paste.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { caseSplit, SIDES, type RunbookCase } from "./case.ts";
+import { memberIdLookup, raftMembers, type RaftMember } from "./observation.ts";
+
+/** An entry of Raft's log. Release 0.1.0 stored no term. */
+export interface LogPosition {
+  readonly term?: number;
+  readonly index: number;
+}
+
+/** A snapshot on a server, which the product's `snapshot inspect` has accepted, and the last entry in it. */
+export interface SavedFile extends LogPosition {
+  readonly path: string;
+  /** When Raft took it, by the server's clock; ms since 1970. */
+  readonly takenAtMs: number;
+  /** Whether the snapshot was taken for this report, and so shows what the server holds. */
+  readonly isCurrent: boolean;
+  /** The sides whose mark is in its data. */
+  readonly marks: readonly SideKey[];
+  /** The sides that have a server in its Raft configuration. */
+  readonly servers: readonly SideKey[];
+}
+
+/** `backup` is a file that the user has named. */
+export const RESTORE_SOURCES = ["newest", "clean", "backup"] as const;
+
+export interface ServerReport {
+  /** Id of the server. */
+  readonly agent: number;
+  readonly task: "save" | "check";
+  /** Whether the server refused its own side's token. It then shows its files, and nothing else. */
+  readonly isRefused: boolean;
+  readonly files: readonly SavedFile[];
+  /** The last entry of the server's log, just before its new snapshot. */
+  readonly logEnd?: LogPosition;
+  /** Set if an earlier `save` on this server showed that it applied no writes. */
+  readonly wasFrozen?: true;
+  readonly peers: readonly RaftMember[];
+  /** Members that the server lists as running in its own pool. */
+  readonly alive: readonly number[];
+  /** Members that the server lists in any pool, except those that have left. */
+  readonly listed: readonly number[];
+  /** Running members that aren't in the runbook. Untrusted text, like `datacenters`. */
+  readonly unknownMembers: readonly string[];
+  /** Other datacenters or regions that it is federated with. */
+  readonly datacenters: readonly string[];
+  readonly hasNewKey: boolean;
+  readonly isRestored: boolean;
+  readonly restoredFrom?: (typeof RESTORE_SOURCES)[number];
+  /** Whether the agent has run since before the restore, and so remembers the empty cluster. */
+  readonly needsRestart?: boolean;
+  /** Servers whose tags say that they never vote. */
+  readonly replicas?: readonly number[];
+  /** Whether this Nomad server runs tasks too. */
+  readonly isAlsoClient?: boolean;
+  readonly isClientPaused?: boolean;
+}
+
+export function reportsOn(
+  { members }: RunbookCase,
+  reports: readonly ServerReport[],
+  side: SideKey,
+): ServerReport[] {
+  return reports.filter(({ agent }) => members[agent]?.side === side);
+}
+
+export function currentFile({ files }: ServerReport): SavedFile | undefined {
+  return files.find(({ isCurrent }) => isCurrent);
+}
+
+export function leaderIn({ peers }: ServerReport): RaftMember | undefined {
+  return peers.find(({ leader }) => leader);
+}
+
+/**
+ * Whether a server is frozen. It never applies an index twice. Under a leader with a shorter log, it votes and
+ * acknowledges writes, but applies none. In one log, a later term always has a higher index, so these two prove it:
+ *
+ *     its data    term 3, index 19105
+ *     the log     term 8, index 17212
+ */
+export function isPastLog(data: LogPosition, log: LogPosition): boolean {
+  return data.term !== undefined && log.term !== undefined && log.term > data.term && log.index <= data.index;
+}
+
+export function replicasIn(reports: readonly ServerReport[]): number[] {
+  return [...new Set(reports.flatMap(({ replicas = [] }) => replicas))];
+}
+
+const BEGIN = /^== (save|check) report (\w+)\/(\d+) .*$/gm;
+const END = /^== end$/m;
+const FILE = /^(now|file) (\d{1,15})-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
+const LOG_END = /^log (\d{1,15})-(\d{1,15})$/m;
+const EARLIER = /^earlier data (\d{1,15})-(\d{1,15}) log (\d{1,15})-(\d{1,15})$/gm;
+const NAMES_MAX = 20;
+
+/** Parses all reports in the text, if any. A truncated or damaged report is an error. */
+export function readReports(text: string, runbookCase: RunbookCase): Result<ServerReport[], string> {
+  const [, ...parts] = text
+    .split("\n")
+    .map((line) => line.trim())
+    .join("\n")
+    .split(BEGIN);
+
+  const reports: ServerReport[] = [];
+  // For each report, `split` gives the three groups of `BEGIN`, and the text that follows.
+  for (const [task, runbook, agent, rest = ""] of chunks(parts, 4)) {
+    const server = runbookCase.members[Number(agent)];
+    if (runbook !== runbookCase.id || server === undefined || !isServer(server))
+      return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
+
+    const [body = "", after] = rest.split(END);
+    const report = readBody(body, server.id, task === "save" ? "save" : "check", runbookCase);
+    // The script of an earlier release ends at the agent's error.
+    if (after === undefined && task === "check" && body.includes("No cluster leader"))
+      return fail(
+        t`${lineText(server.name, 40)} has no leader. Start the servers that were stopped without \`cure.sh leave\`, and repeat step 4 there.`,
+      );
+    if (after === undefined || report === undefined)
+      return fail(
+        t`The output of ${lineText(server.name, 40)} is incomplete. Run cure.sh there again, and take all of it, up to \`== end\`.`,
+      );
+    reports.push(report);
+  }
+
+  return ok(reports);
+}
+
+function readBody(
+  body: string,
+  agent: number,
+  task: ServerReport["task"],
+  runbookCase: RunbookCase,
+): ServerReport | undefined {
+  const [facts = "", tables = ""] = body.split(/^== lists$/m);
+  const lines = facts.split("\n");
+  const isRefused = lines.includes("token refused");
+  const isLeaderless = task === "check" && lines.includes("no leader");
+  const { lists, raft } = readPaste(tables, "cure.sh").evidence;
+  const members = readMembers(lists, runbookCase);
+  const hasPeers = raft.length === 1 || (task === "save" && lines.includes("no peers"));
+  const listsExpected = task === "check" && hasWanPool(runbookCase.poolKind) ? 2 : 1;
+  // Every server lists itself. An empty answer must not pass for one without the other side.
+  const listsItself = (task === "save" ? members.listed : members.alive).includes(agent);
+  const isAllRead = [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
+  const isWhole = hasPeers && lists.length === listsExpected && listsItself && isAllRead;
+  if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
+
+  const logEnd = LOG_END.exec(facts);
+  const wasFrozen = [...facts.matchAll(EARLIER)].some((match) =>
+    isPastLog(positionOf(match.slice(1)), positionOf(match.slice(3))),
+  );
+  const restoredFrom = RESTORE_SOURCES.find((source) => lines.includes(`from ${source}`));
+  return {
+    agent,
+    task,
+    isRefused,
+    files: readFiles(facts),
+    ...(logEnd && { logEnd: positionOf(logEnd.slice(1)) }),
+    ...(wasFrozen && { wasFrozen }),
+    peers: raftMembers(runbookCase, raft[0]?.peers ?? []).map((peer) => ({
+      ...peer,
+      leader: peer.leader && !isLeaderless,
+    })),
+    ...members,
+    hasNewKey: lines.includes("new gossip key"),
+    isRestored: lines.includes("restored"),
+    ...(restoredFrom && { restoredFrom }),
+    needsRestart: lines.includes("not restarted"),
+    replicas: runbookCase.members.filter(({ name }) => lines.includes(`replica ${name}`)).map(({ id }) => id),
+    isAlsoClient: lines.includes("also a client"),
+    isClientPaused: lines.includes("client paused"),
+  };
+}
+
+function positionOf([term, index]: readonly string[]): LogPosition {
+  return { term: Number(term), index: Number(index) };
+}
+
+function readFiles(facts: string): SavedFile[] {
+  return [...facts.matchAll(FILE)].map(
+    ([, kind, term, index, takenAt, marks = "", servers = "", path = ""]) => ({
+      path,
+      takenAtMs: Number(takenAt),
+      term: Number(term),
+      index: Number(index),
+      isCurrent: kind === "now",
+      marks: sidesIn(marks),
+      servers: sidesIn(servers),
+    }),
+  );
+}
+
+function sidesIn(letters: string): SideKey[] {
+  return SIDES.filter((side) => letters.includes(side));
+}
+
+function readMembers(
+  lists: readonly MemberList[],
+  runbookCase: RunbookCase,
+): Pick<ServerReport, "alive" | "listed" | "unknownMembers" | "datacenters"> {
+  const shared = sharedCluster(caseSplit(runbookCase)) ?? "";
+  const idOf = memberIdLookup(runbookCase);
+  const rows = lists.flatMap(({ members, poolType }) =>
+    members
+      .filter(({ state }) => state !== "left")
+      .map(({ name, ip, state, agent }) => {
+        const isSecondPool = poolType === "wan" && !PRODUCTS[agent.product].onlyServersGossip;
+        return {
+          name,
+          id: idOf(isSecondPool ? name.slice(0, -`.${shared}`.length) : name, ip),
+          cluster: clusterName({ agent }),
+          isAlive: !isSecondPool && isPresent({ state }),
+        };
+      }),
+  );
+
+  const own = rows.filter(({ cluster }) => cluster === shared);
+  const others = rows.filter(({ cluster }) => cluster !== shared);
+  return {
+    alive: own.flatMap(({ id, isAlive }) => (isAlive ? (id ?? []) : [])),
+    listed: [...new Set(own.flatMap(({ id }) => id ?? []))],
+    unknownMembers: own
+      .flatMap(({ id, name, isAlive }) => (id === undefined && isAlive ? [lineText(name, 40)] : []))
+      .slice(0, NAMES_MAX),
+    datacenters: [...new Set(others.map(({ cluster }) => lineText(cluster, 40)))].slice(0, NAMES_MAX),
+  };
+}

@@ -1,0 +1,72 @@
+/** What a separation leaves behind, for the last screen: foreign or missing data, known secrets, and a shared key. */
+import { joinMessages, msg, t, type Message } from "../../../base/message.ts";
+import { PRODUCTS, raftProductOf } from "../../../base/products.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { onEach } from "../commands/agentText.ts";
+import { otherSide, SIDES, type RunbookCase } from "../state/case.ts";
+import { memberNames } from "../readings/listChecks.ts";
+import type { Journal } from "../state/journal.ts";
+import { serversOf } from "../readings/raftChecks.ts";
+import { holderOf } from "../shortCure/members.ts";
+import { dataTime } from "../shortCure/snapshots.ts";
+import type { ActionCommands } from "../state/step.ts";
+
+export const SECRETS_SEEN = msg`Each side may have seen the other's secrets. Review the data before deleting *.copy-* and lanekeeper-*.`;
+
+/** What the merge did to each side whose data isn't known to be its own, and where its clean snapshot is. */
+export function damageNotes(journal: Journal): Message[] {
+  return SIDES.flatMap((side) => {
+    const damage = damageText(journal, side);
+    return damage === undefined ? [] : joinMessages([damage, cleanFileText(journal, side)]);
+  });
+}
+
+function damageText({ case: { names }, data }: Journal, side: SideKey): Message | undefined {
+  const own = names[side];
+  const other = names[otherSide(side)];
+
+  switch (data?.[side].state) {
+    case undefined:
+    case "own":
+      return undefined;
+    case "mixed":
+      return msg`The merge gave ${own} data of ${other}, and may have overwritten or dropped its own writes, also earlier ones. ${other} may have writes of ${own} too.`;
+    case "frozen":
+      return msg`The data of ${own} froze at the merge. Its later writes are only in ${other}.`;
+    case "replaced":
+      return msg`The merge replaced all data of ${own} with that of ${other}. ${other} may have writes of ${own} too.`;
+    case "unknown":
+      return msg`The marks didn't show whose data ${own} holds. It may have data of ${other}, and lack its own.`;
+  }
+}
+
+function cleanFileText(journal: Journal, side: SideKey): Message {
+  const file = journal.data?.[side].cleanFile;
+  if (file === undefined) return msg`No snapshot from before the merge was found: look for a backup.`;
+
+  const restore = `${raftProductOf(journal.case.poolKind).raft.snapshot} restore`;
+  const host = memberNames(holderOf(journal, file));
+  return msg`Its clean snapshot is \`${quoteIfNeeded(file.path)}\` on ${host}. \`${restore}\` of that file loses all writes after ${dataTime(file)}.`;
+}
+
+/** Lists the data on one server of each side. `more` is run there too. */
+export function reviewCommands(journal: Journal, more: readonly string[]): ActionCommands {
+  const servers = SIDES.flatMap((side) => serversOf({ journal }, side).slice(0, 1));
+  const lines = [...onEach(servers), ...raftProductOf(journal.case.poolKind).raft.review, ...more];
+  return { title: t`List the data to review`, where: "", files: [], lines, notes: [] };
+}
+
+export function sharedKeyNote(runbookCase: RunbookCase): Message {
+  return joinMessages([
+    msg`Both sides still have the same gossip key, or none. One join merges them again, until one side has a new key.`,
+    rotationText(runbookCase),
+  ]);
+}
+
+export function rotationText({ poolKind }: RunbookCase): Message {
+  const { commands } = PRODUCTS[poolKind];
+  return commands === undefined
+    ? ""
+    : msg`Rotate it with \`${commands.keyring}\` while all agents run: install a new key, use it, and remove the old one. Then update the configs.`;
+}

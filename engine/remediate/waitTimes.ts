@@ -1,0 +1,100 @@
+/** How long the waits of a runbook take, computed from the size of the pool and memberlist's profile. */
+import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../protocol/swim/config.ts";
+import type { PoolType } from "../view/pool/poolView.ts";
+
+/** The shortest and the longest time. */
+export interface Window {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/**
+ * The rules stay this long after all agents showed `left`: a reconnect in progress retries its SYN for 10 s,
+ * and would undo the force-leave.
+ */
+export const HOLD_MS = 20_000;
+/** The last step watches this long. */
+export const WATCH_MS = 120_000;
+/**
+ * The maximum age of a reading that leads to commands: two rounds of a guest that reads one agent every five
+ * seconds.
+ */
+export function freshMs(agents: number): number {
+  return Math.max(30_000, 10_000 * agents);
+}
+
+/**
+ * The wait after the last failure. Until it ends, agents still gossip to failed members, so a force-leave may
+ * not reach every agent. Source: memberlist config.go, GossipToTheDeadTime.
+ */
+export function settleMs(poolType: PoolType): number {
+  return poolType === "lan" ? 30_000 : 60_000;
+}
+
+/**
+ * The time from applying the rules until all `own` agents of a side show all `others` as failed.
+ *
+ *     from  one probe period, plus the shortest suspicion
+ *     to    the part of a round that probes all others, at 8 periods per probe, plus the longest suspicion
+ *
+ * An agent probes one member after another, in a new order each round. When its probes go unanswered, it slows
+ * down to one every eight periods (8 s in a LAN). A large side soon finds each failed member and gossips the
+ * result, while a small side needs nearly a whole round: 4 agents take up to 7½ min to find 60 others, and
+ * those 60 take a minute to find the 4. `RUNS_PER_MISS` makes the estimate hold in nine runs out of ten.
+ *
+ * Source: memberlist state.go, probe and suspectNode; awareness.go, ScaleTimeout; suspicion.go.
+ */
+export function failureWindow(own: number, others: number, poolType: PoolType): Window {
+  const { probeIntervalMs, awarenessMaxMultiplier } = configOf(poolType);
+  const n = own + others;
+  // Solves others · (1 − partOfRound)^own = 1 / RUNS_PER_MISS, the chance that some member is still unprobed.
+  const partOfRound = 1 - (RUNS_PER_MISS * Math.max(1, others)) ** (-1 / Math.max(1, own));
+  const probingMs = partOfRound * (n - 1) * awarenessMaxMultiplier * probeIntervalMs;
+  return {
+    fromMs: probeIntervalMs + shortestSuspicionMs(n, poolType),
+    toMs: Math.ceil(probingMs + longestSuspicionMs(n, poolType)),
+  };
+}
+
+const RUNS_PER_MISS = 10;
+
+/**
+ * A member that is still active after this time isn't blocked. It is twice the window, because busy machines
+ * are slow.
+ */
+export function failureLimitMs(own: number, others: number, poolType: PoolType): number {
+  return 2 * failureWindow(own, others, poolType).toMs;
+}
+
+/** If no further member has failed for this long, those that are still active aren't blocked. */
+export function quietLimitMs(n: number, poolType: PoolType): number {
+  return 2 * longestSuspicionMs(n, poolType);
+}
+
+function shortestSuspicionMs(n: number, poolType: PoolType): number {
+  const { suspicionMult, probeIntervalMs } = configOf(poolType);
+  return suspicionTimeoutMs(suspicionMult, n, probeIntervalMs);
+}
+
+function longestSuspicionMs(n: number, poolType: PoolType): number {
+  return configOf(poolType).suspicionMaxTimeoutMult * shortestSuspicionMs(n, poolType);
+}
+
+function configOf(poolType: PoolType): SwimConfig {
+  return poolType === "lan" ? lan() : wan();
+}
+
+/**
+ * `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of
+ * `view/text/formatting.ts`.
+ */
+export function waitText(ms: number): string {
+  const seconds = Math.max(0, Math.ceil(ms / 1_000));
+  const parts = [
+    [Math.floor(seconds / 3_600), "h"],
+    [Math.floor(seconds / 60) % 60, "min"],
+    [seconds % 60, "s"],
+  ] as const;
+  const shown = parts.filter(([count]) => count > 0).slice(0, 2);
+  return shown.length === 0 ? "0 s" : shown.map(([count, unit]) => `${count} ${unit}`).join(" ");
+}

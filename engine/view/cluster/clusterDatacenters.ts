@@ -1,0 +1,52 @@
+/** The datacenters of a cluster, and its name. */
+import { groupBy, memoize } from "../../base/collections.ts";
+import { listed, series, textOf } from "../../base/message.ts";
+import { ownDatacenter, shownDatacenter, type MemberGroup } from "../members/datacenters.ts";
+import { compareNames } from "../members/nameOrder.ts";
+import { stateOf, type MemberId, type PoolView } from "../pool/poolView.ts";
+import type { WholeCluster } from "./wholeCluster.ts";
+
+/** `view` and `ids` refer to the datacenter's own LAN pool if that is observed, or else to the pool that lists it. */
+export interface Datacenter extends MemberGroup {
+  readonly name: string;
+  /** Its members in the cluster's list. */
+  readonly rows: readonly MemberId[];
+}
+
+const idsByDatacenter = memoize((view: PoolView) => {
+  const ids = [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) !== "reaped");
+  return groupBy(ids, (id) => shownDatacenter(view, id));
+});
+
+/** The cluster's datacenters: first the one that it is observed from, then the others by name. */
+export function datacentersOf(whole: WholeCluster): Datacenter[] {
+  const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  const ownViewOf = (name: string): PoolView | undefined =>
+    lans.find((lan) => ownDatacenter(lan) === name) ?? whole.forwarded.find(({ info }) => info.name === name);
+  return ownFirst(whole, idsByDatacenter(whole.view)).map(([name, rows]) => {
+    const view = ownViewOf(name) ?? whole.placeOf(rows[0] ?? 0).view;
+    return { name, rows, view, ids: idsByDatacenter(view).get(name) ?? [], states: whole.statesIn(view) };
+  });
+}
+
+function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [string, MemberId[]][] {
+  const own = ownDatacenter(whole.own);
+  return [...rows].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
+}
+
+/** How many characters fit beside the verdict in the sidebar. */
+const NAME_LENGTH_MAX = 20;
+
+/** `ams and fra`, from whichever it is read; undefined unless it has several datacenters. */
+export function federationName({ own, pools, federated }: WholeCluster): string | undefined {
+  const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  const others = wan
+    ? [...idsByDatacenter(wan).keys()]
+    : (federated?.datacenters ?? []).map(({ name }) => name);
+  const names = [...new Set([ownDatacenter(own), ...others])]
+    .filter((name) => name !== "")
+    .sort(compareNames);
+  if (names.length < 2) return undefined;
+  const all = textOf(listed(names, Infinity));
+  return all.length > NAME_LENGTH_MAX ? textOf(series(names, 1)) : all;
+}

@@ -1,0 +1,112 @@
+/** A view of another datacenter, made from what an agent's API tells of it, so that screens can show it like any pool. */
+import { ipOf, portIn } from "../../base/hostPort.ts";
+import { CONSUL } from "../../base/products.ts";
+import { allocateColumns } from "../pool/columns.ts";
+import {
+  goneServers,
+  leaderNameOf,
+  runningVoters,
+  type FederatedDatacenter,
+} from "../pool/otherDatacenters.ts";
+import { serversOf } from "./linkedPools.ts";
+import type { ServerSummary } from "../pool/raft.ts";
+import { withoutDatacenter } from "../kinds/subject.ts";
+import { NO_TRAFFIC, stateCode, type MemberState, type PoolView } from "../pool/poolView.ts";
+
+interface Row {
+  readonly name: string;
+  readonly state: MemberState;
+  readonly stateSinceMs?: number;
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+/** `source` is the view of the agent's own pool. Only `wan` knows the servers that Raft had dropped before we began. */
+export function forwardedView(
+  datacenter: FederatedDatacenter,
+  source: PoolView,
+  wan: PoolView | undefined,
+): PoolView {
+  const { name, servers, unread } = datacenter;
+  const rows = [...serverRows(datacenter, wan), ...clientRows(datacenter)];
+  const inWan = wan?.servers?.find(({ cluster }) => cluster === name);
+  const peers = servers.filter(({ state }) => state !== "left");
+
+  return {
+    ...tableOf(rows, name),
+    info: { ...source.info, id: `${source.info.id} > ${name}`, name, poolType: "lan", isForwarded: true },
+    revision: source.revision,
+    atMs: source.atMs,
+    coordinates: new Map(),
+    accusations: [],
+    reporters: [],
+    edges: [],
+    findings: [],
+    problems: [],
+    traffic: NO_TRAFFIC,
+    ...(unread === undefined && {
+      raft: [{ reporter: source.info.name, readAtMs: source.atMs, peers }],
+      servers: [summaryOf(datacenter, inWan)],
+    }),
+  };
+}
+
+/** The WAN pool counts better, since its tags say how many servers there should be. */
+function summaryOf(datacenter: FederatedDatacenter, inWan?: Partial<ServerSummary>): ServerSummary {
+  const running = runningVoters(datacenter).length;
+  const gone = goneServers(datacenter).map(({ node }) => node);
+  return {
+    cluster: datacenter.name,
+    size: inWan?.size ?? running + gone.length,
+    running: inWan?.running ?? running,
+    gone: inWan?.gone ?? gone,
+    leader: leaderNameOf(datacenter),
+    mayFail: datacenter.mayFail,
+    areFollowersRead: false,
+    isAutopilotRead: true,
+  };
+}
+
+function serverRows({ name, servers, unread }: FederatedDatacenter, wan: PoolView | undefined): Row[] {
+  const ofRaft = servers.map(({ node, id, address, state, isDown }): Row => {
+    // Autopilot drops a crashed server as it does one that leaves.
+    const shown = isDown ? "failed" : state;
+    const tags = { role: CONSUL.roles.server, dc: name, id, addr: ipOf(address), port: `${portIn(address)}` };
+    return { name: node, state: unread === undefined ? shown : "unknown", tags };
+  });
+
+  const onlyInWan = (wan === undefined ? [] : serversOf(wan))
+    .filter(({ datacenter, state }) => datacenter === name && state !== "reaped")
+    .map((server) => ({ ...server, name: withoutDatacenter(server.name, [name]) }))
+    .filter((server) => !servers.some(({ node }) => node === server.name));
+  return [...ofRaft, ...onlyInWan];
+}
+
+function clientRows({ name: dc, failedClients, failedAtMs = [] }: FederatedDatacenter): Row[] {
+  const tags = { role: CONSUL.roles.client ?? "", dc };
+  return failedClients.map((name, at) => ({
+    name,
+    state: "failed",
+    stateSinceMs: failedAtMs[at] ?? 0,
+    tags,
+  }));
+}
+
+/** The rows have no gossip address, so nothing can be sent to them, and no firewall rule made for them. */
+function tableOf(
+  rows: readonly Row[],
+  datacenter: string,
+): Pick<PoolView, "count" | "columns" | "strings" | "tagSets"> {
+  const ids = new Map([["", 0]]);
+  const idOf = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
+  const columns = allocateColumns(rows.length);
+
+  const tagSets = rows.map(({ name, state, stateSinceMs = 0, tags }, id) => {
+    columns.name[id] = idOf(name);
+    columns.datacenter[id] = idOf(datacenter);
+    columns.state[id] = stateCode(state);
+    columns.stateSinceMs[id] = stateSinceMs;
+    columns.tags[id] = id + 1;
+    return Object.entries(tags).flat().map(idOf);
+  });
+  return { count: rows.length, columns, strings: [...ids.keys()], tagSets: [[], ...tagSets] };
+}

@@ -1,0 +1,177 @@
+/**
+ * The suspicions of the last minute, and what came of each. One lasts only seconds, too short to be read. They are
+ * told from the events, and are no part of the report: they change no headline and no alarm.
+ */
+import { t } from "../../base/message.ts";
+import type { EventLog, PoolEvent } from "../pool/event.ts";
+import { clockText, durationText, wholeText } from "../text/formatting.ts";
+import { memberName, shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
+import { stateAt, type WholeCluster } from "./wholeCluster.ts";
+
+/** How long a suspicion is shown after the last thing that came of it. */
+const SHOWN_MS = 60_000;
+/** More than these are told in one line. */
+const TOLD_MAX = 3;
+
+/** Such as: web-1 suspected db-2 at 09:12:03; db-2 failed at 09:12:07, and came back at 09:12:12. */
+interface Course {
+  /** Undefined if only member lists told of it, which don't say who. */
+  readonly accuser: string | undefined;
+  /** Undefined if only its refutation was seen. */
+  readonly fromMs: number | undefined;
+  /** `back`: it failed, and is alive again. */
+  readonly outcome: "open" | "failed" | "back" | "left" | "refuted";
+  readonly failedMs?: number;
+  /** When the outcome was seen. */
+  readonly lastMs: number;
+}
+
+export interface RecentSuspicion extends Course {
+  /** In the cluster's list. */
+  readonly row: MemberId;
+  readonly name: string;
+  /** Only the WAN pool has suspected this server; it is alive in its own. */
+  readonly isOverWan: boolean;
+}
+
+/** The latest suspicion of each member, the oldest first. `logOf` gives the events of a pool by its id. */
+export function recentSuspicions(
+  whole: WholeCluster,
+  logOf: (poolId: string) => EventLog | undefined,
+): RecentSuspicion[] {
+  const byRow = new Map<MemberId, RecentSuspicion>();
+
+  // The LAN pools come first, and what they saw has priority.
+  for (const { view, nowMs, isStale } of whole.pools) {
+    const courses = [...coursesIn(logOf(view.info.id)?.events ?? [], nowMs)].filter(
+      ([, { outcome, lastMs }]) => (outcome === "open" ? !isStale : nowMs - lastMs < SHOWN_MS),
+    );
+    if (courses.length === 0) continue;
+
+    const ids = idsByName(view);
+    for (const [member, course] of courses) {
+      const id = ids.get(member);
+      const row = id === undefined ? undefined : whole.rowOf({ view, id });
+      if (id === undefined || row === undefined || byRow.has(row)) continue;
+      // A new reader of the pool has no event for what ended before its first list.
+      if (course.outcome === "open" && stateAt({ view, id }) !== "suspect") continue;
+
+      // A WAN pool notices a dead server minutes after its own pool, which is no news by then.
+      const home = whole.placeOf(row);
+      const isOverWan = view.info.poolType === "wan" && home.view.info.poolType === "lan";
+      if (isOverWan && stateAt(home) !== "alive") continue;
+
+      const accuserId = course.accuser === undefined ? openAccuser(view, id) : ids.get(course.accuser);
+      const accuserRow = accuserId === undefined ? undefined : whole.rowOf({ view, id: accuserId });
+      const accuser = accuserRow === undefined ? course.accuser : shownName(whole.view, accuserRow);
+      byRow.set(row, { ...course, accuser, row, name: shownName(whole.view, row), isOverWan });
+    }
+  }
+  return [...byRow.values()].sort((a, b) => (a.fromMs ?? a.lastMs) - (b.fromMs ?? b.lastMs));
+}
+
+/** Gossip may name an accuser after a list has told of the suspicion. */
+function openAccuser({ accusations }: PoolView, id: MemberId): MemberId | undefined {
+  return accusations.find(({ accused }) => accused === id)?.accuser;
+}
+
+function idsByName(view: PoolView): Map<string, MemberId> {
+  return new Map(Array.from({ length: view.count }, (_, id) => [memberName(view, id), id]));
+}
+
+/** By member. A page that shows a past moment also has the events after it. */
+function coursesIn(events: readonly PoolEvent[], nowMs: number): Map<string, Course> {
+  const courses = new Map<string, Course>();
+  for (const event of events) {
+    if (event.atMs > nowMs) continue;
+    const course = courseAfter(courses.get(event.member), event);
+    if (course === undefined) courses.delete(event.member);
+    else courses.set(event.member, course);
+  }
+  return courses;
+}
+
+function courseAfter(course: Course | undefined, event: PoolEvent): Course | undefined {
+  const { kind, atMs: lastMs, by, isAccusation } = event;
+  const open =
+    course?.outcome === "open" ? { ...course, accuser: course.accuser ?? event.suspectedBy } : undefined;
+
+  if (kind === "memberSuspected") {
+    const accuser = open?.accuser ?? (isAccusation === true ? by : undefined);
+    if (open !== undefined) return { ...open, accuser };
+    return event.sequel === "confirms" ? course : { accuser, fromMs: lastMs, outcome: "open", lastMs };
+  }
+  if (kind === "memberRefuted")
+    return { accuser: open?.accuser, fromMs: open?.fromMs, outcome: "refuted", lastMs };
+
+  // After a failure whose suspicion wasn't seen, an earlier outcome would mislead.
+  if (kind === "memberFailed") return open && { ...open, outcome: "failed", failedMs: lastMs, lastMs };
+  if (kind === "memberJoined")
+    return course?.outcome === "failed" ? { ...course, outcome: "back", lastMs } : undefined;
+  if (kind === "memberCorrected") return undefined;
+
+  const isGone = kind === "memberLeaving" || kind === "memberLeft" || kind === "memberReaped";
+  if (!isGone || course?.outcome === "failed" || course?.outcome === "left") return course;
+  return open && kind !== "memberReaped" ? { ...open, outcome: "left", lastMs } : undefined;
+}
+
+export function areMany(suspicions: readonly RecentSuspicion[]): boolean {
+  return suspicions.length > TOLD_MAX;
+}
+
+/** `suspected by web-1 at 09:12:03`, as far as that is known. */
+export function beginningText({ accuser, isOverWan, fromMs, lastMs }: RecentSuspicion): string {
+  const suspected = isOverWan ? t`suspected over the WAN` : t`suspected`;
+  const who = accuser === undefined ? suspected : t`${suspected} by ${accuser}`;
+  return fromMs === undefined ? t`${who} before ${clockText(lastMs)}` : t`${who} at ${clockText(fromMs)}`;
+}
+
+/** `suspected by web-1 at 09:12:03, failed 4 s later, came back after 5 s` */
+export function suspicionText(suspicion: RecentSuspicion): string {
+  const { fromMs, outcome, lastMs, failedMs = lastMs } = suspicion;
+  const start = beginningText(suspicion);
+  if (fromMs === undefined) return t`${start}, and refuted it`;
+
+  const later = durationText(Math.max(1_000, failedMs - fromMs));
+  return {
+    open: start,
+    refuted: t`${start}, refuted ${later} later`,
+    left: t`${start}, left ${later} later`,
+    failed: t`${start}, failed ${later} later`,
+    back: t`${start}, failed ${later} later, came back after ${durationText(lastMs - failedMs)}`,
+  }[outcome];
+}
+
+/** `db-2 failed and came back`: the outcome, for a row that may be cut off. */
+export function outcomeText({ name, outcome }: RecentSuspicion): string {
+  return {
+    open: t`${name} is suspect`,
+    refuted: t`${name} refuted a suspicion`,
+    left: t`${name} left`,
+    failed: t`${name} failed`,
+    back: t`${name} failed and came back`,
+  }[outcome];
+}
+
+/** For many: `12 members suspected`, and `2 failed, 10 refuted · all by web-1`. */
+export function manyTexts(suspicions: readonly RecentSuspicion[]): Record<"total" | "outcomes", string> {
+  const words = {
+    failed: (count: string) => t`${count} failed`,
+    open: (count: string) => t`${count} still suspect`,
+    back: (count: string) => t`${count} failed and came back`,
+    left: (count: string) => t`${count} left`,
+    refuted: (count: string) => t`${count} refuted`,
+  };
+  const counts = Object.entries(words).flatMap(([outcome, text]) => {
+    const { length } = suspicions.filter((each) => each.outcome === outcome);
+    return length === 0 ? [] : text(wholeText(length));
+  });
+
+  const [accuser, ...others] = new Set(suspicions.map((each) => each.accuser));
+  const outcomes = counts.join(", ");
+  return {
+    total: t`${wholeText(suspicions.length)} members suspected`,
+    outcomes:
+      accuser === undefined || others.length > 0 ? outcomes : t`${outcomes} · all suspected by ${accuser}`,
+  };
+}

@@ -1,0 +1,446 @@
+/**
+ * The pools of one cluster as one list of members, which every screen shows. A member's own LAN
+ * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
+ */
+import { groupBy, memoize } from "../../base/collections.ts";
+import { msg } from "../../base/message.ts";
+import {
+  COLUMN_LIST,
+  COLUMNS,
+  pickRows,
+  textColumns,
+  type ColumnKind,
+  type MemberColumns,
+} from "../pool/columns.ts";
+import { ownDatacenter, shownDatacenter } from "../members/datacenters.ts";
+import { applyDelta } from "../pool/delta.ts";
+import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "../pool/event.ts";
+import type { Federated } from "../pool/otherDatacenters.ts";
+import { forwardedView } from "./forwardedView.ts";
+import { withoutMeant, type MeantPool } from "../separation/declaredPools.ts";
+import { isActive } from "../members/memberStates.ts";
+import { isAnswering, isRaftOnly } from "../members/poolFacts.ts";
+import { isForeign } from "../members/role.ts";
+import { fullName } from "../kinds/subject.ts";
+import {
+  addressOf,
+  findMember,
+  memberName,
+  stateCode,
+  stateOf,
+  tagRecord,
+  type FindingRow,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+} from "../pool/poolView.ts";
+
+export interface ObservedPool {
+  readonly view: PoolView;
+  /** By default the time of the view. */
+  readonly nowMs?: number;
+  /** The pool is no longer asked, or a problem keeps the observer from asking. */
+  readonly isFailing?: boolean;
+  /** The merges and questions that the user has answered with "they are meant to be one pool". */
+  readonly meant?: readonly MeantPool[];
+  /** What comparing it with other observed pools has shown, such as that they are one. */
+  readonly compared?: readonly FindingRow[];
+}
+
+export interface ClusterPool extends Required<ObservedPool> {
+  /** Its member list is out of date: it gives none any more, or is no longer observed. */
+  readonly isStale: boolean;
+}
+
+/** A member in the view of one pool. */
+export interface Place {
+  readonly view: PoolView;
+  readonly id: MemberId;
+}
+
+/** A finding in the view of one pool. */
+export interface PoolFinding {
+  readonly view: PoolView;
+  readonly finding: FindingRow;
+  /** The same, with the rows of the combined list as its members. */
+  readonly shown: FindingRow;
+}
+
+/** Ranks pools by how reliably they know a member's state; the lowest rank wins. */
+const RANKS = { ownLan: 0, wan: 1, otherLan: 2, forwarded: 3, silent: 4 } as const;
+
+/** A WAN pool can take this much longer than a LAN pool to notice a failure. */
+const WAN_LAG_MS = 180_000;
+
+export class WholeCluster {
+  readonly own: PoolView;
+  /** The first is `own`. */
+  readonly pools: readonly ClusterPool[];
+  /** What an API tells of Consul's other datacenters. Undefined if none was asked for that. */
+  readonly federated: Federated | undefined;
+  /** A view for each of those whose own pool isn't read. Their members are in the combined list too. */
+  readonly forwarded: readonly PoolView[];
+  /** The combined member list. Members of `own` keep their ids; members of other pools are appended with new ids. */
+  readonly view: PoolView;
+  /** Those of all pools, so one trouble may have several. The report says which count. */
+  readonly findings: readonly PoolFinding[];
+  /** The servers that are alive in their LAN pool, but not in the WAN pool. */
+  readonly offWan: readonly MemberId[];
+  /** Each row's places in the pools; the first decides its state. No entry for rows that only `own` lists. */
+  private readonly places = new Map<MemberId, Place[]>();
+  /** For each other pool, by pool id: maps its member ids to rows of the combined list. */
+  private readonly rows = new Map<string, readonly (MemberId | undefined)[]>();
+
+  constructor(own: ObservedPool, others: readonly ObservedPool[] = []) {
+    const isWan = ({ view }: ObservedPool): number => Number(view.info.poolType === "wan");
+    this.own = own.view;
+    this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
+
+    const source = this.pools.find(({ view, isStale }) => view.federated !== undefined && !isStale)?.view;
+    this.federated = source?.federated;
+    this.forwarded = source === undefined ? [] : forwardedViews(source, this.pools);
+
+    const joined = others.length + this.forwarded.length === 0 ? own.view : this.joinMembers();
+    this.findings = this.pools.flatMap((pool) => this.findingsOf(pool));
+    this.view =
+      others.length === 0 ? joined : { ...joined, findings: this.findings.map(({ shown }) => shown) };
+    this.offWan = [...this.places.keys()].filter((row) => this.isOffWan(row));
+  }
+
+  /** The member in each pool that lists it. The first decides its state. */
+  placesOf(row: MemberId): readonly Place[] {
+    return this.places.get(row) ?? [this.placeOf(row)];
+  }
+
+  /** The same member in the pools that know its state better. */
+  betterPlaces(place: Place): Place[] {
+    const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
+    return all.filter((other) => this.rankOf(other) < this.rankOf(place));
+  }
+
+  placeOf(row: MemberId): Place {
+    return this.places.get(row)?.[0] ?? { view: this.own, id: row };
+  }
+
+  /** The row that shows this member, from whichever pool; undefined if it is gone. */
+  rowOf({ view, id }: Place): MemberId | undefined {
+    return view.info.id === this.own.info.id ? id : this.rows.get(view.info.id)?.[id];
+  }
+
+  /** The same server in its other pool, LAN or WAN. */
+  otherPlaces(place: Place): Place[] {
+    const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
+    return all.filter(
+      ({ view: { info } }) => info.poolType !== place.view.info.poolType && !info.isForwarded,
+    );
+  }
+
+  /** The state codes of the combined list, indexed by the member ids of `view`. */
+  statesIn(view: PoolView): Uint8Array {
+    const { state } = this.view.columns;
+    if (view === this.own) return state;
+    return view.columns.state.map((code, id) => state[this.rowOf({ view, id }) ?? -1] ?? code);
+  }
+
+  /** The pool, with the addresses and tags that only another source of the same pool still has. Gossip forgets those of the dead. */
+  completed(view: PoolView): PoolView {
+    const others = this.pools.filter(
+      ({ view: { info } }) => info.id !== view.info.id && info.poolType === view.info.poolType,
+    );
+    const gaps = [...Array(view.count).keys()].filter((id) => FACTS.some((fact) => lacks(view, id, fact)));
+
+    return others.reduce((known, { view: other }) => {
+      const copies = gaps.flatMap((id): Copy | [] => {
+        const twin = this.places.get(this.rowOf({ view, id }) ?? -1)?.find((place) => place.view === other);
+        return twin === undefined
+          ? []
+          : { id: twin.id, row: id, name: memberName(view, id), decidesState: false };
+      });
+      return copies.length === 0 ? known : withRows(known, other, copies, known.count);
+    }, view);
+  }
+
+  sourceOf(shown: FindingRow): PoolFinding {
+    return this.findings.find((each) => each.shown === shown) ?? { view: this.own, finding: shown, shown };
+  }
+
+  /**
+   * Combines the logs, taking each member's events from the pool that decides its state. What else the WAN pool saw of a
+   * server keeps its name there, `name.datacenter`. `logs` is by pool id.
+   */
+  log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
+    if (this.pools.length === 1) return own;
+
+    const decidedElsewhere = [...this.places].filter(([, [place]]) => place?.view !== this.own);
+    const namesElsewhere = new Set(decidedElsewhere.map(([row]) => memberName(this.view, row)));
+    const events = own.events.filter(({ member }) => !namesElsewhere.has(member));
+    const before = own.before.filter(([member]) => !namesElsewhere.has(member));
+
+    for (const [poolId, log] of Object.entries(logs)) {
+      const names = new Map<string, string>();
+      for (const [row, [place]] of decidedElsewhere)
+        if (place?.view.info.id === poolId)
+          names.set(memberName(place.view, place.id), memberName(this.view, row));
+
+      for (const event of log.events.filter(({ atMs }) => atMs > own.fromMs)) {
+        const member = names.get(event.member);
+        if (member !== undefined) events.push({ ...event, member });
+      }
+      for (const [name, state] of log.before)
+        if (names.has(name)) before.push([names.get(name) ?? name, state]);
+    }
+
+    const wan = this.onlyInWan(events, logs);
+    const all = [...events, ...wan.events.filter(({ atMs }) => atMs > own.fromMs)];
+    return { ...own, events: all.sort((a, b) => a.atMs - b.atMs), before: [...before, ...wan.before] };
+  }
+
+  /** The changes in the WAN pool that don't just follow one of the same server in `told`. */
+  private onlyInWan(told: readonly PoolEvent[], logs: Readonly<Record<string, EventLog>>): EventUpdate {
+    const view = this.pools.slice(1).find((pool) => pool.view.info.poolType === "wan")?.view;
+    const log = view && logs[view.info.id];
+    if (view === undefined || log === undefined) return NO_EVENTS;
+
+    const changes = groupBy(told.filter(stateAfter), ({ member }) => member);
+    const events = log.events.filter(stateAfter).filter(({ member, atMs }) => {
+      const row = this.rowOf({ view, id: findMember(view, member) ?? -1 });
+      if (row === undefined) return false;
+      return !changes
+        .get(memberName(this.view, row))
+        ?.some((other) => Math.abs(atMs - other.atMs) < WAN_LAG_MS);
+    });
+    return {
+      events: events.map((event) => ({ ...event, detail: msg`in the WAN pool` })),
+      before: log.before,
+    };
+  }
+
+  private joinMembers(): PoolView {
+    const { own } = this;
+    const byName = new Map(listedIn(own).map(({ fullName, id }) => [fullName, id]));
+    const takenNames = new Set(listedIn(own).map(({ id }) => memberName(own, id)));
+
+    let combined = own;
+    for (const view of [...this.pools.slice(1).map((pool) => pool.view), ...this.forwarded]) {
+      const rows: MemberId[] = [];
+      const copies: Copy[] = [];
+      let { count } = combined;
+      for (const { id, fullName } of listedIn(view)) {
+        const place = { view, id };
+        const twin = byName.get(fullName);
+        if (twin !== undefined && mayBeSame(place, this.placeOf(twin))) {
+          rows[id] = twin;
+          const decidesState = this.addPlace(twin, place);
+          const addsFacts = FACTS.some((fact) => lacks(combined, twin, fact) && !lacks(view, id, fact));
+          if (decidesState || addsFacts)
+            copies.push({ id, row: twin, name: memberName(combined, twin), decidesState });
+          continue;
+        }
+
+        // Datacenters are often built with the same names.
+        const name = takenNames.has(memberName(view, id)) ? fullName : memberName(view, id);
+        takenNames.add(name);
+        byName.set(fullName, count);
+        this.places.set(count, [place]);
+        copies.push({ id, row: count, name, decidesState: true });
+        rows[id] = count;
+        count += 1;
+      }
+      this.rows.set(view.info.id, rows);
+
+      const accusations = view.accusations.flatMap((each) => {
+        const accused = copies.find(({ id, decidesState }) => decidesState && id === each.accused)?.row;
+        const accuser = rows[each.accuser];
+        return accused === undefined || accuser === undefined ? [] : { ...each, accused, accuser };
+      });
+      combined = {
+        ...withRows(combined, view, copies, count),
+        accusations: [...combined.accusations, ...accusations],
+      };
+    }
+
+    return withKnownNames(this.withoutOutdated(combined), own);
+  }
+
+  /** Adds a place to a row, and returns whether it now decides the state. If the pools agree, the first still does. */
+  private addPlace(row: MemberId, place: Place): boolean {
+    const known = this.placeOf(row);
+    const all = this.places.get(row) ?? [known];
+    const isNews = stateAt(place) !== stateAt(known) || this.rankOf(known) === RANKS.silent;
+    const decides = isNews && all.every((each) => this.rankOf(place) < this.rankOf(each));
+    this.places.set(row, decides ? [place, ...all] : [...all, place]);
+    return decides;
+  }
+
+  private rankOf({ view, id }: Place): number {
+    if (this.pools.some((pool) => pool.view === view && pool.isStale)) return RANKS.silent;
+    if (view.info.isForwarded) return RANKS.forwarded;
+    if (view.info.poolType === "wan") return RANKS.wan;
+    const isAtHome = shownDatacenter(view, id) === ownDatacenter(view) && !isForeign(view, id);
+    return isAtHome ? RANKS.ownLan : RANKS.otherLan;
+  }
+
+  /** Whether no pool gives a list any more, so that all states are only the last known ones. */
+  get isOld(): boolean {
+    return this.pools.every(({ isStale }) => isStale);
+  }
+
+  /** Whether the pool is silent while another one answers. */
+  isOutdated(view: PoolView): boolean {
+    return this.pools.some((pool) => pool.view === view && pool.isStale) && !this.isOld;
+  }
+
+  private withoutOutdated(view: PoolView): PoolView {
+    if (!this.pools.some(({ isStale }) => isStale)) return view;
+    const state = view.columns.state.map((code, row) =>
+      isActive(stateOf(code)) && this.isOutdated(this.placeOf(row).view) ? stateCode("unknown") : code,
+    );
+    return { ...view, columns: { ...view.columns, state } };
+  }
+
+  private isOffWan(row: MemberId): boolean {
+    const [place, ...others] = this.places.get(row) ?? [];
+    // A server that restarts just after Autopilot's force-leave stays "leaving" there. Out of reach, it would be "left".
+    const isOff = (other: Place): boolean =>
+      this.rankOf(other) === RANKS.wan && !["alive", "leaving"].includes(stateAt(other));
+    return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
+  }
+
+  private findingsOf({ view, meant, compared }: ClusterPool): PoolFinding[] {
+    const ids = meant.map(({ finding }) => finding);
+    return [...withoutMeant(view, ids).findings, ...compared].map((finding) => {
+      if (view === this.own) return { view, finding, shown: finding };
+
+      const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);
+      return { view, finding, shown: { ...finding, id: `${view.info.id} ${finding.id}`, members } };
+    });
+  }
+}
+
+function toClusterPool(pool: ObservedPool): ClusterPool {
+  const { view, nowMs = view.atMs, isFailing = false, meant = [], compared = [] } = pool;
+  const isStale =
+    isFailing || isRaftOnly(view) || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity);
+  return { view, nowMs, isFailing, meant, compared, isStale };
+}
+
+function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolView[] {
+  const views = pools.map(({ view }) => view);
+  const read = views.filter(({ info }) => info.poolType === "lan").map(ownDatacenter);
+  const wan = views.find(({ info }) => info.poolType === "wan");
+
+  return (source.federated?.datacenters ?? [])
+    .filter(({ name, servers, unread }) => !read.includes(name) && servers.length > 0 && !(unread && wan))
+    .map((datacenter) => forwardedView(datacenter, source, wan));
+}
+
+/** The members that aren't reaped. Memoized, because an update to one pool usually leaves the others unchanged. */
+const listedIn = memoize((view: PoolView) =>
+  [...Array(view.count).keys()]
+    .filter((id) => stateOf(view.columns.state[id]) !== "reaped")
+    .map((id) => ({ id, fullName: fullName(memberName(view, id), shownDatacenter(view, id)) })),
+);
+
+/** Whether two members with one name may be the same agent. Prefers node ids: a server's WAN address may differ. */
+function mayBeSame(a: Place, b: Place): boolean {
+  const idA = tagRecord(a.view, a.id)["id"];
+  const idB = tagRecord(b.view, b.id)["id"];
+  if (idA !== undefined && idB !== undefined) return idA === idB;
+
+  // Nothing else tells them apart across LAN and WAN. Within one type of pool, the address does.
+  if (a.view.info.poolType !== b.view.info.poolType) return true;
+  const addressA = addressOf(a.view, a.id);
+  const addressB = addressOf(b.view, b.id);
+  return addressA === "" || addressB === "" || addressA === addressB;
+}
+
+export function stateAt({ view, id }: Place): MemberState {
+  return stateOf(view.columns.state[id]);
+}
+
+/** The member `id` of another pool, with the row and the name that it gets. */
+interface Copy {
+  readonly id: MemberId;
+  readonly row: MemberId;
+  readonly name: string;
+  /** Otherwise it only fills in what the row lacks. */
+  readonly decidesState: boolean;
+}
+
+/** The columns that any source may fill. Gossip keeps only the name of a member that failed long ago, but an API has more. */
+const FACTS = ["ip", "port", "tags", "datacenter", "versions", "release", "pod"] as const;
+type Fact = (typeof FACTS)[number];
+
+function lacks({ columns, strings, tagSets }: PoolView, id: MemberId, fact: Fact): boolean {
+  const { holds, width = 1 }: ColumnKind = COLUMNS[fact];
+  const value = columns[fact][width * id] ?? 0;
+  if (holds === "text") return !strings[value];
+  return holds === "tagSet" ? !tagSets[value]?.length : value === 0;
+}
+
+/** Whether a column of the row keeps its value in `view`, instead of getting that of the copy from `other`. */
+function keepsValue(
+  view: PoolView,
+  other: PoolView,
+  { id, row, decidesState }: Copy,
+  column: string,
+): boolean {
+  if (row >= view.count) return false;
+
+  const fact = FACTS.find((each) => each === column);
+  if (fact === undefined) return !decidesState;
+  return !lacks(view, row, fact) && (!decidesState || lacks(other, id, fact));
+}
+
+/** Copies members of `other` into `view`. Its strings and tag sets are appended, so their ids shift. */
+function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], count: number): PoolView {
+  if (copies.length === 0) return view;
+
+  const copiedIds = Uint32Array.from(copies, ({ id }) => id);
+  const columns = pickRows(other.columns, copiedIds);
+
+  // Name lookups use the first matching string, so these texts must precede `other.strings`.
+  const namesAndDatacenters = copies.flatMap(({ id, name }) => [name, shownDatacenter(other, id)]);
+  const shifted = (stringId: number): number => view.strings.length + namesAndDatacenters.length + stringId;
+  for (const column of textColumns(columns)) column.set(column.map(shifted));
+
+  copies.forEach(({ row }, at) => {
+    const nameId = view.strings.length + 2 * at;
+    const isNewRow = row >= view.count;
+    columns.name[at] = isNewRow ? nameId : (view.columns.name[row] ?? 0);
+    columns.datacenter[at] = nameId + 1;
+  });
+  columns.tags.set(columns.tags.map((tagSetId) => view.tagSets.length + tagSetId));
+
+  for (const [column, { width = 1 }] of COLUMN_LIST)
+    for (const [at, copy] of copies.entries())
+      if (keepsValue(view, other, copy, column))
+        columns[column].set(
+          view.columns[column].subarray(width * copy.row, width * (copy.row + 1)),
+          width * at,
+        );
+
+  return applyDelta(view, {
+    revision: view.revision + 1,
+    atMs: Math.max(view.atMs, other.atMs),
+    count,
+    strings: [...namesAndDatacenters, ...other.strings],
+    tagSets: other.tagSets.map((set) => set.map(shifted)),
+    rows: { ids: Uint32Array.from(copies, ({ row }) => row), columns },
+  });
+}
+
+const knownNames = new WeakMap<
+  Uint32Array,
+  { readonly added: string; readonly name: MemberColumns["name"] }
+>();
+
+/** Reuses the previous name column if its content is unchanged, because the sort order is cached per column object. */
+function withKnownNames(view: PoolView, own: PoolView): PoolView {
+  const { name } = view.columns;
+  const added = [...name.subarray(own.count, view.count)].map((id) => `${id} ${view.strings[id]}`).join("\n");
+  const known = knownNames.get(own.columns.name);
+  if (known?.added === added) return { ...view, columns: { ...view.columns, name: known.name } };
+  knownNames.set(own.columns.name, { added, name });
+  return view;
+}

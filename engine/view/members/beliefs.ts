@@ -1,0 +1,31 @@
+/** What each reporter believes about one member. Their beliefs may differ. */
+import { memberRow, stateOf, type MemberId, type MemberState, type PoolView } from "../pool/poolView.ts";
+
+/** What one asked member said about a member in its last answer. */
+export interface ReporterBelief {
+  /** Name of the asked member, or its address while the name is not known. */
+  readonly by: string;
+  /** `unknown`: the answer does not mention the member at all. */
+  readonly state: MemberState;
+  /** The incarnation that it gave; 0 if it gave none. */
+  readonly incarnation: number;
+  /** ms since 1970 of that answer. */
+  readonly answeredAtMs: number;
+}
+
+/** What each reporter says about member `id`. A filtered list that lacks the member is left out. */
+export function beliefsOf(view: PoolView, id: MemberId): ReporterBelief[] {
+  return view.reporters.flatMap(({ member, address, answeredAtMs, states, incarnations, partial }) => {
+    const state = stateOf(states[id]);
+    if (answeredAtMs === 0 || (partial !== undefined && state === "unknown")) return [];
+    const by = member === undefined ? address : memberRow(view, member).name;
+    return [{ by, state, incarnation: incarnations[id] ?? 0, answeredAtMs }];
+  });
+}
+
+/** The members that still answer, and whose last answer listed member `id` as suspect. */
+export function suspectingIds({ reporters }: PoolView, id: MemberId): MemberId[] {
+  return reporters
+    .filter(({ states, problem }) => problem === undefined && stateOf(states[id]) === "suspect")
+    .flatMap(({ member }) => member ?? []);
+}

@@ -1,0 +1,462 @@
+/**
+ * A pool as its members report it, stored in columns with one row per member. Member ids are stable while the
+ * source is attached, and each string is stored once. Structured-clone safe, so that worker, extension and
+ * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
+ */
+import { withPort } from "../../base/hostPort.ts";
+import type { Message } from "../../base/message.ts";
+import type { PoolKind, PoolType } from "../../base/products.ts";
+import type { CensusView } from "./census.ts";
+import type { MemberColumns } from "./columns.ts";
+import type { Federated } from "./otherDatacenters.ts";
+import type { Certainty } from "../kinds/findingKinds.ts";
+import { peerName } from "./peerName.ts";
+import type { RingCopy } from "./ringCopy.ts";
+import type { LinkCount, PathFault, RaftAnswer, RaftPeer, ServerSummary } from "./raft.ts";
+import type { Subject } from "../kinds/subject.ts";
+import type { Vitals } from "./vitals.ts";
+import type { Brief } from "../kinds/reportParts.ts";
+import type { TestClusterInfo } from "./testClusterInfo.ts";
+
+/** Serf's states, as on screen; the position is the code in the `state` column. */
+export const MEMBER_STATES = ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] as const;
+export type MemberState = (typeof MEMBER_STATES)[number];
+
+/** The code of a state in the `state` columns. */
+export function stateCode(state: MemberState): number {
+  return MEMBER_STATES.indexOf(state);
+}
+
+/** The state of a code; for an unknown code, `unknown`. */
+export function stateOf(code: number | undefined): MemberState {
+  return MEMBER_STATES[code ?? 0] ?? "unknown";
+}
+
+/** Row number of a member. */
+export type MemberId = number;
+/** Index into `PoolView.strings`. */
+export type StringId = number;
+
+export type { PoolKind, PoolType, RaftPeer };
+export type Attach = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
+
+/** What the pool is and how it is watched. */
+export interface PoolInfo {
+  /** Stable id of the attachment, also the key of its worker and panel. */
+  readonly id: string;
+  /** Shown name, such as "dc1 LAN". */
+  readonly name: string;
+  readonly kind: PoolKind;
+  readonly poolType: PoolType;
+  readonly attach: Attach;
+  readonly environment: "production" | "staging" | "development" | "unknown";
+  readonly encrypted: boolean | undefined;
+  /** Set if a server's API says that its datacenter reaches the others through mesh gateways. Gossip doesn't show that. */
+  readonly hasMeshGateways?: true;
+  /** Set if no pool is read: `../cluster/forwardedView.ts` has made this one from what an agent in another datacenter tells. */
+  readonly isForwarded?: true;
+  /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */
+  readonly testCluster?: TestClusterInfo | undefined;
+}
+
+/** A member that was asked, and its last answer. A pool has no global state, only its members' own views. */
+export interface Reporter {
+  /** Member asked, when its name is known. */
+  readonly member: MemberId | undefined;
+  /** `ip:port` that was asked. */
+  readonly address: string;
+  /** ms since 1970 of the last answer; 0 before the first. */
+  readonly answeredAtMs: number;
+  /** Why the last request failed; undefined while it answers. */
+  readonly problem: PoolProblem | undefined;
+  /** What it said about each member (state codes, 0 = not mentioned). May be shorter than the table. */
+  readonly states: Uint8Array;
+  /** The incarnation that it gave for each member. */
+  readonly incarnations: Uint32Array;
+  /** Why its list may be incomplete, such as an ACL filter: members that are not in it may still be there. */
+  readonly partial?: Message;
+  /** Absent unless its answer had the store of a ring. Recordings leave both out. */
+  readonly strays?: readonly StrayInstance[];
+  readonly partitions?: readonly OwnedPartition[];
+}
+
+/** The host that the user gave for a pool. */
+export interface NamedHost {
+  readonly host: string;
+  readonly port: number;
+  /** What it resolves to. Empty for a name that only a tunnel or a proxy resolves. */
+  readonly addresses: readonly NamedAddress[];
+}
+
+export interface NamedAddress {
+  readonly ip: string;
+  /** Set if it was asked, because no running member has it. A balancer answers `forOthers`. */
+  readonly answer?: "asPeer" | "forOthers" | "none";
+}
+
+/** A partition of Kafka in a ring. */
+export interface OwnedPartition {
+  readonly key: string;
+  readonly number: number;
+  /** Names of the running members that own it. */
+  readonly members: readonly string[];
+}
+
+/** An entry of a ring that belongs to no running member of the pool. */
+export interface StrayInstance {
+  /** The ring's key; "" if its page doesn't say. */
+  readonly key: string;
+  readonly id: string;
+  readonly ip: string;
+  /** Its heartbeat has stopped, although it didn't announce that it is leaving. */
+  readonly isUnhealthy: boolean;
+}
+
+/** An instance whose heartbeats have stopped. */
+export interface DeadInstance {
+  readonly id: string;
+  /** The page that can forget it, such as `http://10.1.0.4:3100/ring`. */
+  readonly url: string;
+  /** Its own address wasn't asked, so it may only be cut off from the members that were. */
+  readonly isUnasked?: true;
+}
+
+/**
+ * Raft's configuration as one server reported it. An empty list of these means "not known", never "no peers".
+ */
+export interface ReportedRaft {
+  /** The address that was asked, as in `Reporter.address`. */
+  readonly reporter: string;
+  /** ms since 1970. */
+  readonly readAtMs: number;
+  readonly peers: readonly RaftPeer[];
+}
+
+/**
+ * Network coordinate of a member, in seconds; only `error` has no unit. Source: serf
+ * coordinate/coordinate.go.
+ */
+export interface Coordinate {
+  readonly vec: readonly number[];
+  readonly error: number;
+  readonly adjustment: number;
+  readonly height: number;
+}
+
+/** One open accusation: `accuser` says that `accused` does not answer. */
+export interface Accusation {
+  readonly accused: MemberId;
+  readonly accuser: MemberId;
+  /** When the accusation was first received, ms since 1970. */
+  readonly sinceMs: number;
+  readonly incarnation: number;
+}
+
+/**
+ * A contact between two datacenters: members of one in the LAN pool of the other, or a WAN link between
+ * servers.
+ */
+export interface EdgeRow {
+  readonly id: string;
+  readonly poolType: PoolType;
+  /** The datacenters at both ends. They are equal if two pools of the same name have merged. */
+  readonly from: string;
+  readonly to: string;
+  /** Members of `to` that are in the pool of `from`. */
+  readonly members: readonly MemberId[];
+  readonly firstSeenMs: number;
+  /** `ip:port` of the first of them. */
+  readonly address: string;
+  /** Whether this contact is normal: server to server over the WAN. */
+  readonly expected: boolean;
+}
+
+/** A problem that prevents observing a pool, with texts for the user. */
+export interface PoolProblem {
+  readonly kind:
+    | "unresolved"
+    | "noListener"
+    | "unreachable"
+    | "timeout"
+    | "notGossip"
+    | "wrongKey"
+    | "keyNeeded"
+    | "keyNotNeeded"
+    | "labelMismatch"
+    | "garbage"
+    | "tooLarge"
+    | "stalled"
+    | "udpBlocked"
+    | "tunnel"
+    | "tunnelOnly"
+    | "via"
+    | "login"
+    | "quarantined"
+    | "refused"
+    | "overLimit"
+    | "forbidden"
+    | "tls"
+    | "notAgent"
+    | "partial"
+    /** The list has all members of one admin partition, and no others. */
+    | "onePartition"
+    /** The token may not read Raft's IDs and votes. Leader and peers are known. */
+    | "votersRefused"
+    /** The API gives no member list, but servers still say who leads. */
+    | "raftOnly"
+    /** One URL answers as several agents, which don't all follow one leader. */
+    | "severalAgents"
+    | "kubectl"
+    | "rights"
+    | "unlistedPods"
+    | "internal";
+  /** One or two sentences: what happened and where. */
+  readonly message: Message;
+  /** What to do about it. */
+  readonly advice: Message;
+  /** Set if connecting through a bastion may help. A terminal then names its flag, and the editor has a button. */
+  readonly mayNeedVia?: true;
+  /**
+   * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
+   * `ownKey`: most members refuse our gossip key. `disabled`: the agent's configuration turns this route off.
+   * `noServers`: the agent says that it knows no server. `noLeader`: it knows no leader, and so can't check a token.
+   * `withheld`: we kept a secret from this address.
+   */
+  readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers" | "noLeader" | "withheld";
+  /** Set with the cause `rpc`. */
+  readonly fault?: PathFault;
+  /** What a TLS connection lacked, so that the editor can ask for just that. */
+  readonly needs?: "https" | "ca" | "serverName" | "clientCertificate";
+  /** The names in the agent's certificate, if the user's own CA has signed it and only its name was unexpected. */
+  readonly verifiedNames?: readonly string[];
+}
+
+/** A finding about the pool, and how certain it is. Made by `observe/client/findings/liveFindings.ts`. */
+export interface FindingRow {
+  readonly id: string;
+  /** A `FindingKind`, unless a later release has recorded it. */
+  readonly kind: string;
+  readonly certainty: Certainty;
+  readonly sentence: Message;
+  readonly evidence: readonly Message[];
+  /** What would make it certain, "" when it is. */
+  readonly toBeCertain: Message;
+  /** Set if only the pool's owners can make it certain, by saying which members are meant to be one pool. */
+  readonly needsLanes?: true;
+  /** Set if the first step is to cut the sides apart with firewall rules. */
+  readonly mayCut?: true;
+  /** The first safe step. */
+  readonly firstStep: Message;
+  /** Absent in older recordings. */
+  readonly subject?: Subject;
+  /** Absent in recordings. */
+  readonly brief?: Brief;
+  readonly members: readonly MemberId[];
+  readonly sinceMs: number;
+}
+
+/** One member's tags as alternating key and value string ids. */
+export type TagSet = readonly StringId[];
+
+/** The whole view at one revision. */
+export interface PoolView {
+  readonly revision: number;
+  readonly info: PoolInfo;
+  /** ms since 1970 of this revision. */
+  readonly atMs: number;
+  readonly count: number;
+  readonly strings: readonly string[];
+  readonly tagSets: readonly TagSet[];
+  readonly columns: MemberColumns;
+  readonly coordinates: ReadonlyMap<MemberId, Coordinate>;
+  readonly accusations: readonly Accusation[];
+  readonly reporters: readonly Reporter[];
+  /** True from the event `poolSilent` until `poolAnswers`. */
+  readonly isSilent?: boolean;
+  /** ms since 1970 from which the view is out of date, as after a sleep. Absent in recordings and test clusters. */
+  readonly overdueAtMs?: number;
+  readonly edges: readonly EdgeRow[];
+  readonly findings: readonly FindingRow[];
+  /** Absent before the first answer, and in recordings. */
+  readonly census?: CensusView;
+  readonly problems: readonly PoolProblem[];
+  readonly traffic: OwnTraffic;
+  /** Absent if the source does not count messages: an API, pasted output, a recording. */
+  readonly vitals?: Vitals;
+  /** One entry per API that was asked, also for a guest beside it; absent or empty with gossip alone. */
+  readonly raft?: readonly ReportedRaft[];
+  /** Only for an API of Consul that reads the other datacenters. Absent in recordings. */
+  readonly federated?: Federated | undefined;
+  /** The latest answers of the servers and APIs. Absent in recordings. */
+  readonly raftAnswers?: readonly RaftAnswer[];
+  /** What those answers add up to. Absent in older recordings. */
+  readonly servers?: readonly ServerSummary[];
+  /**
+   * The last server whose election Consul announced by gossip; absent in recordings. No announcement says that a
+   * leader is lost, so this never shows that there is one now.
+   */
+  readonly lastElected?: MemberId;
+  /** Only for a guest in a WAN pool. Absent in recordings. */
+  readonly links?: LinkCount;
+  /** Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
+  readonly named?: NamedHost;
+  /** Present while a ring is read. Absent in recordings. */
+  readonly deadInstances?: readonly DeadInstance[] | undefined;
+  /** The rings as the member has them that the user has named. Absent in recordings. */
+  readonly ringCopy?: RingCopy | undefined;
+  /** The ring has one ingester, and the replication factor is unknown. Absent in recordings. */
+  readonly hasLoneIngester?: true | undefined;
+  /** The pairs of datacenters between whose servers the last ping was answered. Absent in recordings. */
+  readonly passingLinks?: readonly (readonly [string, string])[];
+  /** Only for a pool that is read through `kubectl`. Absent in recordings. */
+  readonly kube?: KubePlace;
+}
+
+/** Where `kubectl` finds a pool's pods. `context` is "" if there is none. */
+export interface KubePlace {
+  readonly context: string;
+  readonly namespace: string;
+}
+
+/** What the observer itself has sent and received, and its limits. */
+export interface OwnTraffic {
+  readonly packetsOut: number;
+  readonly bytesOut: number;
+  readonly packetsIn: number;
+  readonly bytesIn: number;
+  readonly streamsOut: number;
+  /** Datagrams that we did not ask for: somebody takes the observer for a member. */
+  readonly packetsUnasked: number;
+  /** The guest budget, per second. */
+  readonly budgetPacketsPerSecond: number;
+  readonly budgetBytesPerSecond: number;
+}
+
+/** For a source that sends nothing. */
+export const NO_TRAFFIC: OwnTraffic = {
+  packetsOut: 0,
+  bytesOut: 0,
+  packetsIn: 0,
+  bytesIn: 0,
+  streamsOut: 0,
+  packetsUnasked: 0,
+  budgetPacketsPerSecond: 0,
+  budgetBytesPerSecond: 0,
+};
+
+/** One member as a plain object, for a details pane, a tooltip or JSON; never for loops over all. */
+export interface MemberRow {
+  readonly id: MemberId;
+  readonly name: string;
+  /** `ip:port`; "" for a member that Serf still remembers by name but memberlist has dropped. */
+  readonly address: string;
+  readonly ip: string;
+  readonly port: number;
+  readonly state: MemberState;
+  readonly incarnation: number;
+  readonly tags: Readonly<Record<string, string>>;
+  readonly datacenter: string;
+  readonly versions: readonly number[];
+  readonly rttMs: number | undefined;
+  readonly stateSinceMs: number;
+  readonly firstSeenMs: number;
+  readonly lastSeenMs: number;
+}
+
+/**
+ * `ip:port`, or "" if unknown. It avoids `base/address.ts`, whose library isn't bundled with the dashboard.
+ */
+export function addressOf({ columns, strings }: PoolView, id: MemberId): string {
+  const ip = strings[columns.ip[id] ?? 0] ?? "";
+  const port = columns.port[id] ?? 0;
+  return ip === "" ? "" : withPort(ip, port);
+}
+
+export function memberName({ columns, strings }: PoolView, id: MemberId): string {
+  return strings[columns.name[id] ?? 0] ?? "";
+}
+
+/** The members that have this value in a column. Fast if they are few. */
+export function idsWith({ count }: PoolView, column: Uint8Array, value: number): MemberId[] {
+  const ids: MemberId[] = [];
+  for (let id = column.indexOf(value); id >= 0 && id < count; id = column.indexOf(value, id + 1))
+    ids.push(id);
+  return ids;
+}
+
+/** For people: its pod or address instead of a random name. */
+export function shownName(view: PoolView, id: MemberId): string {
+  const { strings, columns } = view;
+  return peerName({
+    name: memberName(view, id),
+    ip: strings[columns.ip[id] ?? 0],
+    port: columns.port[id],
+    pod: strings[columns.pod[id] ?? 0],
+  });
+}
+
+export function findMember({ columns, strings, count }: PoolView, name: string): MemberId | undefined {
+  const id = columns.name.subarray(0, count).indexOf(strings.indexOf(name));
+  return id < 0 ? undefined : id;
+}
+
+/** "" for a member without one. */
+export function memberDatacenter({ columns, strings }: PoolView, id: MemberId): string {
+  return strings[columns.datacenter[id] ?? 0] ?? "";
+}
+
+/** Whether the pool belongs to a test cluster. Those never cause notifications. */
+export function isTest({ info }: Pick<PoolView, "info">): boolean {
+  return info.testCluster !== undefined || isReadFromMemory({ info });
+}
+
+/** Whether the view comes straight from the tables of built-in members, without a network in between. */
+export function isReadFromMemory({ info }: Pick<PoolView, "info">): boolean {
+  return info.attach === "cluster" || info.attach === "simulation";
+}
+
+export type StateCounts = Readonly<Record<MemberState, number>>;
+
+export function countStates({ count, columns }: PoolView): StateCounts {
+  const byCode = new Uint32Array(256);
+  for (let id = 0; id < count; id += 1) {
+    const code = columns.state[id] ?? 0;
+    byCode[code] = (byCode[code] ?? 0) + 1;
+  }
+  return Object.fromEntries(MEMBER_STATES.map((state, code) => [state, byCode[code]])) as StateCounts;
+}
+
+/** Reads one row out of the columns. */
+export function memberRow(view: PoolView, id: MemberId): MemberRow {
+  const { columns, strings } = view;
+  const rttMs = columns.rttMs[id];
+  return {
+    id,
+    name: memberName(view, id),
+    address: addressOf(view, id),
+    ip: strings[columns.ip[id] ?? 0] ?? "",
+    port: columns.port[id] ?? 0,
+    state: stateOf(columns.state[id]),
+    incarnation: columns.incarnation[id] ?? 0,
+    tags: tagRecord(view, id),
+    datacenter: memberDatacenter(view, id),
+    versions: [...columns.versions.subarray(6 * id, 6 * id + 6)],
+    rttMs: rttMs === undefined || Number.isNaN(rttMs) ? undefined : rttMs,
+    stateSinceMs: columns.stateSinceMs[id] ?? 0,
+    firstSeenMs: columns.firstSeenMs[id] ?? 0,
+    lastSeenMs: columns.lastSeenMs[id] ?? 0,
+  };
+}
+
+/** A member's tags; keys come from the network, so the record has no prototype. */
+export function tagRecord(
+  view: Pick<PoolView, "columns" | "tagSets" | "strings">,
+  id: MemberId,
+): Readonly<Record<string, string>> {
+  const tags = Object.create(null) as Record<string, string>;
+  const set = view.tagSets[view.columns.tags[id] ?? 0] ?? [];
+  for (let i = 0; i + 1 < set.length; i += 2) {
+    tags[view.strings[set[i] ?? 0] ?? ""] = view.strings[set[i + 1] ?? 0] ?? "";
+  }
+  return tags;
+}

@@ -1,0 +1,57 @@
+/** What is known about a cluster, and so is no news: clients that failed long ago, and what the user has accepted. */
+import { looksLikeIp, withoutPort } from "../../base/hostPort.ts";
+import { t } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+
+export interface Background {
+  readonly accepted: readonly Condition[];
+  /** The clients of open waves, as `name.datacenter`. They aren't leftovers, even if this process didn't see them fail. */
+  readonly inWaves: readonly string[];
+  /** Those of them that stand for a larger wave, of which an alert has kept only the first names. */
+  readonly samples?: readonly string[];
+}
+
+export const NO_BACKGROUND: Background = { accepted: [], inWaves: [] };
+
+/** What the user can accept. */
+export type Condition =
+  /** `leftovers=20` */
+  | { readonly kind: "leftovers"; readonly max: number }
+  /** `web-7`, `srv-1.ams`, or `ams`: a member or another datacenter is absent. */
+  | { readonly kind: "name"; readonly name: string }
+  /** `ams:nyc`: two datacenters don't reach each other. */
+  | { readonly kind: "link"; readonly between: readonly [string, string] };
+
+/** A failure is news for this long. An accepted absence lapses when its subject has been back for as long. */
+export const NEWS_MS = 600_000;
+
+const WAVE_CLIENTS_MIN = 5;
+
+/** Whether so many clients have failed that it is an error: a third of them, and more than autoscaling leaves by chance. */
+export function isWave(failed: number, running: number): boolean {
+  return failed >= WAVE_CLIENTS_MIN && 2 * failed >= running;
+}
+
+export function parseCondition(text: string): Result<Condition, string> {
+  if (/^leftovers?($|[=:])/.test(text)) {
+    const [, max] = /^leftovers=(\d{1,7})$/.exec(text) ?? [];
+    return max === undefined
+      ? fail(t`Say how many leftovers to accept, as in leftovers=20.`)
+      : ok({ kind: "leftovers", max: Number(max) });
+  }
+
+  // An Alertmanager goes by its address.
+  if (looksLikeIp(withoutPort(text)) || /^[\w.-]+:\d{4,5}$/.test(text))
+    return ok({ kind: "name", name: text });
+
+  const [name = "", other, ...rest] = text.split(":");
+  if (name === "" || other === "" || other === name || rest.length > 0 || /[=*]/.test(text))
+    return fail(t`Give leftovers=N, the name of one member or datacenter, or a link such as fra:ams.`);
+  return ok(other === undefined ? { kind: "name", name } : { kind: "link", between: [name, other] });
+}
+
+/** The reverse of `parseCondition`. */
+export function conditionText(condition: Condition): string {
+  if (condition.kind === "leftovers") return `leftovers=${condition.max}`;
+  return condition.kind === "link" ? condition.between.join(":") : condition.name;
+}

@@ -1,0 +1,32 @@
+/** The position in a recording that is shown, for its time bar. */
+import type { PoolEvent } from "../pool/event.ts";
+
+export interface Playback {
+  /** First and last moment that can be shown, ms since 1970. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** The moment that is shown. */
+  readonly atMs: number;
+  /** Multiple of real time; 0 while it is paused. */
+  readonly speed: number;
+  readonly isRedacted: boolean;
+  /** What is wrong with a file that can still be shown; "" if nothing is. */
+  readonly report: string;
+  /** The latest events up to this moment, at most `LATEST_MAX`. */
+  readonly events: readonly PoolEvent[];
+  /** Whether there are events before and after this moment. */
+  readonly hasEarlier: boolean;
+  readonly hasLater: boolean;
+  /**
+   * Number of events in each of `DENSITY_PARTS` equal parts of the time span; `trouble` counts only
+   * suspicions, failures and merges.
+   */
+  readonly density: readonly number[];
+  readonly trouble: readonly number[];
+}
+
+export const LATEST_MAX = 20;
+/** Parts into which `density` divides the span. */
+export const DENSITY_PARTS = 240;
+/** Speeds to choose from, as multiples of real time. */
+export const SPEEDS = [0.5, 1, 2, 5, 10, 60] as const;

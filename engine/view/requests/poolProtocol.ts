@@ -1,0 +1,292 @@
+/**
+ * The messages between the extension and the worker thread of one pool. A worker has only one pool, so no
+ * message can name a second one. Structured-clone safe; keys travel as bytes, and only to the worker.
+ */
+import type { Address } from "../../base/address.ts";
+import type { Message } from "../../base/message.ts";
+import type { RaftKind } from "../../base/products.ts";
+import type { Via } from "../../base/via.ts";
+import type { Background } from "../report/background.ts";
+import type { PingResult } from "./checkResult.ts";
+import type { Origin } from "../pool/columns.ts";
+import type { ViewDelta } from "../pool/delta.ts";
+import type { PoolEvent } from "../pool/event.ts";
+import type { KeyringAnswer } from "./keyring.ts";
+import type { SharedRaft } from "../cluster/sameCluster.ts";
+import type { PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../pool/poolView.ts";
+import type { AgentMetricsAnswer } from "../pool/vitals.ts";
+import type { WireAnswer, WireRequest } from "./wireMessages.ts";
+
+/**
+ * TLS settings for an HTTPS address; certificates and keys are PEM text. The client's private key is a secret
+ * like a token.
+ */
+export interface TlsIdentity {
+  readonly ca?: string;
+  readonly clientCertificate?: string;
+  readonly clientKey?: string;
+  /** The name that the server's certificate must have, instead of the host's. */
+  readonly serverName?: string;
+}
+
+export type TlsFiles = Readonly<Record<"ca" | "clientCertificate" | "clientKey", string | undefined>>;
+
+/** Credentials for an HTTP API, as UTF-8 bytes. */
+export interface HttpLogin {
+  /** The product that the token is for; absent if it is for any. */
+  readonly product?: RaftKind;
+  readonly token?: Uint8Array;
+  /** Where the token came from. It is read again after a refusal. */
+  readonly tokenFile?: string;
+  /** `name:password` of HTTP's basic authentication, for a proxy in front of the agent. */
+  readonly basicAuth?: Uint8Array;
+}
+
+/** A cluster, or a side of a runbook, with the secret that only its own agents may get. */
+export interface SecretOwner {
+  readonly name: string;
+  /** The IP addresses of its members, and the `ip:port` at which Raft reaches each of its servers. */
+  readonly ips: readonly string[];
+  readonly servers: readonly string[];
+  /** The user has said that the address is this owner's. */
+  readonly isAssigned?: boolean;
+  /** Empty if the user gave none. For Serf's RPC, its token is the auth key. */
+  readonly login: HttpLogin;
+  /** What to do if it has none. */
+  readonly ifMissing: Message;
+}
+
+/** The clusters that an address may belong to. */
+export interface SecretOwners {
+  readonly all: readonly SecretOwner[];
+  /** What to do if nothing shows whose the address is. */
+  readonly ifUnknown: Message;
+}
+
+/** An address is first asked without a secret. `io/network/chooseSecret.ts` decides what it gets then. */
+export interface AskFirst {
+  /** If absent, any agent may have the secret. Otherwise its owner's comes before the one of the address itself. */
+  readonly owners?: SecretOwners;
+  /** The user has paired the address with a secret, so it may be a gateway that answers 404 without one. */
+  readonly mayBeGateway?: boolean;
+}
+
+/**
+ * Access to an agent's HTTP API or RPC, which is asked instead of its gossip port. Secrets are UTF-8 bytes.
+ */
+export type ApiAccess =
+  | (HttpLogin & {
+      readonly kind: "consulHttp";
+      /**
+       * `http://host:port` or `https://host:port`, optionally with a path before `/v1`; or
+       * `unix:///path/of/socket`.
+       */
+      readonly url: string;
+      readonly tls: TlsIdentity;
+      /** Credentials per product. The product is detected first, by a request without credentials. */
+      readonly logins?: { readonly consul: HttpLogin; readonly nomad: HttpLogin };
+      /** Whose login to use if a proxy refuses every request without one. */
+      readonly likelyProduct?: HttpLogin["product"];
+      readonly askFirst?: AskFirst;
+      /**
+       * The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent.
+       */
+      readonly partition?: string;
+      /** The region of Nomad that a watch is about; if absent, that of the agent. */
+      readonly region?: string;
+      /** Where `tls` came from. They are read again after a refusal. */
+      readonly tlsFiles?: TlsFiles;
+    })
+  | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array; readonly askFirst?: AskFirst }
+  /** The page /memberlist, or Alertmanager's /api/v2/status, below `url`. */
+  | (Pick<HttpLogin, "basicAuth"> & {
+      readonly kind: "ringPage";
+      readonly url: string;
+      readonly tls: TlsIdentity;
+    })
+  | KubeAccess;
+
+/** A pool in Kubernetes, which is read through the user's `kubectl`. */
+export interface KubeAccess {
+  readonly kind: "kubernetes";
+  /** The kubeconfig context; "" for the context that is current when observing begins. */
+  readonly context: string;
+  /** `NAMESPACE[/SELECTOR]`. */
+  readonly target: string;
+  /** Consul's ACL token. No other product gets it. */
+  readonly token?: Uint8Array;
+  /** The socket of a `KubeLogin` that the caller keeps open; if absent, the thread logs in itself. */
+  readonly socket?: string | undefined;
+}
+
+/** What was known of a pool when it was last observed. */
+export interface PoolMemory {
+  readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
+  /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
+  readonly peerIps?: readonly string[];
+  /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */
+  readonly observers?: readonly string[];
+  /** During a merge: where each member came from, by name and address. Expires at `untilMs`, ms since 1970. */
+  readonly sides?: { readonly untilMs: number; readonly origins: readonly (readonly [string, Origin])[] };
+}
+
+/** Which pool to watch, how, and within which limits. */
+export interface AttachRequest {
+  /** Stable id of the attachment, becomes `PoolInfo.id`. */
+  readonly poolId: string;
+  /** Shown name, such as "dc1 LAN". */
+  readonly poolName: string;
+  readonly kind: PoolKind;
+  readonly poolType: PoolType;
+  readonly environment: PoolInfo["environment"];
+  readonly testCluster?: PoolInfo["testCluster"];
+  /** The one address that the user named; the host may be a host name. */
+  readonly seed: { readonly host: string; readonly port: number };
+  /** Its members are asked if `seed` is down. */
+  readonly memory?: PoolMemory | undefined;
+  /** The member that the user says is behind `seed`, a tunnel. It is checked by a ping. */
+  readonly seedMember?: string | undefined;
+  /** What all TCP connections go through. With it, no UDP is sent, and the far end resolves host names. */
+  readonly via?: Via;
+  /** The control socket of an `SshLogin` that the caller keeps open; if absent, the process logs in itself. */
+  readonly sshSocket?: string;
+  /** Asks only the API of the agent at `seed`. If absent, we ask the gossip port as a guest. */
+  readonly api?: ApiAccess;
+  /** memberlist label, "" for none. */
+  readonly label: string;
+  /** Gossip keys of 16, 24 or 32 bytes, the primary first; empty means: not encrypted. */
+  readonly keys: readonly Uint8Array[];
+  /** Where they came from. It is read again when none of them fits. */
+  readonly keyFile?: string;
+  /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
+  readonly confirmedCidrs: readonly string[];
+  /** Whether the servers are asked who leads: by a guest on their RPC ports, by a watch of an API on its port. */
+  readonly asksServers?: boolean | undefined;
+  /**
+   * Set if an API is read for its cluster's health. That adds the other datacenters' leaders and the followers' progress,
+   * and goes on without a member list: in an outage, or `besideGossip`, which has the members. `listOnly` is for a WAN
+   * pool whose Raft is judged with its LAN pool.
+   */
+  readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
+  /** Set if a watch of Consul's API also reads the other datacenters' members. It says whether their failed clients count. */
+  readonly otherClients?: "named" | "counted" | undefined;
+  /** The most deltas per second, 1 to 10. */
+  readonly updatesPerSecondMax: number;
+  /** Time between two push/pulls, ms; at least 5,000 for the same member. */
+  readonly intervalMs: number;
+  /** The most members that are shown; 20,000 if absent. Further ones are counted and reported as left out. */
+  readonly membersMax?: number;
+  /** The address of this machine from which we ask gossip ports; if absent, the system chooses. */
+  readonly bindIp?: string;
+  /** Whether to report a line for everything that a guest sends and receives. */
+  readonly isTraced?: boolean;
+}
+
+/** What joining a pool would mean, for the person who must agree to it. */
+export interface JoinPlan {
+  /** The name under which we would appear. */
+  readonly name: string;
+  /** `ip:port` where we would listen. */
+  readonly address: string;
+  /** Sentences, one a line: what the pool would see, and what a crash leaves behind. */
+  readonly consequences: string;
+}
+
+/** What one first request showed, before observing begins. */
+export interface PreflightReport {
+  /** `ip:port` that answered. */
+  readonly answeredBy: string;
+  readonly members: number;
+  /** The datacenters in the answer, with their member counts. The answering member's datacenter comes first. */
+  readonly datacenters: readonly { readonly name: string; readonly members: number }[];
+  /** Guessed from the answer; the user's choice wins. */
+  readonly kind: PoolKind;
+  readonly poolType: PoolType;
+  readonly encrypted: boolean;
+  /** Ranges that cover the members of the answer; the user must confirm them. */
+  readonly cidrs: readonly string[];
+  /** The most that watching would send, per second. */
+  readonly budgetPacketsPerSecond: number;
+  readonly budgetBytesPerSecond: number;
+  /** Problems to show before attaching, such as blocked UDP. */
+  readonly warnings: readonly PoolProblem[];
+}
+
+/** From the extension to the worker. */
+export type WorkerCommand =
+  | { readonly kind: "preflight"; readonly request: AttachRequest }
+  /** An active check of the pool's health, with the members' last known addresses; answered by `checked`. */
+  | {
+      readonly kind: "check";
+      readonly request: AttachRequest;
+      readonly isOnePool?: boolean;
+      readonly background?: Background | undefined;
+      readonly lastSeen: ReadonlyMap<string, Address>;
+      /** The pool as it is watched, with what its APIs say about Raft. */
+      readonly watched?: PoolView | undefined;
+    }
+  | { readonly kind: "attach"; readonly request: AttachRequest }
+  /** Reads the pool as a guest, without joining; answered by `joinPlan` or `problem`. */
+  | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
+  /** The user has agreed: joins as the last plan says, and watches as a member. */
+  | { readonly kind: "join" }
+  /** Gives a guest the current Raft reports from all APIs of its cluster. */
+  | { readonly kind: "raft"; readonly raft: SharedRaft }
+  /** Asks for a snapshot again, after a gap. */
+  | { readonly kind: "snapshot" }
+  /** Answered by `detached`; the thread ends by itself. */
+  | { readonly kind: "detach" };
+
+/** What the extension asks the worker, which answers at once. Undefined if the worker is gone. */
+export interface PoolQuestions {
+  /** Sends a ping that the user asked for. */
+  probe(probe: MemberProbe): Promise<ProbeAnswer | undefined>;
+  /** Reads the gossip metrics of the asked agent. */
+  agentMetrics(): Promise<AgentMetricsAnswer | undefined>;
+  keyring(): Promise<KeyringAnswer | undefined>;
+  /** The messages since the last call. The worker records messages only while these calls keep coming. */
+  wireMessages(request: WireRequest): Promise<WireAnswer | undefined>;
+}
+
+/** From the worker to the extension. */
+export type WorkerReply =
+  /** The thread is ready for commands. */
+  | { readonly kind: "ready" }
+  | { readonly kind: "preflight"; readonly report: PreflightReport; readonly view: PoolView }
+  | { readonly kind: "checked"; readonly result: PingResult }
+  | { readonly kind: "joinPlan"; readonly plan: JoinPlan }
+  | { readonly kind: "snapshot"; readonly view: PoolView }
+  | { readonly kind: "delta"; readonly delta: ViewDelta }
+  /** One packet or stream message of a guest, if the request has `isTraced`. */
+  | { readonly kind: "traced"; readonly line: string }
+  | { readonly kind: "events"; readonly events: readonly PoolEvent[] }
+  /** Preflight or attach failed; while attached, problems are part of the view. */
+  | { readonly kind: "problem"; readonly problem: PoolProblem }
+  | { readonly kind: "detached" };
+
+// Probes that a person explicitly asks for, and their results.
+
+export type MemberProbe =
+  /** Tests whether the member answers over TCP, which costs the pool nothing. */
+  | {
+      readonly kind: "ping";
+      readonly member: string;
+      /** Asks at this address instead of the member's own. Only the named member answers. */
+      readonly at?: Address;
+    }
+  /** Asks `helper` to ping `member` over UDP, and to report it if `member` does not answer. */
+  | {
+      readonly kind: "pingFrom";
+      readonly helper: string;
+      readonly member: string;
+      /** The last known addresses of both, because a pool forgets an isolated side within a minute. */
+      readonly lastAt?: { readonly helper: Address; readonly member: Address };
+    };
+
+export type ProbeAnswer =
+  | { readonly kind: "reached"; readonly rttMs: number }
+  /** The helper reported that the member did not answer: at least one direction between them is blocked. */
+  | { readonly kind: "notReached" }
+  /** Nobody answered in time: nothing is known. */
+  | { readonly kind: "silent" }
+  | { readonly kind: "notAsked"; readonly reason: string };

@@ -1,0 +1,54 @@
+/** Groups of members that look like two pools, but that the user has declared to be one. */
+import type { CensusQuestion } from "../pool/census.ts";
+import { isMerge } from "../kinds/findingKinds.ts";
+import { edgeOfFinding } from "./remediation.ts";
+import type { FindingRow, PoolView } from "../pool/poolView.ts";
+
+/** Two sides that are meant to be one pool. */
+export interface MeantPool {
+  /** Id of the finding about them. */
+  readonly finding: string;
+  readonly sides: readonly string[];
+}
+
+/** The census's question, unless the user has answered it, or has dismissed a merge of the same sides. */
+export function unansweredQuestion(
+  { census }: PoolView,
+  meant: readonly MeantPool[],
+): CensusQuestion | undefined {
+  const question = census?.question;
+  if (question === undefined) return undefined;
+
+  const answers = ({ finding, sides }: MeantPool): boolean =>
+    finding === question.id ||
+    (question.sides.length > 0 && question.sides.every((side) => sides.includes(side)));
+  return meant.some(answers) ? undefined : question;
+}
+
+/** Whether the pool's owners can dismiss a merge as intended. A certain merge can't be dismissed. */
+export function mayBeOnePool({
+  kind,
+  certainty,
+  needsLanes,
+}: Pick<FindingRow, "kind" | "certainty" | "needsLanes">): boolean {
+  return kind === "pools" && certainty !== "certain" && needsLanes === true;
+}
+
+/** The view's findings and edges, without the merges with these ids, which the user marked as intended. */
+export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolView, "findings" | "edges"> {
+  const meant = view.findings.filter((finding) => mayBeOnePool(finding) && ids.includes(finding.id));
+  const findings = view.findings.filter((finding) => !meant.includes(finding));
+  const edges = new Set(meant.map((finding) => edgeOfFinding(view, finding)));
+  for (const finding of findings.filter(isMerge)) edges.delete(edgeOfFinding(view, finding));
+  return { findings, edges: view.edges.filter((edge) => !edges.has(edge)) };
+}
+
+/** The view without its census question and dismissible merges, for when the user says that it is all one pool. */
+export function asOnePool(view: PoolView): PoolView {
+  const { by = [], groups = [] } = view.census ?? {};
+  return {
+    ...view,
+    census: { by, groups },
+    findings: view.findings.filter((finding) => !mayBeOnePool(finding)),
+  };
+}

@@ -1,0 +1,114 @@
+/**
+ * What to do about trouble in a test cluster. The usual steps are about hosts and firewalls, and their commands go to
+ * whichever agent the shell names. These steps replace them. Merges keep theirs, because runbooks work on built-in members.
+ */
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { CLI, withValues } from "../text/commandWords.ts";
+import { isMerge, kindRow } from "../kinds/findingKinds.ts";
+import type { Step } from "../kinds/reportParts.ts";
+import { datacentersIn, type Subject } from "../kinds/subject.ts";
+import { clusterCommand, type RealAgents, type TestClusterInfo } from "../pool/testClusterInfo.ts";
+import { agentName } from "./testMembers.ts";
+import type { FindingRow } from "../pool/poolView.ts";
+
+/** A finding, or another problem of a report. */
+interface Trouble {
+  readonly kind: string;
+  readonly subject?: Subject | undefined;
+  readonly names: readonly string[];
+}
+
+/** The kinds whose `names` are of members that have stopped. */
+const ABOUT_STOPPED = [
+  "quorumLost",
+  "serversDown",
+  "serverCrashed",
+  "serverLeft",
+  "clientsDown",
+  "failed",
+  "leftovers",
+  "manyLeftovers",
+  "suspect",
+];
+
+export const NO_RAFT = msg`Built-in members have no Raft. To practice a recovery, run ${CLI.startReal}.`;
+
+/** A stray member counts as a merge, but here it is a fault that can be undone. */
+function needsRunbook(kind: string): boolean {
+  return kind !== "bridge" && isMerge({ kind });
+}
+
+export function stepInTestCluster(cluster: TestClusterInfo, trouble: Trouble): Step {
+  const { real } = cluster;
+  const { kind, names } = trouble;
+  const named = ABOUT_STOPPED.includes(kind) ? [...new Set(names.map(agentName))] : [];
+  if (real === undefined) return builtInStep(cluster, kind, named);
+
+  const stopped = real.agents.map(({ name }) => name).filter((name) => named.includes(name));
+  if (stopped.length === 0)
+    return [
+      {
+        text: msg`Wait a minute, or bring back all agents that are stopped or paused:`,
+        commands: [clusterCommand(cluster, "undo")],
+        revives: [],
+      },
+    ];
+
+  return [
+    {
+      text: msg`Start ${listed(stopped)} again:`,
+      commands: [clusterCommand(cluster, "restart", ...stopped)],
+      revives: stopped,
+    },
+    ...(kind === "quorumLost" ? recoveryStep(real, trouble, stopped) : []),
+  ];
+}
+
+function builtInStep(cluster: TestClusterInfo, kind: string, revives: readonly string[]): Step {
+  const undo = withValues(CLI.undoFaults, cluster.name);
+  return [
+    { text: msg`If a fault is still active, end it with ${undo}.`, revives },
+    ...(kindRow(kind)?.check === "servers" ? [{ text: NO_RAFT }] : []),
+  ];
+}
+
+function recoveryStep({ agents }: RealAgents, { subject }: Trouble, stopped: readonly string[]): Step {
+  const [place] = subject === undefined ? [] : datacentersIn(subject);
+  const survivor = agents.find(
+    ({ name, datacenter, role }) => datacenter === place && role === "server" && !stopped.includes(name),
+  );
+  if (survivor === undefined) return [];
+
+  const text = msg`Or recover as if ${stopped.length}{it|they} were lost for good:`;
+  return [{ text, commands: ["lanekeeper peers-json"], needsSource: true, source: survivor.url }];
+}
+
+type Advised = Pick<FindingRow, "kind" | "subject" | "brief" | "firstStep" | "toBeCertain">;
+
+/** The findings with the steps for this test cluster. Without a cluster, they stay as they are. */
+export function withTestSteps<Found extends Advised>(
+  findings: readonly Found[],
+  cluster: TestClusterInfo | undefined,
+): readonly Found[] {
+  if (cluster === undefined) return findings;
+
+  return findings.map((finding) => {
+    if (needsRunbook(finding.kind)) return finding;
+    const names = finding.brief?.names ?? [];
+    const step = stepInTestCluster(cluster, { ...finding, names });
+    return {
+      ...finding,
+      brief: { names, step },
+      firstStep: inOneText(step),
+      toBeCertain: "",
+    };
+  });
+}
+
+function inOneText(step: Step): Message {
+  return joinMessages(
+    step.map(({ text, commands: [command] = [], source = "" }) =>
+      command === undefined ? text : msg`${text} \`${joinMessages([command, source])}\`.`,
+    ),
+  );
+}

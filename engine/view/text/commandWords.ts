@@ -1,0 +1,97 @@
+/**
+ * The commands and flags that advice names. The editor shows the same advice, but has commands of its own, so it
+ * translates these.
+ */
+import { msg, t, term, type Bundle, type Message, type Sentence } from "../../base/message.ts";
+import type { PoolProblem } from "../pool/poolView.ts";
+
+/** Each stays English. */
+export const CLI = {
+  checkPool: term("`lanekeeper check-pool`"),
+  diagnose: term("`lanekeeper diagnose`"),
+  runbook: term("`lanekeeper unmix plan`"),
+  checkNetwork: term("give `lanekeeper check-pool` a gossip address and --cidr"),
+  addCidr: term("add --cidr {0}"),
+  lane: term("--lane"),
+  oneLane: term("--lane '*'"),
+  laneExample: term("`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE`"),
+  diagnoseLanes: term("lanekeeper diagnose {0}"),
+  observeRing: term("`lanekeeper observe --ring --once MEMBER:7946`"),
+  checkKube: term("lanekeeper check-pool --kube NAMESPACE"),
+  planRing: term("`lanekeeper unmix plan --ring --a RANGE --b RANGE --from MEMBER:7946 -o unmix`"),
+  raftKind: term("`--kind=raft`"),
+  withKind: term("with `--kind={0}`"),
+  inWan: term("with --plane wan"),
+  fromPool: term(" (--from HOST:PORT)"),
+  writeBaseline: term("--write-baseline"),
+  widen: term(" Or accept wider ranges (`--widen 24,64`)."),
+  allowMember: term(" To admit one, add `--allow-from NAME`."),
+  allowFrom: term("`--allow-from DC=RANGE`"),
+  allowRange: term(" To admit a whole network, add `--allow-from DC=RANGE`."),
+  orAllowRange: term(", or `--allow-from DC=RANGE`"),
+  leaveOne: term("`lanekeeper force-leave NAME`"),
+  memberRanges: term("`--cidr RANGES`"),
+  seed: term(", --seed {0}"),
+  otherSeed: term(" Try another --seed."),
+  label: term(" (`--label`)"),
+  ring: term(" (`--ring`, kind `ring`)"),
+  kindPools: term(" (`--kind=pools`)"),
+  kindRaft: term(" (`--kind=raft`)"),
+  verbose: term(" with --verbose"),
+  wholeFinding: term("`--verbose`"),
+  onePool: term(" with --one-pool"),
+  accept: term("To accept that, add `--accept {0}`."),
+  acceptOne: term("add `--accept {0}`"),
+  via: term(" Behind a bastion, use `--via ssh://BASTION`."),
+  cidr: term("--cidr"),
+  notCounted: term("They count only with --federation."),
+  ringOrNot: term("Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),
+  ringRunbook: term("`lanekeeper unmix plan --ring`"),
+  noRing: term(": run the same command with --no-ring"),
+  name: term(" with --name"),
+  undoFaults: term("`lanekeeper cluster undo --name {0}`"),
+  startReal: term("`lanekeeper cluster start --real`"),
+} as const;
+
+/** Fills in `{0}` and `{1}`. The editor's wording may use other values than the command line's. */
+export function withValues({ pattern }: Sentence, ...args: Sentence["args"]): Sentence {
+  return { pattern, args };
+}
+
+/** The editor's wording for `CLI`, without flags. Add it to the user's translation bundle after that is set. */
+export function editorWords(): Bundle {
+  const namePools = t`“Name the Pools and Diagnose Again”`;
+  return {
+    ...Object.fromEntries(Object.values(CLI).map(({ pattern }) => [pattern, ""])),
+    [CLI.checkPool.pattern]: t`“Check Pool Health”`,
+    [CLI.checkNetwork.pattern]: t`observe a gossip address, and run “Check Pool Health”`,
+    [CLI.addCidr.pattern]: t`add ${"{0}"} to the pool's IP ranges`,
+    [CLI.acceptOne.pattern]: t`choose “Accept as Known”`,
+    [CLI.lane.pattern]: namePools,
+    [CLI.oneLane.pattern]: t`${namePools}, and enter ${"*"}`,
+    [CLI.laneExample.pattern]: t`\`10.1.0.0/16 | dev-*\` in ${namePools}`,
+    [CLI.diagnoseLanes.pattern]: t`${namePools}, and enter ${"{1}"}`,
+    [CLI.observeRing.pattern]: t`“Observe Pool” with a member's gossip address`,
+    [CLI.checkKube.pattern]: t`“Observe Pool”, through Kubernetes`,
+    [CLI.planRing.pattern]: t`“Separate Pools”`,
+    [CLI.raftKind.pattern]: t`the kind “Merged pools and Raft”`,
+    [CLI.withKind.pattern]: t`of this kind`,
+    [CLI.inWan.pattern]: t`at a server's WAN gossip address`,
+    [CLI.writeBaseline.pattern]: t`“Create Baseline”`,
+    [CLI.diagnose.pattern]: t`“Diagnose Pasted Output”`,
+    [CLI.wholeFinding.pattern]: t`The failed check above`,
+    [CLI.ringOrNot.pattern]: t`Serf agents need firewall rules, and Loki, Tempo, and Mimir need labels.`,
+    [CLI.cidr.pattern]: t`the servers' IP ranges included`,
+    [CLI.memberRanges.pattern]: t`the members' IP ranges included`,
+    [CLI.leaveOne.pattern]: t`“Force-Leave Commands”`,
+    [CLI.ringRunbook.pattern]: t`the runbook of “Separate Pools”`,
+    [CLI.undoFaults.pattern]: t`“Undo Fault”`,
+    [CLI.startReal.pattern]: t`“Start Test Cluster” with real Consul`,
+    [CLI.runbook.pattern]: t`the runbook of “Separate Pools”`,
+  };
+}
+
+/** The advice for the command line, which names a flag where the editor would offer a button. */
+export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
+  return mayNeedVia ? msg`${advice}${CLI.via}` : advice;
+}

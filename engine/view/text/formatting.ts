@@ -1,0 +1,70 @@
+/** Formats counts, durations, times and sizes, the same on every surface. */
+import { msg, type Message } from "../../base/message.ts";
+import { titleOf } from "../kinds/findingKinds.ts";
+import { fromPublicKind } from "../kinds/publicNames.ts";
+import type { FindingRow } from "../pool/poolView.ts";
+
+export { jsonText } from "../../base/json.ts";
+export * from "../../base/message.ts";
+export { escapeControlChars } from "../../base/controlChars.ts";
+
+export const CERTAINTY_TEXTS = {
+  certain: msg`certain`,
+  likely: msg`likely`,
+  possible: msg`possible`,
+} as const;
+
+/** `12`, `1,412`. */
+export function wholeText(count: number): string {
+  // Not `toLocaleString`: the first call loads the locale's data, which takes 14 ms.
+  return String(count).replace(/(?<=^-?\d+)(?=(\d{3})+(?!\d))/g, ",");
+}
+
+/** `6 s`, `4 min`, `71 h`, `3 d`. */
+export function durationText(ms: number): string {
+  const seconds = Math.max(0, Math.round(ms / 1_000));
+  if (seconds < 90) return `${seconds} s`;
+  if (seconds < 5_400) return `${Math.round(seconds / 60)} min`;
+  if (seconds < 172_800) return `${Math.round(seconds / 3_600)} h`;
+  return `${Math.round(seconds / 86_400)} d`;
+}
+
+// eslint-disable-next-line no-restricted-globals -- The moment is an argument; only the reader's time zone is asked for.
+const localDate = (ms: number) => new Date(ms);
+
+/** `14:02:11` in the reader's own time. */
+export function clockText(ms: number): string {
+  return localDate(ms).toTimeString().slice(0, 8);
+}
+
+/** `2026-11-29` in the reader's own time. */
+export function dateText(ms: number): string {
+  const date = localDate(ms);
+  const twoDigits = (part: number): string => String(part).padStart(2, "0");
+  return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;
+}
+
+/** `14:02:11`, with the date in front if it is not the date of `nowMs`. */
+export function momentText(ms: number, nowMs: number): string {
+  const day = dateText(ms);
+  return day === dateText(nowMs) ? clockText(ms) : `${day} ${clockText(ms)}`;
+}
+
+/** `12 kB` or `3.4 MB`, for a number of characters. */
+export function sizeText(length: number): string {
+  return length < 1_000_000 ? `${Math.ceil(length / 1_000)} kB` : `${(length / 1_000_000).toFixed(1)} MB`;
+}
+
+export function capital(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+export function findingTitle({
+  kind,
+  certainty,
+  sentence,
+}: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
+  // This kind stands for any error in a log, so its title would add nothing.
+  if (kind === "loggedError") return sentence;
+  return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
+}

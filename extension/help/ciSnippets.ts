@@ -1,0 +1,55 @@
+/** Snippets that run the linter in a CI pipeline. No VS Code here. */
+import { t } from "../../webview/l10n.ts";
+
+export interface CiSnippet {
+  readonly id: "githubActions" | "preCommit";
+  readonly label: string;
+  readonly detail: string;
+  /** The file to paste it into. */
+  readonly file: string;
+  readonly text: string;
+}
+
+/** The npm package is committed, so a pipeline needs no registry. Stays English, like all generated files. */
+const LINT = "npx --yes --package ./tools/lanekeeper.tgz lanekeeper lint";
+const KEPT =
+  "# Once: `npm run package` of Lanekeeper writes dist/lanekeeper-*.tgz; commit it as tools/lanekeeper.tgz.";
+
+export const CI_SNIPPETS: readonly CiSnippet[] = [
+  {
+    id: "githubActions",
+    label: "GitHub Actions",
+    detail: t`shows findings on the lines of a pull request`,
+    file: ".github/workflows/lanekeeper.yml",
+    text: `name: lanekeeper
+on: [push, pull_request]
+jobs:
+  lint:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 20 }
+      ${KEPT}
+      - run: ${LINT} --format github --fail-on error .
+`,
+  },
+  {
+    id: "preCommit",
+    label: "pre-commit",
+    detail: t`blocks commits that could merge two pools`,
+    file: ".pre-commit-config.yaml",
+    text: `repos:
+  - repo: local
+    hooks:
+      - id: lanekeeper
+        name: lanekeeper lint
+        ${KEPT}
+        # All files of the fleet count, whichever of them changed.
+        entry: ${LINT} --fail-on error .
+        language: system
+        always_run: true
+        pass_filenames: false
+`,
+  },
+];

@@ -1,0 +1,97 @@
+/** What the status bar says about all pools. No VS Code here. */
+import {
+  compareNames,
+  byTone,
+  mergeLabel,
+  NAMED_MAX,
+  series,
+  type BriefProblem,
+  type PoolStatus,
+} from "../../engine/index.ts";
+import { byCertainty } from "../../engine/incidents/poolStatus.ts";
+import { hasNature, isKind, PROBLEMS } from "../../engine/view/kinds/problemKinds.ts";
+import { isOrWasMerge, toneOf, type Tone } from "../../engine/view/report/report.ts";
+import { datacentersIn } from "../../engine/view/kinds/subject.ts";
+import { t, textOf } from "../../webview/l10n.ts";
+
+export interface BarSummary {
+  readonly text: string;
+  readonly tone: Tone;
+  /** The pool that a click opens; undefined for all of them. */
+  readonly poolId?: string | undefined;
+}
+
+/** Such as `merged: dc1+dc2`, `no answer: dc1 LAN`, `web-3 failed`, or `dc1 LAN: 12 alive`. */
+export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean): BarSummary {
+  const isShown = (problem: BriefProblem): boolean => areMergesShown || !isOrWasMerge(problem);
+  const troubled = pools
+    .flatMap((pool) =>
+      pool.problems
+        .filter(isShown)
+        .slice(0, 1)
+        .map((problem) => ({ pool, problem })),
+    )
+    .sort((a, b) => byTone(a.problem, b.problem) || byCertainty(a.problem, b.problem));
+
+  const [worst] = troubled;
+  if (worst === undefined) {
+    // What wasn't checked is no all-clear, and neither is a merge whose notices are off.
+    const tone = pools.every((pool) => pool.tone === "well") ? "well" : "doubt";
+    return { text: aliveText(pools), tone, poolId: pools.length === 1 ? pools[0]?.id : undefined };
+  }
+
+  const { kind, tone, certainty, subject } = worst.problem;
+  const alike = troubled.filter(({ problem }) => isAlike(problem, worst.problem));
+  const names = distinctSeries(alike.map(({ pool }) => pool.name));
+  const labels = distinctSeries(alike.map(({ problem }) => textOf(problem.label)));
+
+  if (tone === "recovering") return { text: labels, tone: worst.pool.tone, poolId: worst.pool.id };
+
+  const labelsOf = (wanted: Tone): string[] =>
+    troubled
+      .flatMap(({ pool }) => pool.problems.filter((each) => isShown(each) && each.tone === wanted))
+      .map(({ label }) => textOf(label));
+  const downText = (): string => [...new Set(labelsOf(tone))].slice(0, NAMED_MAX).join(" · ");
+  const mergeText = (): string => {
+    const sides = alike
+      .filter(({ problem }) => problem.certainty === certainty)
+      .map(({ pool, problem }) => datacentersIn(problem.subject).join("+") || pool.name);
+    return [
+      `${mergeLabel(certainty ?? "certain")}: ${distinctSeries(sides)}`,
+      ...labelsOf("outage").slice(0, 1),
+    ].join(" · ");
+  };
+  const textFor = (problem: BriefProblem): string => {
+    if (hasNature(problem, "merge")) return mergeText();
+    if (kind === "silent") return t`no answer: ${names}`;
+    if (kind === "waiting") return t`asking ${names} …`;
+    if (isKind(problem, "disagreement", "peersApart")) return `${labels}: ${names}`;
+
+    // These labels have their place already, and more wouldn't fit into a narrow window.
+    if (tone === "outage" || (tone === "trouble" && kind !== "pastMerge")) return downText();
+    if (subject.kind === "link") return labels;
+    return pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
+  };
+  const text = textFor(worst.problem);
+
+  const { problems, id: poolId } = worst.pool;
+  const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));
+  return { text, tone: shownTone, poolId };
+}
+
+function isAlike(a: BriefProblem, b: BriefProblem): boolean {
+  return a.tone === b.tone && PROBLEMS[a.kind].nature === PROBLEMS[b.kind].nature;
+}
+
+/** No sum for several pools, because a server is a member of two. */
+function aliveText([first, ...others]: readonly PoolStatus[]): string {
+  if (first === undefined) return t`No pool is observed`;
+  return others.length === 0
+    ? t`${first.name}: ${first.alive} alive`
+    : t`${others.length + 1} pools: no member down`;
+}
+
+/** Removes duplicates, because two observed pools may show the same thing. */
+function distinctSeries(all: readonly string[]): string {
+  return t`${series([...new Set(all)].sort(compareNames), NAMED_MAX)}`;
+}

@@ -1,0 +1,78 @@
+/**
+ * Wraps VS Code's stored state with format versions. The version is stored next to the values, so release
+ * 0.1.0, which wrote none (version 1), can still read them. Values from a newer release are left untouched,
+ * and changes to them are kept in memory until the window closes. No VS Code here.
+ */
+import type { Memento } from "vscode";
+import { t } from "../../webview/l10n.ts";
+
+/**
+ * The format version of all values. When a value's format changes, give it its own version number, and convert the old
+ * format in `get`.
+ */
+const VERSION = 1;
+const VERSIONS = "lanekeeper.versions";
+
+/** What users call the values, by their entry. */
+export const TITLES: Readonly<Record<string, string>> = {
+  "lanekeeper.knownPools": t`remembered pools`,
+  "lanekeeper.clusters": t`remembered clusters`,
+  "lanekeeper.federations": t`the names of federations`,
+  "lanekeeper.attachedPools": t`the pools of the last session`,
+  "lanekeeper.attachedRanges": t`the IP ranges of the last session`,
+  "lanekeeper.joinedPools": t`the pools that were joined`,
+  "lanekeeper.poolMemories": t`remembered members`,
+  "lanekeeper.quietPools": t`pools without notifications`,
+  "lanekeeper.meantPools": t`which datacenters are one pool`,
+  "lanekeeper.stories": t`the last incidents`,
+  "lanekeeper.testClusters": t`test clusters`,
+  "lanekeeper.runbooks": t`runbooks`,
+  "lanekeeper.ruleSets": t`rule sets`,
+  "lanekeeper.lastDialect": t`the firewall format that was chosen last`,
+};
+
+export class StoredState implements Memento {
+  /** This window's values for the entries that a newer release stored. */
+  private readonly instead = new Map<string, unknown>();
+
+  /** `warn` is called with one sentence if a newer release stored something here. */
+  constructor(
+    private readonly memento: Memento,
+    warn: (message: string) => void,
+  ) {
+    const newer = Object.keys(this.versions()).filter((entry) => this.isNewer(entry));
+    if (newer.length > 0) warn(newerText(newer.map((entry) => TITLES[entry] ?? entry).join(", ")));
+  }
+
+  keys(): readonly string[] {
+    return this.memento.keys();
+  }
+
+  get<T>(entry: string, otherwise?: T): T {
+    const value = this.isNewer(entry) ? this.instead.get(entry) : this.memento.get<unknown>(entry);
+    return (value ?? otherwise) as T;
+  }
+
+  async update(entry: string, value: unknown): Promise<void> {
+    if (this.isNewer(entry)) {
+      this.instead.set(entry, value);
+      return;
+    }
+    await this.memento.update(entry, value);
+    const versions = this.versions();
+    if (versions[entry] !== VERSION) await this.memento.update(VERSIONS, { ...versions, [entry]: VERSION });
+  }
+
+  private isNewer(entry: string): boolean {
+    return (this.versions()[entry] ?? VERSION) > VERSION;
+  }
+
+  private versions(): Readonly<Record<string, number>> {
+    return this.memento.get(VERSIONS, {});
+  }
+}
+
+/** One sentence about stored things that only a newer release can read. */
+export function newerText(what: string): string {
+  return t`A newer version of Lanekeeper saved ${what}. Update the extension to use this data. Until then, it isn't changed.`;
+}

@@ -1,0 +1,185 @@
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../../engine/base/message.ts";
+import { diagnosisText } from "../../../../../engine/diagnose/answer/diagnosisText.ts";
+import { explain } from "../../../../../engine/diagnose/explain/explain.ts";
+import { diagnose } from "../../answer/answer.ts";
+
+function at(minute: number, message: string, second = 0): string {
+  return `2026-09-01T09:${String(minute).padStart(2, "0")}:0${second}.000Z ${message}`;
+}
+
+function healthy(minute: number): string[] {
+  return [
+    "==> Starting Consul agent...",
+    at(minute, "[INFO]  agent.server.serf.lan: serf: EventMemberJoin: heron-1 10.8.0.1"),
+    "==> Consul agent running!",
+    at(minute, "[INFO]  agent.server: New leader elected: payload=heron-1", 1),
+    at(minute, "[INFO]  agent: Synced node info", 2),
+  ];
+}
+
+function diagnosed(lines: readonly string[]) {
+  return diagnose([{ name: "agent.log", text: lines.join("\n") }]);
+}
+
+function failedStarts(lines: readonly string[]): string[] {
+  return diagnosed(lines).findings.flatMap(({ kind, sentence }) =>
+    kind === "failedStart" ? textOf(sentence) : [],
+  );
+}
+
+function inJournal(tag: string, lines: readonly string[]): string[] {
+  return lines.map((line) => `Sep 01 09:10:00 heron-1 ${tag}[7]: ${line}`);
+}
+
+const REFUSED = "==> bind_addr cannot be empty";
+const UNIT_FAILED = inJournal("systemd", ["consul.service: Failed with result 'exit-code'."]);
+const PORT_TAKEN = "listen tcp 10.8.0.1:4647: bind: address already in use";
+
+describe.each([
+  ["a refused value", [REFUSED], "bind_addr cannot be empty", "lanekeeper lint"],
+  [
+    "a list of errors",
+    ["==> failed to parse /etc/consul.d/a.hcl: 1 error(s) decoding:", "", "* 'server' expected type 'bool'"],
+    "'server' expected type 'bool'",
+    "lanekeeper lint /etc/consul.d/a.hcl",
+  ],
+  [
+    "a flag, and the help below it",
+    ["flag provided but not defined: -sever", "==> Usage: nomad agent [options]"],
+    "not defined: -sever",
+    "lanekeeper lint",
+  ],
+  ["an unknown envelope", [`2026-09-01 09:10:00 ${REFUSED}`], "bind_addr cannot be empty", "lanekeeper lint"],
+  [
+    "a known cause, in several lines",
+    [
+      "==> Starting Nomad agent...",
+      `==> Error starting agent: ${PORT_TAKEN}`,
+      at(10, `[ERROR] nomad: failed to start RPC layer: error="${PORT_TAKEN}"`),
+      at(10, `[ERROR] agent: error starting agent: error="${PORT_TAKEN}"`),
+    ],
+    PORT_TAKEN,
+    "its own ports",
+  ],
+  [
+    "an unknown error and a shutdown",
+    [
+      "==> Starting Consul agent...",
+      at(10, "[ERROR] agent: the moon is down"),
+      at(10, "[INFO]  agent: Exit code: code=1"),
+    ],
+    "the moon is down",
+    "Copy a server's data directory",
+  ],
+  [
+    "Alertmanager's file",
+    [
+      'time=2026-09-01T09:10:00.000Z level=INFO source=main.go:191 msg="Starting Alertmanager"',
+      'time=2026-09-01T09:10:00.000Z level=ERROR source=coordinator.go:117 msg="Loading configuration file failed" component=configuration err="no route"',
+    ],
+    "no route",
+    "amtool check-config",
+  ],
+])("a start that fails with %s", (_, lines, error, step) => {
+  it.each([
+    ["alone", lines],
+    ["after a healthy run", [...healthy(0), ...lines]],
+    ["before a start that is cut off", [...lines, "==> Starting Consul agent..."]],
+  ])("is the answer, %s", (_where, log) => {
+    const { verdict, findings } = diagnosed(log);
+    expect(verdict).toBe("problem");
+    expect(findings.map(({ kind }) => kind)).toEqual(["failedStart"]);
+    expect(textOf(findings[0]?.sentence ?? "")).toContain(error);
+    expect(textOf(findings[0]?.firstStep ?? "")).toContain(step);
+  });
+
+  it("is over once a later start works", () => {
+    const { findings, warnings } = diagnosed([...lines, ...healthy(20)]);
+    expect(findings).toEqual([]);
+    expect(warnings.filter(({ end }) => end === undefined)).toEqual([]);
+  });
+});
+
+it("a log gets its all-clear back when the agent has started", () => {
+  expect(diagnosed([REFUSED, REFUSED, ...healthy(20)]).verdict).toBe("apart");
+});
+
+it("an agent that gives up joining has failed to start, and the reason of its join is shown too", () => {
+  const refused = "Failed to join 10.8.0.9:8301: dial tcp 10.8.0.9:8301: connect: connection refused";
+  const diagnosis = diagnosed([
+    ...healthy(0),
+    at(0, `[WARN]  agent: Join cluster failed, will retry: error="${refused}"`, 3),
+    at(0, `[WARN]  agent: Join cluster failed, will retry: error="${refused}"`, 4),
+    at(0, `[WARN]  agent: Join cluster failed, will retry: error="${refused}"`, 5),
+    at(0, '[ERROR] agent: Retry join failed: error="agent: max join LAN retry exhausted, exiting"', 6),
+  ]);
+  expect(diagnosisText(diagnosis)).toMatch(/^.*Failed start.*retry exhausted[^]*10\.8\.0\.9:8301/);
+});
+
+it("only the last of several errors counts", () => {
+  const { findings } = diagnosed([`==> Error starting agent: ${PORT_TAKEN}`, REFUSED]);
+  expect(findings.map(({ sentence }) => textOf(sentence))).toEqual([expect.stringContaining("bind_addr")]);
+});
+
+it.each([
+  [
+    "another program of the host starts",
+    [...inJournal("consul", [REFUSED]), ...inJournal("nomad", ["==> Nomad agent started!"])],
+  ],
+  [
+    "another host's agent starts",
+    [`consul-1  | ${REFUSED}`, ...healthy(20).map((line) => `consul-2  | ${line}`)],
+  ],
+  ["the next file has another agent", ["==> a.log <==", REFUSED, "==> b.log <==", ...healthy(20)]],
+  ["the newest line comes first", [...healthy(0), REFUSED].reverse()],
+  ["systemd reports the exit", [...inJournal("consul", [REFUSED]), ...UNIT_FAILED]],
+])("the error stays if %s", (_, lines) => {
+  expect(failedStarts(lines)).toEqual([expect.stringContaining("bind_addr")]);
+});
+
+it("systemd's word counts if the agent left none, but not for the exit of one that ran", () => {
+  const stopped = [...inJournal("consul", healthy(0)), ...UNIT_FAILED];
+  expect(failedStarts(stopped)).toEqual([]);
+  expect(diagnosisText(diagnosed([...stopped, ...UNIT_FAILED]))).toContain("journalctl -u consul.service");
+});
+
+it.each([
+  [
+    "a failed reload",
+    [
+      "==> Reloading configuration...",
+      "==> Error loading configuration from a.hcl",
+      "==> Failed to reload configs",
+    ],
+  ],
+  ["warnings", ["==> WARNING: Bootstrap mode enabled!", "==> Newer Consul version available: 1.21.4"]],
+  ["other commands", ["==> Saved dc1-server-consul-0.pem", '==> Monitoring evaluation "5d1c"', "==> Done!"]],
+  ["Vagrant", ["==> heron-1: Running provisioner: shell"]],
+])("no start has failed in the lines of %s", (_, lines) => {
+  expect(failedStarts([...healthy(0), ...lines])).toEqual([]);
+});
+
+it.each([
+  [
+    "==> failed to parse a.hcl: At 8:11: Unknown token: 8:11 IDENT SECRET",
+    "Zq3vN8xKp1LmT7wYb5RcHd9fGs2JuA6eXo4iVk0tQ",
+  ],
+  ["==> Unexpected extra arguments: [SECRET]", "7c1f2b9e-55aa-4e0d-9b31-c0ffee12ab34"],
+  [
+    "==> failed to parse a.hcl: 1 error(s) decoding:\n\n* 'encrypt' expected type 'string', value: '[SECRET x]'",
+    "horsebattery",
+  ],
+  ["==> Error starting agent: can't reach https://ops:SECRET@vault.example", "horsebattery"],
+  [
+    "==> failed to parse a.hcl: 1 error occurred:\n\t* invalid config key SECRET",
+    "7c1f2b9e-55aa-4e0d-9b31-c0ffee12ab34",
+  ],
+])("no output has the secret of `%s`", (error, secret) => {
+  const text = error.replace("SECRET", secret);
+  const diagnosis = diagnosed([text]);
+  const { findings, warnings, gaps, unread } = diagnosis;
+  const shown = diagnosisText(diagnosis) + JSON.stringify([findings, warnings, gaps, unread, explain(text)]);
+  expect(shown).toContain("•••");
+  expect(shown).not.toContain(secret.slice(0, 8));
+});

@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../engine/base/message.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
+import { leadOf } from "../../../engine/incidents/lead.ts";
+import { endSentence } from "../../../engine/incidents/words.ts";
+import type { Report } from "../../../engine/view/report/report.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
+import { askedAt, idsOf, numbered, poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { reportOn, wholeOf } from "../view/judged.ts";
+import { Playback } from "./playback.ts";
+
+const SERVERS = "fra-s1 fra-s2 fra-s3";
+const DEAD = numbered("old-", 6);
+
+function fra(members: string, running = 3): PoolView {
+  const servers = [
+    { cluster: "fra", size: running, running, leader: "fra-s1", mayFail: 1, areFollowersRead: true },
+  ];
+  const view = poolOf("lan", { fra: members });
+  // Those that have left did so a while ago.
+  if (members.includes(":left")) view.columns.stateSinceMs.fill(0);
+  return { ...askedAt(view, "fra-s1"), servers };
+}
+
+function withClients(state: string, others = numbered("web-", 6)): PoolView {
+  return fra(`${SERVERS} ${others} ${DEAD.replaceAll(/\d/g, `$&:${state}`)}`);
+}
+
+/** What is said in the 100 s after the trouble has left the report. */
+function after(trouble: Report, report: Report, playback = new Playback()): string[] {
+  playback.see(trouble, 30);
+  return playback
+    .see(report, 100)
+    .map((event) =>
+      event.kind === "ended" ? textOf(endSentence(event)).replace(/ after .*/, "") : event.kind,
+    );
+}
+
+describe("a wave of failed clients", () => {
+  const subject = { kind: "members", names: DEAD.split(" "), datacenters: ["fra"] } as const;
+  const wave = reportOn(withFinding(withClients("failed"), "clientsDown", /old/, { subject }));
+  const forgotten = reportOn(withClients("reaped"));
+
+  it.each([
+    ["are back", withClients("alive")],
+    ["were force-left", withClients("left")],
+    ["were replaced", withClients("reaped", numbered("web-", 12))],
+  ])("is over when they %s", (_, view) => {
+    expect(after(wave, reportOn(view))).toEqual(["Over"]);
+  });
+
+  it("ends without a recovery if an agent that has run throughout drops them", () => {
+    const view = withClients("reaped");
+    for (const id of idsOf(view, /old/)) view.columns.wasRemoved[id] = 1;
+    expect(after(wave, reportOn(view))).toEqual(["No longer listed"]);
+  });
+
+  it("stays open if they were only forgotten, until Consul would have dropped them", () => {
+    const playback = new Playback();
+    expect(after(wave, forgotten, playback)).toEqual(["unread"]);
+    expect(leadOf(forgotten, playback.tracking.open, playback.nowMs)?.problem.toAccept).toHaveLength(6);
+
+    playback.nowMs += 72 * 3_600_000;
+    expect(playback.see(forgotten, 1)).toMatchObject([{ kind: "ended", isUnlisted: true }]);
+  });
+
+  it("can be accepted by name after they were forgotten, but not by a number", () => {
+    const cluster = wholeOf(withClients("reaped"));
+    const byName = subject.names.map((name) => ({ kind: "name", name }) as const);
+    const byNumber = [{ kind: "leftovers", max: 20 }] as const;
+    expect(after(wave, makeReport({ cluster, background: { accepted: byName, inWaves: [] } }))).toEqual([
+      "Accepted",
+    ]);
+    expect(after(wave, makeReport({ cluster, background: { accepted: byNumber, inWaves: [] } }))).toEqual([
+      "unread",
+    ]);
+  });
+});
+
+describe("two failed servers of five", () => {
+  const subject = { kind: "datacenter", name: "fra" } as const;
+  const down = reportOn(
+    withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), "serversDown", /s[45]/, { subject }),
+  );
+
+  it("aren't over because Autopilot has marked them as left", () => {
+    expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`)))).toEqual(["unread"]);
+  });
+
+  it("keep a lost quorum's incident open under their own name, once a leader is back", () => {
+    const lost = reportOn(
+      withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), "quorumLost", /s[45]/, { subject }),
+    );
+    const playback = new Playback();
+    expect(after(lost, reportOn(fra(SERVERS)), playback)).toEqual(["unread"]);
+    expect(playback.tracking.open.map(({ label }) => textOf(label))).toEqual(["Too few servers in fra"]);
+  });
+
+  it("are over when Raft is as large as before", () => {
+    expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left fra-s6 fra-s7`, 5)))).toEqual([
+      "Over",
+    ]);
+  });
+});

@@ -1,0 +1,177 @@
+import { expect, it } from "vitest";
+import { msg, textOf } from "../../../engine/base/message.ts";
+import { clusterSummary } from "../../../engine/observe/recording/clusterSummary.ts";
+import { Redactor } from "../../../engine/observe/recording/redact.ts";
+import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
+import { eventSentence } from "../../../engine/view/text/eventWords.ts";
+import { entryText } from "../../../engine/incidents/story.ts";
+import type { PoolView } from "../../../engine/view/pool/poolView.ts";
+import { Stories } from "../../../extension/pools/stories.ts";
+import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { reportOn, wholeOf } from "../view/judged.ts";
+
+const FRA = poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 mail" });
+const WAN = poolOf("wan", { fra: "fra-s1", ams: "ams-s1", nyc: "nyc-s1" });
+const LOST = withFinding(FRA, "quorumLost", /s[12]/, { sinceMs: 600_000 });
+const FAILED = {
+  atMs: 5,
+  kind: "memberFailed",
+  member: "fra-s1",
+  by: "",
+  incarnation: 1,
+  detail: "",
+} as const;
+
+function ledBy(leader: string, more: { failure?: string } = {}): PoolView {
+  return {
+    ...FRA,
+    servers: [{ cluster: "fra", size: 3, running: 3, leader, mayFail: 1, areFollowersRead: true, ...more }],
+  };
+}
+
+class Window {
+  stored = "{}";
+  private nowMs = 0;
+  stories = this.open();
+
+  see(view: PoolView, seconds: number): string[] {
+    for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; this.nowMs += 5_000) {
+      this.stories.follow("fra", [], reportOn(view), this.nowMs);
+      this.stories.keep(["fra"], ["fra"], this.nowMs);
+    }
+    return this.stories.entriesOf("fra").map((entry) => textOf(entryText(entry)));
+  }
+
+  reloadAfter(seconds: number): void {
+    this.nowMs += seconds * 1_000;
+    this.stories = this.open();
+  }
+
+  private open(): Stories {
+    return new Stories({
+      get: () => JSON.parse(this.stored) as never,
+      update: (_, value) => Promise.resolve(void (this.stored = JSON.stringify(value))),
+    });
+  }
+}
+
+it("tells an outage with its own duration, the dead server before it, and the new leader", () => {
+  const window = new Window();
+  window.see(withFinding(ledBy("fra-s1"), "serversDown", /s2/), 600);
+  expect(window.see(LOST, 180).at(-1)).toBe("Quorum lost in fra (ongoing)");
+  expect(window.see(ledBy("fra-s3"), 60)).toEqual([
+    "Server down: fra-s2 (recovered after 13 min)",
+    "Quorum lost in fra (recovered after 3 min)",
+    "fra-s3 became the leader of fra",
+  ]);
+});
+
+it("remembers what is accepted after a reload, for any way into the cluster, until that is taken back", () => {
+  const conditions = [{ kind: "name", name: "old" }] as const;
+  const window = new Window();
+  window.stories.accept("fra", conditions, true);
+  window.see(FRA, 5);
+  window.reloadAfter(3_600);
+  window.see(FRA, 5);
+  expect(window.stories.backgroundOf(["api", "fra"]).accepted).toEqual(conditions);
+  expect(window.stories.backgroundOf(["ams"]).accepted).toEqual([]);
+
+  window.stories.accept("fra", conditions, false);
+  expect(window.stories.backgroundOf(["fra"]).accepted).toEqual([]);
+});
+
+it("tells a cut that is only possible", () => {
+  const window = new Window();
+  const subject = { kind: "link", between: ["ams", "nyc"] } as const;
+  window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 180);
+  expect(window.see(WAN, 60)).toEqual(["Link from ams to nyc broken? (recovered after 3 min)"]);
+});
+
+it("tells a dead datacenter once: from its first sign, and by its cause", () => {
+  const window = new Window();
+  const subject = { kind: "datacenter", name: "nyc" } as const;
+  window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 30);
+  for (const sentence of ["Down, or cut off.", "All are down."])
+    window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, sentence }), 30);
+  window.see(WAN, 60);
+  expect(window.stories.entriesOf("fra")).toMatchObject([
+    { fromMs: 0, sentence: "All are down.", state: "over" },
+  ]);
+});
+
+it("tells an outage once, also if failed requests were its first sign", () => {
+  const window = new Window();
+  window.see(ledBy("fra-s1"), 10);
+  window.see(ledBy("fra-s1", { failure: "It timed out." }), 60);
+  const subject = { kind: "link", between: ["ams", "fra"] } as const;
+  expect(window.see(withFinding(FRA, "forwardingFails", /none/, { subject }), 60)).toEqual([
+    "fra unreachable from ams (ongoing)",
+  ]);
+});
+
+it("sees no election in another spelling of the leader", () => {
+  const window = new Window();
+  expect(["10.1.0.0:8300", "fra-s1.fra", "fra-s1"].flatMap((name) => window.see(ledBy(name), 10))).toEqual(
+    [],
+  );
+});
+
+it("survives a reload, marks that time, and doesn't claim to know when the outage ended", () => {
+  const window = new Window();
+  window.see(LOST, 60);
+  window.reloadAfter(600);
+  expect(window.see(LOST, 60)).toEqual(["Quorum lost in fra (ongoing)", "Not watched for 10 min"]);
+  window.reloadAfter(7_200);
+  expect(window.see(FRA, 100)[0]).toBe("Quorum lost in fra (recovered within 2 h)");
+});
+
+it("takes being away for time that wasn't watched, and for no incident", () => {
+  const window = new Window();
+  window.see(FRA, 10);
+  window.see({ ...FRA, isSilent: true }, 300);
+  expect(window.see(FRA, 60)).toEqual(["Not watched for 5 min"]);
+});
+
+it("is forgotten with its pool", () => {
+  const window = new Window();
+  window.see(LOST, 60);
+  window.stories.keep([], [], 60_000);
+  expect(window.stored).toBe("{}");
+});
+
+it("has a server's failure in the WAN pool, although its LAN pool has it alive", () => {
+  const wan = poolOf("wan", { fra: "fra-s1:failed fra-s2 fra-s3" });
+  const logs = { [wan.info.id]: { ...NO_EVENTS, events: [{ ...FAILED, member: "fra-s1.fra" }] } };
+  expect(wholeOf(FRA, wan).log(NO_EVENTS, logs).events.map(eventSentence)).toEqual([
+    "fra-s1.fra: failed, in the WAN pool",
+  ]);
+});
+
+it("is saved with the report, and redacted with the agents' error texts", () => {
+  const error =
+    'rpc error: dial tcp 10.77.3.4:8300: certificate is valid for vault.acme.example, not "zebra" or mail';
+  const window = new Window();
+  window.see(ledBy("retired-7"), 10);
+  window.see(
+    withFinding(ledBy("retired-8"), "leaderUnreachable", /s1/, { sentence: msg`It says: ${error}` }),
+    60,
+  );
+
+  const view = ledBy("fra-s1", { failure: error.replace("zebra", "okapi") });
+  const state = {
+    atMs: 0,
+    views: [view],
+    report: reportOn(view),
+    story: window.stories.entriesOf("fra"),
+    events: [FAILED],
+  };
+  const [plain, hidden] = [clusterSummary(state), clusterSummary(state, new Redactor(new Uint8Array(16)))];
+
+  for (const planted of ["fra", "10.77.3.4", "acme", "zebra", "okapi", "mail", "retired-8"]) {
+    expect(plain).toContain(planted);
+    expect(hidden).not.toContain(planted);
+  }
+  expect(hidden).toMatch(
+    /Can't tell whether ‹dc 1› is healthy.*Leader not reached in ‹dc 1› \(ongoing\).*dial tcp.*‹server \d›: failed/s,
+  );
+});

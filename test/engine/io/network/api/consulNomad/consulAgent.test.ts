@@ -1,0 +1,320 @@
+/** From a stand-in for a Consul server's API to the report: restarts, late followers, and large clusters. */
+import { expect, it, onTestFinished, vi } from "vitest";
+import { textOf } from "../../../../../../engine/base/message.ts";
+import { ApiPool } from "../../../../../../engine/io/network/api/apiPool.ts";
+import { ConsulAgent } from "../../../../../../engine/io/network/api/consulNomad/consulAgent.ts";
+import { ConsulHttp } from "../../../../../../engine/io/network/api/consulNomad/consulHttp.ts";
+import { OtherServers } from "../../../../../../engine/io/network/api/consulNomad/otherServers.ts";
+import { makeReport } from "../../../../../../engine/judge/makeReport.ts";
+import { Observer } from "../../../../../../engine/observe/client/observer.ts";
+import { NO_BACKGROUND, type Condition } from "../../../../../../engine/view/report/background.ts";
+import { serveApi } from "../../../../../support/standInApi.ts";
+import { Playback } from "../../../../incidents/playback.ts";
+import { wholeOf } from "../../../../view/judged.ts";
+
+const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
+const INFO = {
+  id: "p",
+  name: "p",
+  kind: "consul",
+  poolType: "lan",
+  attach: "api",
+  environment: "unknown",
+  encrypted: undefined,
+} as const;
+
+const WELL = { lan: ALIVE, wan: ALIVE, isPeer: true, Voter: true, Healthy: true, tags: {} };
+const GONE = { lan: LEFT, wan: LEFT, isPeer: false };
+type Change = Partial<typeof WELL>;
+
+class StandIn {
+  size = 3;
+  clients = 0;
+  /** How the last server differs from a healthy one, then the one before it. */
+  changes: Change[] = [];
+  others: string[] = [];
+  /** One of `others`. Its server has failed, and requests to it hang. */
+  dead = "";
+  primary = "fra";
+  settings = {};
+  peerings: { Name: string; State: string; Remote?: object }[] = [];
+  /** The status and text for requests that contain the key. */
+  errors: Record<string, [number, string]> = {};
+  readonly requests: string[] = [];
+
+  page({ pathname, searchParams }: URL): unknown {
+    const servers = Array.from({ length: this.size }, (_, at) => ({
+      ...WELL,
+      ...this.changes[this.size - 1 - at],
+      ID: `00000000-4a4a-5b5b-6c6c-00000000000${at}`,
+      Node: `srv-${at + 1}`,
+      Addr: `127.9.0.${at + 1}`,
+      Address: `127.9.0.${at + 1}:8300`,
+      Leader: at === 0,
+      LastIndex: 9,
+      StableSince: "2020-01-01T00:00:00Z",
+    }));
+    const Servers = servers.filter(({ isPeer }) => isPeer);
+
+    const isWan = searchParams.has("wan");
+    const own = servers.map(({ ID: id, Node, Addr, lan, wan, tags }) => ({
+      Name: isWan ? `${Node}.fra` : Node,
+      Addr,
+      Port: isWan ? 8302 : 8301,
+      Status: isWan ? wan : lan,
+      Tags: { role: "consul", dc: "fra", id, port: "8300", vsn: "2", build: "1.21.4:", expect: "3", ...tags },
+    }));
+    const clients = Array.from({ length: this.clients }, (_, at) => ({
+      ...own[0],
+      Name: `app-${at}`,
+      Port: 9_000 + at,
+      Tags: { role: "node", dc: "fra" },
+    }));
+    const abroad = this.others.map((dc) => ({
+      ...own[0],
+      Name: `srv.${dc}`,
+      Status: dc === this.dead ? FAILED : ALIVE,
+      Tags: { role: "consul", dc },
+    }));
+
+    const pages: Record<string, unknown> = {
+      "/v1/agent/members": [...own, ...(isWan ? abroad : clients)],
+      "/v1/agent/self": {
+        Config: { NodeName: "srv-1", Datacenter: "fra", PrimaryDatacenter: this.primary, Server: true },
+        DebugConfig: this.settings,
+      },
+      "/v1/peerings": this.peerings,
+      ...Object.fromEntries(this.peerings.map((each) => [`/v1/peering/${each.Name}`, each])),
+      "/v1/status/leader": Servers[0]?.Address,
+      "/v1/status/peers": Servers.map(({ Address }) => Address),
+      "/v1/operator/raft/configuration": { Servers },
+      "/v1/operator/autopilot/health": { Servers },
+      "/v1/catalog/datacenters": ["fra", ...this.others],
+    };
+    return pages[pathname] ?? [];
+  }
+}
+
+async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "lan") {
+  const api = Object.assign(new StandIn(), layout);
+  const base = await serveApi(({ url = "" }, response) => {
+    api.requests.push(url);
+    const route = new URL(url, "http://localhost");
+    const error = Object.entries(api.errors).find(([part]) => url.includes(part))?.[1];
+    if (error !== undefined) response.writeHead(error[0]).end(error[1]);
+    else if (route.searchParams.get("dc") !== api.dead) response.end(JSON.stringify(api.page(route)));
+  });
+  const http = new ConsulHttp(new URL(base), undefined, {});
+  const others = new OtherServers(http, { seed: { host: http.host, port: 0 }, confirmedCidrs: [] });
+  const agent = new ConsulAgent(http, poolType, poolType === "lan" ? others : "listOnly");
+  onTestFinished(() => agent.end());
+
+  const observer = new Observer({ ...INFO, poolType });
+  let nowMs = 0;
+  const read = async () => {
+    nowMs += 5_000;
+    const reading = await agent.read(nowMs);
+    if (!reading.ok) throw new Error(textOf(reading.error.message));
+    observer.handleReading(nowMs, reading.value);
+    return reading.value;
+  };
+
+  const report = (...accepted: Condition[]) =>
+    makeReport({
+      cluster: wholeOf(observer.viewBuilder.snapshot(nowMs)),
+      background: { ...NO_BACKGROUND, accepted },
+    });
+
+  /** The problems after the servers have been like this for so long. */
+  const after = async (seconds: number, ...changes: Change[]): Promise<string> => {
+    api.changes = changes;
+    for (let passed = 0; passed < seconds; passed += 5) await read();
+    const { problems } = report();
+    return problems.map(({ status, sentence }) => `${status}: ${textOf(sentence)}`).join("\n");
+  };
+  return { api, agent, read, report, after };
+}
+
+it.each([
+  [3, { lan: LEAVING }, "is leaving"],
+  [3, { isPeer: false }, "runs, but has no vote yet"],
+  [3, { Voter: false }, "runs, but has no vote yet"],
+  [5, { Voter: false }, "runs, but has no vote yet"],
+  [3, { Healthy: false }, "hasn't caught up with the leader"],
+])("warns of one of %i servers with %j", async (size, change, words) => {
+  const { after } = await watch({ size });
+  expect(await after(5, change)).toBe(`warning: Server srv-${size} of fra ${words}.`);
+  expect(await after(5)).toBe("");
+});
+
+it.each([
+  ["a single server", 1, { tags: { expect: "1" } }],
+  ["a standby", 4, { Voter: false }],
+  ["a read replica", 5, { Voter: false, tags: { read_replica: "1" } }],
+  ["a server that was replaced", 4, GONE],
+])("doesn't wait for %s", async (_, size, change) => {
+  const { after } = await watch({ size });
+  expect(await after(5, change)).toBe("");
+});
+
+it.each(["lan", "wan"] as const)("gives a server that leaves the %s pool five minutes", async (poolType) => {
+  const { after } = await watch({}, poolType);
+  await after(10);
+  expect(await after(300, GONE)).toMatch(/^warning: Server srv-3.* may be restarting/);
+  expect(await after(5, GONE)).toMatch(/^error: Server srv-3.* is down/);
+});
+
+it.each([
+  ["failed first", "lan", { lan: FAILED }, 5],
+  ["failed and was removed between two readings", "lan", { ...GONE, wan: LEAVING }, 5],
+  ["was removed long before the WAN pool missed it", "wan", { ...GONE, wan: LEAVING }, 25],
+] as const)("gives no extra time to a server that %s", async (_, poolType, change, seconds) => {
+  const { after } = await watch({}, poolType);
+  await after(10);
+  await after(seconds, change);
+  expect(await after(25, GONE)).toMatch(/^error: Server srv-3.* is down/);
+});
+
+it("gives no extra time once a second server has left", async () => {
+  const { after } = await watch();
+  await after(10);
+  await after(30, GONE);
+  expect(await after(5, GONE, GONE)).toMatch(/^error: .*srv-2.* and srv-3/);
+});
+
+it("counts a follower's delay on its own clock, and anew after each good reading", async () => {
+  const { after, read } = await watch();
+  expect(await after(15, { Healthy: false })).toMatch(/^warning/);
+  expect((await read()).isUndecided).toBe(true);
+
+  await after(5);
+  expect(await after(20, { Healthy: false })).toMatch(/^warning/);
+  expect(await after(5, { Healthy: false })).toMatch(/^error: .*doesn't follow the leader.*$/);
+  expect((await read()).isUndecided).toBe(false);
+});
+
+it("gives a secondary no all-clear while it knows no server of its primary", async () => {
+  const { api, after } = await watch({ primary: "ams" });
+  expect(await after(5)).toContain(
+    "The primary datacenter of fra is ams, but its servers know no server there.",
+  );
+
+  api.others = ["ams"];
+  expect(await after(5)).not.toContain("primary");
+});
+
+it("asks each of thirty datacenters", async () => {
+  const { read } = await watch({ others: Array.from({ length: 30 }, (_, at) => `dc${at}`) });
+  const { otherReports = [] } = await read();
+  expect(otherReports.filter(({ proof }) => proof?.outcome === "reached")).toHaveLength(30);
+});
+
+it("decides in one round about a datacenter whose servers have all failed", async () => {
+  const { read } = await watch({ others: ["ams", "old"], dead: "old" });
+  expect(await read()).toMatchObject({
+    isUndecided: false,
+    otherReports: [{ proof: { outcome: "reached" } }, { forwardedTo: "old", proof: { outcome: "broken" } }],
+  });
+});
+
+it("proves the leader of a large pool in every round, and reads the list early when Raft changes", async () => {
+  const { api, agent } = await watch({ clients: 1_100 });
+  const count = (end: string): number => api.requests.filter((url) => url.endsWith(end)).length;
+  const pool = new ApiPool(agent, { info: INFO, intervalMs: 1_000 });
+  onTestFinished(() => pool.detach());
+  await pool.start();
+
+  api.changes = [GONE];
+  await vi.waitUntil(() => count("?consistent") >= 3, 60_000);
+  const order = api.requests.flatMap((url) => /members$|consistent$/.exec(url) ?? []);
+  expect(order.slice(0, 5)).toEqual(["members", "consistent", "consistent", "members", "consistent"]);
+});
+
+const PEERING_FAILS = "error: The peering of fra with oslo is failing.";
+
+it.each([
+  [{ State: "ACTIVE" }, ""],
+  [{ State: "PENDING" }, ""],
+  [{ State: "TERMINATED" }, ""],
+  [{ State: "ESTABLISHING" }, "warning: The peering of fra with oslo isn't connected yet."],
+  [{ State: "FAILING" }, PEERING_FAILS],
+  [{ State: "PENDING", Remote: { Datacenter: "dc1" } }, PEERING_FAILS],
+])("judges a peering with %j", async (peering, problems) => {
+  const { after } = await watch({ peerings: [{ Name: "oslo", ...peering }] });
+  expect(await after(5)).toBe(problems);
+});
+
+it("sets aside only the failing peering that is accepted", async () => {
+  const peerings = ["oslo", "riga"].map((Name) => ({ Name, State: "FAILING" }));
+  const { after, report } = await watch({ peerings });
+  await after(5);
+
+  const { problems } = report({ kind: "name", name: "oslo" });
+  expect(problems.map(({ toAccept }) => toAccept)).toEqual([[{ kind: "name", name: "riga" }]]);
+});
+
+it("ends a peering's incident only when it is read as connected", async () => {
+  const { api, after, report } = await watch();
+  const playback = new Playback();
+  const eventsWith = async (State: string, errors: StandIn["errors"] = {}): Promise<string[]> => {
+    Object.assign(api, { peerings: [{ Name: "oslo", State }], errors });
+    await after(15);
+    return playback
+      .see(report(), 100)
+      .flatMap(({ kind, incident }) => (incident.topic === "blind" ? [] : kind));
+  };
+
+  expect(await eventsWith("FAILING")).toEqual(["opened"]);
+  expect(await eventsWith("FAILING", { peerings: [404, ""] })).toEqual(["unread"]);
+  expect(textOf(report().headline)).toBe("Can't tell whether fra is healthy");
+  expect(await eventsWith("ESTABLISHING")).toEqual([]);
+  expect(await eventsWith("ACTIVE")).toEqual(["ended"]);
+});
+
+it("rarely lists a pending peering, which the leader logs, and still sees another fail", async () => {
+  const oslo = { Name: "oslo", State: "ACTIVE" };
+  const { api, after } = await watch({ peerings: [oslo, { Name: "riga", State: "PENDING" }] });
+  await after(60);
+  oslo.State = "FAILING";
+  expect(await after(10)).toBe(PEERING_FAILS);
+  expect(api.requests.filter((url) => /peerings|riga/.test(url))).toHaveLength(1);
+});
+
+it.each<[number, Partial<StandIn>]>([
+  [0, { settings: { DisableCoordinates: true, ConnectEnabled: false, PeeringEnabled: false } }],
+  [
+    1,
+    {
+      errors: {
+        coordinate: [401, "Coordinate support disabled"],
+        connect: [500, "Connect must be enabled in order to use this endpoint"],
+        peering: [500, "peering must be enabled to use this endpoint"],
+      },
+    },
+  ],
+])("asks %i times for what is turned off, with %j", async (times, layout) => {
+  const { api, after } = await watch(layout);
+  expect(await after(320)).toBe("");
+  expect(api.requests.filter((url) => /coordinate|connect|peering/.test(url))).toHaveLength(3 * times);
+});
+
+it("blames a certificate, also after Consul has stopped naming it", async () => {
+  const { api, after, report } = await watch({ others: ["riga"] });
+  const noConnection = "rpc error getting client: failed to get conn:";
+  const failWith = (text: string): Promise<string> => {
+    api.errors = { "dc=riga": [500, text] };
+    return after(30);
+  };
+
+  expect(await failWith(`${noConnection} dial tcp: connection refused`)).toContain("8300 is blocked");
+  const problem = await failWith(`${noConnection} x509: certificate has expired`);
+  expect(problem).toMatch(/^error: .* a certificate is rejected, .*x509: certificate has expired/);
+  expect(await failWith("Remote DC has no server currently reachable")).toBe(problem);
+  expect(textOf(report().step[0]?.text ?? "")).toContain("each certificate's CA");
+});
+
+it("opens an incident if requests to another datacenter keep failing with unknown words", async () => {
+  const { after, report } = await watch({ others: ["riga"], errors: { "dc=riga": [500, "a new error"] } });
+  await after(10);
+  expect(new Playback().see(report(), 60).map(({ kind }) => kind)).toEqual(["opened"]);
+});

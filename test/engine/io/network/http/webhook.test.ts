@@ -1,0 +1,56 @@
+import { createServer, type IncomingMessage, type OutgoingHttpHeaders } from "node:http";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { parseWebhook, postJson } from "../../../../../engine/io/network/http/webhook.ts";
+import { listening } from "../../../../promises/user.ts";
+
+let answer: [status: number, headers?: OutgoingHttpHeaders] = [204];
+let last: IncomingMessage | undefined;
+let address = "";
+const server = createServer((request, response) => {
+  last = request;
+  response.writeHead(...answer).end();
+});
+beforeAll(async () => void (address = await listening(server)));
+afterAll(() => void server.close());
+
+function post(url: string, ...given: typeof answer): ReturnType<typeof postJson> {
+  answer = given;
+  const webhook = parseWebhook(url, {});
+  if (!webhook.ok) throw new Error(webhook.error);
+  return postJson(webhook.value, {});
+}
+
+it.each([
+  ["ops:p%40ss", "ops:p@ss"],
+  ["ops:100%", "ops:100%"],
+  ["T0KEN", "T0KEN:"],
+])("sends the login %s as a header", async (written, sent) => {
+  expect((await post(`http://${written}@${address}/hook?sig=1`, 200)).ok).toBe(true);
+  expect([last?.url, last?.headers.authorization]).toEqual(["/hook?sig=1", `Basic ${btoa(sent)}`]);
+});
+
+it("reads Retry-After as seconds or as a date, and ignores anything else", async () => {
+  const waitMs = async (value: string): Promise<number> => {
+    const sent = await post(`http://${address}/`, 429, { "retry-after": value });
+    return sent.ok ? NaN : sent.error.retryAfterMs;
+  };
+  expect(await waitMs("30")).toBe(30_000);
+  expect(await waitMs(new Date(Date.now() + 600_000).toUTCString())).toBeGreaterThan(500_000);
+  expect([await waitMs("soon"), await waitMs("Thu, 01 Jan 1970 00:00:00 GMT")]).toEqual([0, 0]);
+});
+
+it("follows no redirect, and quotes no part of the address", async () => {
+  expect(await post(`http://${address}/T0KEN`, 302, { location: "/T0KEN/login" })).toEqual({
+    ok: false,
+    error: { reason: "it answered with status 302", retryAfterMs: 0 },
+  });
+  expect(await post(`https://${address}/T0KEN`, 200)).toMatchObject({ error: { reason: "EPROTO" } });
+  expect(JSON.stringify(parseWebhook("T0KEN"))).not.toContain("T0KEN");
+});
+
+it("goes through HTTP_PROXY", async () => {
+  answer = [200];
+  const webhook = parseWebhook("http://chat.invalid/hook", { HTTP_PROXY: `http://${address}` });
+  expect(webhook.ok && (await postJson(webhook.value, {})).ok).toBe(true);
+  expect(last?.url).toBe("http://chat.invalid/hook");
+});

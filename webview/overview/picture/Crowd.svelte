@@ -1,0 +1,56 @@
+<script lang="ts">
+  /** The unnamed members of a group as small dots. They are one button, for the member at the pointer or the arrow keys. */
+  import { shownName, type MemberId } from "../../../engine/view/pool/poolView.ts";
+  import { memberMenu } from "../../members/memberMenu.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { ALIVE_MARK } from "./dots.ts";
+  import type { Size } from "./layout.ts";
+  import { isSelected, selectMember } from "./open.ts";
+  import type { Card } from "./picture.ts";
+  import { crowdPaths, gridFor, indexAt, ringPath } from "./shapes.ts";
+
+  let { card, size }: { card: Card; size: Size } = $props();
+
+  let pointedAt = $state(0);
+  const { view, crowd, marks } = $derived(card);
+  const { filter } = $derived(dashboard.filter);
+  const grid = $derived(gridFor(crowd.length, size.widthPx, size.heightPx));
+  const at = $derived(Math.min(pointedAt, crowd.length - 1));
+  const pointed = $derived({ view, id: crowd[at] ?? 0 });
+  const text = $derived(`${shownName(view, pointed.id)}: ${(marks.get(pointed.id) ?? ALIVE_MARK).word}`);
+  const selectedAt = $derived(
+    dashboard.selection.ids.size === 1 ? crowd.findIndex((id) => isSelected({ view, id })) : -1,
+  );
+
+  function isShown(id: MemberId): boolean {
+    return filter.isEmpty || filter.matches(view, id);
+  }
+
+  function pointAt(index: number): void {
+    if (crowd[index] !== undefined) pointedAt = index;
+  }
+
+  function onkeydown(event: KeyboardEvent): void {
+    const step = { ArrowRight: 1, ArrowLeft: -1, ArrowDown: grid.columns, ArrowUp: -grid.columns }[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+    pointAt(at + step);
+  }
+</script>
+
+<button
+  type="button"
+  class="crowd"
+  title={text}
+  aria-label={text}
+  data-vscode-context={memberMenu(pointed)}
+  onmousemove={({ offsetX, offsetY }) => pointAt(indexAt(grid, offsetX, offsetY))}
+  onclick={() => selectMember(pointed)}
+  {onkeydown}
+>
+  <svg width={size.widthPx} height={grid.heightPx} style:--pitch={`${grid.pitch}px`} aria-hidden="true">
+    {#each crowdPaths(card, grid, isShown) as [layer, d] (layer)}<path class="layer-{layer}" {d} />{/each}
+    <path class="layer-pointed" d={ringPath(grid, at)} />
+    {#if selectedAt >= 0}<path class="layer-selected" d={ringPath(grid, selectedAt)} />{/if}
+  </svg>
+</button>

@@ -1,0 +1,41 @@
+<script lang="ts">
+  /** Explains the marks that the picture has now. */
+  import { t } from "../../l10n.ts";
+  import { ALIVE_MARK, LEADERS, wanText } from "./dots.ts";
+  import Glyph from "./Glyph.svelte";
+  import { KIND_SIGNS } from "../signs.ts";
+  import { BOXES_MAX } from "./layout.ts";
+  import type { Picture } from "./picture.ts";
+
+  let { picture }: { picture: Picture } = $props();
+
+  const { cards, links, suspicions } = $derived(picture);
+  const marks = $derived([
+    ...(cards.some(({ ids, marks }) => marks.size < ids.length) ? [ALIVE_MARK] : []),
+    ...cards.flatMap(({ marks, forgotten }) => [...marks.values(), ...forgotten]),
+  ]);
+  const servers = $derived(cards.flatMap(({ dots }) => dots.filter(({ isServer }) => isServer)));
+  const leaders = $derived(new Set(servers.flatMap(({ leader }) => leader ?? [])));
+</script>
+
+<ul class="picture-legend quiet" aria-label={t`Legend`}>
+  {#each new Map(marks.map(({ word, look }) => [word, look])) as [word, look] (word)}
+    <li><Glyph {look} />{word}</li>
+  {/each}
+  {#each new Map(servers.map(({ wan }) => [wanText(wan), wan])) as [text, wan] (text)}
+    <li><Glyph isServer {wan} />{text === "" ? t`server` : t`server, ${text}`}</li>
+  {/each}
+  {#each leaders as leader (leader)}
+    <li><span class="star">{LEADERS[leader].star}</span>{LEADERS[leader].words}</li>
+  {/each}
+  {#if cards.length > BOXES_MAX}
+    {#each new Map(links.map(({ label, kind }) => [label, kind])) as [label, kind] (label)}
+      <li><span class="link-sign kind-{kind}">{KIND_SIGNS[kind]}</span>{t`link ${label}`}</li>
+    {/each}
+    {#if links.some(({ roundTripMs }) => roundTripMs !== undefined)}<li class="unit">
+        {t`round trips in ms`}
+      </li>{/if}
+  {:else if suspicions.length > 0}
+    <li><span class="state-suspect">⟶</span>{t`suspects`}</li>
+  {/if}
+</ul>

@@ -1,0 +1,30 @@
+<script lang="ts">
+  /** The state of a link, which opens its details. A merge also has the button that ends it. */
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { KIND_SIGNS } from "../signs.ts";
+  import { linkText, type Link } from "./links.ts";
+  import { roundTripText } from "./roundTrips.ts";
+  import RulesButton from "./RulesButton.svelte";
+
+  let { link, onrules }: { link: Link; onrules: (link: Link) => void } = $props();
+
+  const { selection } = dashboard;
+</script>
+
+<div class="link-label kind-{link.kind}">
+  <button
+    type="button"
+    class="link-state"
+    title={linkText(link)}
+    aria-label={linkText(link)}
+    aria-expanded={selection.part === link.key}
+    onclick={() => selection.choosePart(link.key)}
+  >
+    <span class="link-sign">{KIND_SIGNS[link.kind]}</span>
+    <span class="link-word">
+      {link.roundTripMs === undefined ? link.label : roundTripText(link.roundTripMs)}
+    </span>
+    {#if link.detail !== ""}<span class="link-detail">{link.detail}</span>{/if}
+  </button>
+  {#if link.kind === "merge"}<RulesButton {link} look="link" {onrules} />{/if}
+</div>

@@ -1,0 +1,74 @@
+<script lang="ts">
+  /** More than four boxes: a row for each, and a cell for each link. The cells are one tab stop, and the arrow keys go through them. */
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import GroupCard from "./GroupCard.svelte";
+  import { KIND_SIGNS } from "../signs.ts";
+  import { matrixLayoutOf } from "./layout.ts";
+  import { linksByPair, linkText, pairKey } from "./links.ts";
+  import type { Picture } from "./picture.ts";
+  import { roundTripFigure } from "./roundTrips.ts";
+
+  let { picture, nowMs }: { picture: Picture; nowMs: number } = $props();
+
+  /** The width of a letter. Names that don't fit above a cell stand upright. */
+  const LETTER_PX = 9;
+
+  let element: HTMLElement;
+  let widthPx = $state(0);
+  const { selection } = dashboard;
+  const { cards } = $derived(picture);
+  const { cellPx, isTight, crowdSize } = $derived(matrixLayoutOf(cards.length, widthPx));
+  const pairs = $derived(linksByPair(picture.links));
+  const [tabStop] = $derived([...pairs.values()]);
+  const longest = $derived(Math.max(...cards.map(({ title }) => title.length)));
+
+  function onkeydown(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
+    const step = { ArrowRight: 1, ArrowLeft: -1, ArrowDown: cards.length, ArrowUp: -cards.length }[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+
+    const cells = [...element.querySelectorAll<HTMLElement>(".cell")];
+    let at = cells.indexOf(event.currentTarget) + step;
+    while (cells[at] instanceof HTMLSpanElement) at += step;
+    cells[at]?.focus();
+  }
+</script>
+
+<div
+  class={["drawing", "matrix", { "is-tight": isTight, "has-long-names": longest * LETTER_PX > cellPx }]}
+  style:--count={cards.length}
+  style:--cell={`${cellPx}px`}
+  style:--title={`${longest + 1}ch`}
+  bind:this={element}
+  bind:clientWidth={widthPx}
+>
+  <span></span>
+  {#each cards as { key, title } (key)}<span class="column-head quiet" aria-hidden="true">
+      {title}
+    </span>{/each}
+  {#each widthPx > 0 ? cards : [] as card (card.key)}
+    <GroupCard {card} {crowdSize} {nowMs} />
+    {#each cards as other (other.key)}
+      {@const link = pairs.get(pairKey(card, other))?.[0]}
+      {#if link === undefined}
+        <span class="cell"></span>
+      {:else}
+        {@const text = linkText(link)}
+        <button
+          type="button"
+          class="cell kind-{link.kind}"
+          tabindex={link === tabStop?.[0] && link.from.key === card.key ? 0 : -1}
+          title={text}
+          aria-label={text}
+          aria-expanded={selection.part === link.key}
+          onclick={() => selection.choosePart(link.key)}
+          {onkeydown}
+        >
+          {link.roundTripMs !== undefined && !isTight
+            ? roundTripFigure(link.roundTripMs)
+            : KIND_SIGNS[link.kind]}
+        </button>
+      {/if}
+    {/each}
+  {/each}
+</div>

@@ -1,0 +1,45 @@
+<script lang="ts">
+  /** The same as the drawing, for screen readers and for copying. */
+  import Button from "../../controls/Button.svelte";
+  import Table from "../../controls/Table.svelte";
+  import { t } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { dotText } from "./dots.ts";
+  import LinkLabel from "./LinkLabel.svelte";
+  import { endsText, type Link } from "./links.ts";
+  import { selectMember } from "./open.ts";
+  import { countsText, type Picture } from "./picture.ts";
+
+  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: Link) => void } =
+    $props();
+</script>
+
+<Table caption={t`Groups of members`} heads={[t`Group`, t`Members`, t`Servers, and members in trouble`]}>
+  {#each picture.cards as card (card.key)}
+    <tr>
+      <th scope="row">
+        <Button label={card.title} look="link" onclick={() => dashboard.selection.choosePart(card.key)} />
+      </th>
+      <td>{countsText(card)}</td>
+      <td>
+        {#each card.dots.filter((dot) => dot.isServer || dot.look !== "alive" || dot.suspicion !== "") as dot (dot.key)}
+          <p>
+            <Button label={dot.name} look="link" onclick={() => selectMember(dot)} />:
+            {dotText(dot, nowMs)}
+          </p>
+        {/each}
+        {#each card.forgotten as { name, word } (name)}<p>{name}: {word}</p>{/each}
+      </td>
+    </tr>
+  {/each}
+</Table>
+{#if picture.links.length > 0}
+  <Table caption={t`Links between the groups`} heads={[t`Link`, t`State`]}>
+    {#each picture.links as link (link.key)}
+      <tr>
+        <th scope="row">{endsText(link)}</th>
+        <td><LinkLabel {link} {onrules} /></td>
+      </tr>
+    {/each}
+  </Table>
+{/if}

@@ -1,0 +1,27 @@
+<script lang="ts">
+  /** Leads to the rules that block a link: a button for a merge, and a menu for a federation, which is rarely unwanted. */
+  import { offersRules } from "../../../engine/view/separation/remediation.ts";
+  import Button from "../../controls/Button.svelte";
+  import MoreMenu from "../../controls/MoreMenu.svelte";
+  import { t } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { endsText, isFederation, type Link } from "./links.ts";
+
+  let { link, look, onrules }: { link: Link; look: "link" | "tool"; onrules: (link: Link) => void } =
+    $props();
+
+  const { whole, pool } = $derived(dashboard);
+</script>
+
+{#if pool.isLive && link.kind === "merge"}
+  <Button
+    label={offersRules(link.to.view, link.finding) ? t`Block Traffic…` : t`How to Separate`}
+    {look}
+    onclick={() => onrules(link)}
+  />
+{:else if pool.isLive && whole !== undefined && isFederation(link, whole)}
+  <MoreMenu
+    label={t`More actions for this link`}
+    actions={[{ label: t`Block Traffic on ${endsText(link)}`, run: () => onrules(link) }]}
+  />
+{/if}

@@ -1,0 +1,160 @@
+/** The members of a group that the picture draws with their names, and what it says about each. */
+import { suspectingIds } from "../../../engine/view/members/beliefs.ts";
+import { durationText } from "../../../engine/view/text/formatting.ts";
+import { isActive } from "../../../engine/view/members/memberStates.ts";
+import { compareNames } from "../../../engine/view/members/nameOrder.ts";
+import { suspicionText, type RecentSuspicion } from "../../../engine/view/cluster/recentSuspicions.ts";
+import { isOffWan, TROUBLED, type MemberMark } from "../../../engine/view/report/memberMarks.ts";
+import type { Tone } from "../../../engine/view/report/report.ts";
+import { isLastElected, raftRoleOf } from "../../../engine/view/members/role.ts";
+import {
+  isReadFromMemory,
+  memberDatacenter,
+  shownName,
+  stateOf,
+  type MemberId,
+  type PoolView,
+} from "../../../engine/view/pool/poolView.ts";
+import { t } from "../../l10n.ts";
+import type { Group } from "./groups.ts";
+
+/** A group with the marks that the report gives its members, by the ids of its pool. */
+export interface MarkedGroup extends Group {
+  readonly marks: ReadonlyMap<MemberId, MemberMark>;
+  readonly wan: ReadonlyMap<MemberId, Tone>;
+  /** The suspicions that are told beside their dots. */
+  readonly recent: ReadonlyMap<MemberId, RecentSuspicion>;
+}
+
+export const ALIVE_MARK: MemberMark = { look: "alive", word: t`alive` };
+
+export interface Dot extends MemberMark {
+  readonly key: string;
+  readonly view: PoolView;
+  readonly id: MemberId;
+  readonly name: string;
+  readonly isServer: boolean;
+  /** `heardOf`: it was elected last, but may no longer lead. */
+  readonly leader: "now" | "heardOf" | undefined;
+  /** A server's state in the WAN pool, if that is known. */
+  readonly wan: Tone | undefined;
+  /** The members that are known to suspect it. */
+  readonly accusers: readonly MemberId[];
+  /** Its suspicion of the last minute, in words; "" if there was none. */
+  readonly suspicion: string;
+  /** When its state began, ms since 1970; 0 if unknown. */
+  readonly sinceMs: number;
+}
+
+/** Groups up to this size show every member's name. */
+const ALL_NAMED_MAX = 16;
+const SERVERS_NAMED_MAX = 7;
+/** The limit applies to each kind of trouble separately. */
+const TROUBLED_NAMED_MAX = 3;
+
+export function dotKey(view: PoolView, id: MemberId): string {
+  return `${id} ${view.info.id}`;
+}
+
+/** Without the datacenter that ends a name in a WAN pool. */
+function shortName(view: PoolView, id: MemberId): string {
+  const name = shownName(view, id);
+  const suffix = `.${memberDatacenter(view, id)}`;
+  return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
+}
+
+/**
+ * The named dots: servers first, then by name. A large group, or the row of a matrix, names only its servers, the members in
+ * trouble or lately suspected, and their accusers.
+ */
+export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
+  const { view, ids, marks, wan, recent } = group;
+  const shown = ids.length <= ALL_NAMED_MAX && !isRow ? ids : notable(group);
+  return shown
+    .map((id): Dot => {
+      const mark = marks.get(id) ?? ALIVE_MARK;
+      const isRunning = isActive(stateOf(group.states[id])) && mark.look !== "unknown";
+      const suspicion = recent.get(id);
+      return {
+        ...mark,
+        key: dotKey(view, id),
+        view,
+        id,
+        name: shortName(view, id),
+        isServer: group.servers.includes(id),
+        wan: wan.get(id),
+        leader: isRunning ? leaderOf(view, id) : undefined,
+        accusers: isRunning ? accusersOf(view, id) : [],
+        suspicion: suspicion === undefined ? "" : suspicionText(suspicion),
+        sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
+      };
+    })
+    .sort((a, b) => Number(b.isServer) - Number(a.isServer) || compareNames(a.name, b.name));
+}
+
+/** The members that have no dot with a name, servers first. */
+export function crowdOf({ view, ids, servers }: Group, dots: readonly Dot[]): MemberId[] {
+  const named = new Set(dots.map(({ id }) => id));
+  const isPlaced = new Uint8Array(view.count);
+  for (const id of [...named, ...servers]) isPlaced[id] = 1;
+  return servers.filter((id) => !named.has(id)).concat(ids.filter((id) => isPlaced[id] !== 1));
+}
+
+function leaderOf(view: PoolView, id: MemberId): Dot["leader"] {
+  if (isLastElected(view, id)) return "heardOf";
+  return raftRoleOf(view, id) === "leader" ? "now" : undefined;
+}
+
+export const LEADERS = {
+  now: { star: "★", words: t`leader` },
+  heardOf: { star: "☆", words: t`last elected` },
+} as const;
+
+function notable(group: MarkedGroup): MemberId[] {
+  const { view, ids, marks } = group;
+  const shown = TROUBLED.flatMap((look) =>
+    [...marks.keys()].filter((id) => marks.get(id)?.look === look).slice(0, TROUBLED_NAMED_MAX),
+  );
+  const accusers = shown.flatMap((id) => accusersOf(view, id).slice(0, 1)).filter((id) => ids.includes(id));
+  const servers = group.servers.slice(0, SERVERS_NAMED_MAX);
+  return [...new Set([...servers, ...shown, ...group.recent.keys(), ...accusers])];
+}
+
+/** The members that suspect `id`. Falls back to member lists only in a test cluster, where they are fresh enough. */
+function accusersOf(view: PoolView, id: MemberId): MemberId[] {
+  const isSuspect = stateOf(view.columns.state[id]) === "suspect";
+  const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
+  if (heard.length > 0 || !isReadFromMemory(view)) return heard.map(({ accuser }) => accuser);
+  // A list may lag behind a refutation. Draw such a stale suspicion only if the original was seen too.
+  return isSuspect || view.columns.stateSinceMs[id] !== 0 ? suspectingIds(view, id) : [];
+}
+
+/** `failed 4 min`, `suspect 3 s`. No countdown: that depends on how many members agree, which a guest can't see. */
+function stateText({ look, word, sinceMs }: Dot, nowMs: number): string {
+  return sinceMs === 0 || look === "alive" ? word : `${word} ${durationText(nowMs - sinceMs)}`;
+}
+
+/** What a server's frame says; "" if nothing. */
+export function wanText(tone: Tone | undefined): string {
+  if (isOffWan(tone)) return t`out of reach over the WAN`;
+  if (tone === "recovering") return t`returning to the WAN`;
+  return tone === "well" ? t`alive in the WAN` : "";
+}
+
+function roleWords({ leader, isServer }: Dot): string {
+  if (leader !== undefined) return LEADERS[leader].words;
+  return isServer ? t`server` : "";
+}
+
+/** All that the picture shows of a member, in words. */
+export function dotText(dot: Dot, nowMs: number): string {
+  const accusers = dot.accusers.slice(0, 3).map((id) => shortName(dot.view, id));
+  return [
+    roleWords(dot),
+    stateText(dot, nowMs),
+    accusers.length === 0 ? dot.suspicion : t`suspected by ${accusers.join(", ")}`,
+    dot.wan === "well" ? "" : wanText(dot.wan),
+  ]
+    .filter((part) => part !== "")
+    .join(", ");
+}

@@ -1,0 +1,188 @@
+/** The links between the groups of one pool, as the report sees them. */
+import { clockText } from "../../../engine/view/text/formatting.ts";
+import { hasTwoSides } from "../../../engine/view/kinds/findingKinds.ts";
+import { mergeLabel } from "../../../engine/incidents/poolStatus.ts";
+import { edgeOfFinding, mergeStart, offersRules } from "../../../engine/view/separation/remediation.ts";
+import { linkMark, type LinkMark } from "../../../engine/view/report/linkMarks.ts";
+import { placesOf } from "../../../engine/view/report/places.ts";
+import { mergesIn, toneOf, type Problem, type Report } from "../../../engine/view/report/report.ts";
+import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
+import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+import { t } from "../../l10n.ts";
+import type { RulesSubject } from "../../protocol.ts";
+import { hasLeft, splitsIn, type Group } from "./groups.ts";
+import { TONE_KINDS, type Kind } from "../signs.ts";
+import { roundTripText } from "./roundTrips.ts";
+
+export interface Link {
+  /** The same from both ends, because the pools of both sides of a merge show the same link. */
+  readonly key: string;
+  readonly from: Group;
+  readonly to: Group;
+  readonly kind: Kind;
+  /** A word or two on the line. */
+  readonly label: string;
+  /** Below the label; "" if there is nothing to add. */
+  readonly detail: string;
+  /** The finding that the link shows. */
+  readonly finding?: FindingRow | undefined;
+  readonly problems?: readonly Problem[];
+  readonly proofs?: LinkMark["proofs"];
+  /** Only a good link has one. */
+  readonly roundTripMs?: number | undefined;
+}
+
+type Described = Omit<Link, "key">;
+
+/**
+ * Every two datacenters have a link, but those that came into a LAN pool are linked only to its own. A side is linked
+ * to the first side of its datacenter.
+ */
+export function linksOf(view: PoolView, groups: readonly Group[], report: Report): Link[] {
+  const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));
+  const datacenters = linked.filter(({ key, datacenter }) => key === datacenter);
+
+  const links = linked.flatMap((to) => {
+    const first = groups.find(({ key }) => key === to.datacenter) ?? to;
+    if (first !== to) return to.by === "split" ? splitLink(first, to, report) : sidesLink(first, to, report);
+
+    const earlier = datacenters.slice(0, datacenters.indexOf(to));
+    if (view.info.poolType === "wan") return earlier.map((from) => wanLink(from, to, report));
+    return (view.edges.length > 0 ? earlier.slice(0, 1) : earlier).map((from) => lanLink(from, to, report));
+  });
+  return links.map((link) => ({ ...link, key: `${view.info.poolType}\t${pairKey(link.from, link.to)}` }));
+}
+
+/** The links of the datacenters that no pool lists. They have the keys of the WAN pool's. */
+export function forwardedLinks(groups: readonly Group[], report: Report): Link[] {
+  const datacenters = groups.filter(({ key, datacenter }) => key === datacenter);
+  return datacenters.flatMap((to, at) =>
+    datacenters
+      .slice(0, at)
+      .filter((from) => from.view.info.isForwarded ?? to.view.info.isForwarded)
+      .map((from) => ({ ...plainLink(from, to, report), key: `wan\t${pairKey(from, to)}` })),
+  );
+}
+
+export function pairKey({ key: one }: Group, { key: other }: Group): string {
+  return one < other ? `${one}\t${other}` : `${other}\t${one}`;
+}
+
+/** Two datacenters have two links if their LAN pools have merged. The one with a problem comes first. */
+export function linksByPair(links: readonly Link[]): Map<string, Link[]> {
+  const pairs = new Map<string, Link[]>();
+  for (const link of links) {
+    const key = pairKey(link.from, link.to);
+    const others = pairs.get(key) ?? [];
+    pairs.set(key, others[0]?.problems?.length ? [...others, link] : [link, ...others]);
+  }
+  return pairs;
+}
+
+/** `fra ↔ ams: good, 8 ms` */
+export function linkText(link: Link): string {
+  const { label, detail, roundTripMs } = link;
+  const more = roundTripMs === undefined ? detail : roundTripText(roundTripMs);
+  return more === "" ? `${endsText(link)}: ${label}` : `${endsText(link)}: ${label}, ${more}`;
+}
+
+export function endsText({ from, to }: Link): string {
+  return `${from.title} ↔ ${to.title}`;
+}
+
+/** Whether it links two datacenters over the WAN, and no finding of the cluster rules out firewall rules. */
+export function isFederation({ from, to }: Link, whole: WholeCluster): boolean {
+  return (
+    to.view.info.poolType === "wan" && from.datacenter !== to.datacenter && offersRules(whole.view, undefined)
+  );
+}
+
+/** The two sides of a merge, for firewall rules. */
+export function sidesOf({ from, to }: Link): RulesSubject {
+  const ends = [from.datacenter, to.datacenter].sort().join("\n");
+  const edge = to.view.edges.find((each) => [each.from, each.to].sort().join("\n") === ends);
+  return edge === undefined || edge.from === edge.to ? { members: to.ids } : { edge: edge.id };
+}
+
+function splitLink(from: Group, to: Group, report: Report): Described {
+  const splits = splitsIn(report, to.view);
+  const [worst] = splits;
+  return {
+    from,
+    to,
+    kind: TONE_KINDS[toneOf(splits)],
+    ...(worst?.kind === "notJoined"
+      ? { label: t`not joined`, detail: t`neither lists the other` }
+      : { label: t`split`, detail: t`each lists the other as failed` }),
+    problems: splits,
+    finding: splits.find(({ live }) => live !== undefined)?.live?.finding,
+  };
+}
+
+/** Between two datacenters that are meant to share a pool. */
+function plainLink(from: Group, to: Group, report: Report): Described {
+  const { tone, word, problems, proofs } = linkMark(report, [from.datacenter, to.datacenter]);
+  return {
+    from,
+    to,
+    kind: TONE_KINDS[tone],
+    label: word,
+    detail: "",
+    problems,
+    proofs,
+    finding: problems[0]?.live?.finding,
+  };
+}
+
+/** A merge that names no members is placed by its subject. */
+function mergeAbout({ view, ids, datacenter }: Group, merges: readonly Problem[]): Problem | undefined {
+  const members = new Set(ids);
+  return merges.find(({ live, subject }) =>
+    live === undefined || live.finding.members.length === 0
+      ? placesOf(subject).includes(datacenter)
+      : live.view === view && live.finding.members.some((id) => members.has(id)),
+  );
+}
+
+function sidesLink(from: Group, to: Group, report: Report): Described {
+  const ofSides = mergesIn(report).filter(({ finding }) => finding === undefined || hasTwoSides(finding));
+  const merge = mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides);
+  return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
+}
+
+function lanLink(from: Group, to: Group, report: Report): Described {
+  const { view } = to;
+  const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
+  if (edge === undefined) return plainLink(from, to, report);
+
+  const merges = mergesIn(report);
+  const merge =
+    merges.find(({ live }) => live?.view === view && edgeOfFinding(view, live.finding) === edge) ??
+    mergeAbout(to, merges);
+  return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
+}
+
+/** Two sides that no merge names are in question, unless the report has nothing to say about merges. */
+function unmergedLink(from: Group, to: Group, report: Report): Described {
+  const isOpen = [...report.problems, ...report.notes].some(({ check }) => check === "merges");
+  return isOpen
+    ? { from, to, kind: "question", label: t`one pool?`, detail: "" }
+    : plainLink(from, to, report);
+}
+
+function mergeLink(from: Group, to: Group, merge: Problem): Described {
+  const { kind, tone, finding, live } = merge;
+  const ends = { from, to, finding: live?.finding, problems: [merge] };
+  if (kind === "pastMerge")
+    return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip` };
+
+  const start = mergeStart(to.view, { members: to.ids });
+  const detail = start === undefined ? t`before observing began` : t`since ${clockText(start.atMs)}`;
+  return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
+}
+
+function wanLink(from: Group, to: Group, report: Report): Described {
+  const federations = mergesIn(report).filter(({ finding }) => finding?.kind === "federation");
+  const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
+  return merge === undefined ? plainLink(from, to, report) : mergeLink(from, to, merge);
+}

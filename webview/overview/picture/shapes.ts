@@ -1,0 +1,95 @@
+/** The outlines of members as SVG paths: one shape for each look, and thousands of members in a few paths. */
+import type { Look } from "../../../engine/view/report/memberMarks.ts";
+import type { MemberId } from "../../../engine/view/pool/poolView.ts";
+import type { Card } from "./picture.ts";
+
+function circle(x: number, y: number, r: number): string {
+  return `M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}a${r} ${r} 0 0 1 0 ${-2 * r}`;
+}
+
+function cross(x: number, y: number, r: number): string {
+  return `M${x - r} ${y - r}l${2 * r} ${2 * r}m0 ${-2 * r}l${-2 * r} ${2 * r}`;
+}
+
+/** The style sheet says which shapes are filled. The second half of a suspect cuts a hole into the first. */
+export function shapePath(look: Look, x: number, y: number, r: number): string {
+  if (look === "failed") return cross(x, y, 0.9 * r);
+  if (look === "known") return cross(x, y, 0.7 * r);
+  if (look === "warned") return `M${x} ${y - r}l${r} ${2 * r}h${-2 * r}z`;
+  if (look === "recovering") return `M${x} ${y - r}l${r} ${r}l${-r} ${r}l${-r} ${-r}z`;
+  if (look === "leaving") return `M${x - r} ${y - r}l${2 * r} ${r}l${-2 * r} ${r}z`;
+  if (look === "suspect") return `${circle(x, y, r)}M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}z`;
+  return circle(x, y, r);
+}
+
+export interface Grid {
+  /** From one member to the next, px. */
+  readonly pitch: number;
+  readonly columns: number;
+  readonly heightPx: number;
+}
+
+/** The largest dots, of 4 to 16 px, with which all members fit into about `heightPx`. */
+export function gridFor(count: number, widthPx: number, heightPx: number): Grid {
+  const pitch = Math.max(4, Math.min(16, heightPx / 2, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
+  const columns = Math.max(1, Math.floor(widthPx / pitch));
+  return { pitch, columns, heightPx: pitch * Math.ceil(count / columns) };
+}
+
+export function indexAt({ pitch, columns }: Grid, x: number, y: number): number {
+  const column = Math.floor(x / pitch);
+  return column < 0 || column >= columns ? -1 : Math.floor(y / pitch) * columns + column;
+}
+
+/** Around the member at `index`. */
+export function ringPath({ pitch, columns }: Grid, index: number): string {
+  return circle(
+    ((index % columns) + 0.5) * pitch,
+    (Math.floor(index / columns) + 0.5) * pitch,
+    pitch / 2 + 1,
+  );
+}
+
+/** Members in trouble stay this large, px, however small the others get. */
+const TROUBLED_RADIUS_MIN = 3;
+
+/**
+ * One SVG path per layer. Members that are `alive`, or `hidden` by the filter, are drawn as dotted lines, which need
+ * far less path data than one circle each. `server` has the frames around servers.
+ */
+export function crowdPaths(
+  { crowd: ids, servers, marks }: Pick<Card, "crowd" | "servers" | "marks">,
+  { pitch, columns }: Grid,
+  isShown: (id: MemberId) => boolean,
+): Map<Look | "hidden" | "server", string> {
+  const paths: ReturnType<typeof crowdPaths> = new Map([
+    ["hidden", ""],
+    ["alive", ""],
+  ]);
+  const add = (layer: Parameters<typeof paths.get>[0], path: string) =>
+    paths.set(layer, (paths.get(layer) ?? "") + path);
+  const layers = ids.map((id) => (isShown(id) ? (marks.get(id)?.look ?? "alive") : "hidden"));
+  const r = Math.max(TROUBLED_RADIUS_MIN, Math.round(0.28 * pitch));
+  const xOf = (index: number): number => ((index % columns) + 0.5) * pitch;
+  const yOf = (index: number): number => (Math.floor(index / columns) + 0.5) * pitch;
+
+  let runStart = 0;
+  layers.forEach((layer, index) => {
+    if (layer === "alive" || layer === "hidden") {
+      const runContinues = (index + 1) % columns !== 0 && layer === layers[index + 1];
+      if (runContinues) return;
+      add(layer, `M${xOf(runStart)} ${yOf(index)}H${xOf(index) + 1}`);
+    } else add(layer, shapePath(layer, xOf(index), yOf(index), r));
+    runStart = index + 1;
+  });
+
+  const edge = pitch / 2 - 0.5;
+  // Servers come first.
+  for (let index = 0; servers.includes(ids[index] ?? -1); index += 1) {
+    const x = xOf(index);
+    const y = yOf(index);
+    add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);
+  }
+
+  return paths;
+}

@@ -1,0 +1,49 @@
+<script lang="ts">
+  /** The quiet lines below the picture: retired servers, the leftovers, and what is accepted. */
+  import { conditionText } from "../../../engine/view/report/background.ts";
+  import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
+  import type { Report } from "../../../engine/view/report/report.ts";
+  import Button from "../../controls/Button.svelte";
+  import Sentence from "../../controls/Sentence.svelte";
+  import { t } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import AcceptButton from "./AcceptButton.svelte";
+
+  let { report }: { report: Report } = $props();
+
+  const { problems, accepted, backgroundLines } = $derived(report);
+  const leftovers = $derived(problems.find(isLeftovers));
+</script>
+
+{#if backgroundLines.retired !== "" || leftovers !== undefined || accepted.length > 0}
+  <div class="other-lines">
+    {#if backgroundLines.retired !== ""}
+      <p class="quiet"><Sentence text={backgroundLines.retired} /></p>
+    {/if}
+    {#if leftovers !== undefined}
+      <p class="quiet">
+        <Sentence text={backgroundLines.leftovers} />
+        {#if dashboard.pool.isLive}<Button
+            label={t`Clean Up…`}
+            look="link"
+            needsPool
+            onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
+          />{/if}
+        <AcceptButton problem={leftovers} />
+      </p>
+    {/if}
+    {#if accepted.length > 0}
+      <p class="quiet">
+        <Sentence text={backgroundLines.accepted} />
+        {#each accepted.map(({ condition }) => conditionText(condition)) as text (text)}
+          <Button
+            label={t`Stop Accepting ${text}`}
+            look="link"
+            needsPool
+            onclick={() => dashboard.send("accept", { conditions: [text], isAccepted: false })}
+          />
+        {/each}
+      </p>
+    {/if}
+  </div>
+{/if}

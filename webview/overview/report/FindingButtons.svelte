@@ -1,0 +1,95 @@
+<script lang="ts">
+  /** What can be done about a finding: the config lines behind a merge, one main button, and a menu. */
+  import { edgeOfFinding, isIsolationNext } from "../../../engine/view/separation/remediation.ts";
+  import { countAlive, firstContact, incidentSummary } from "../../../engine/view/separation/mergeSummary.ts";
+  import { isOver } from "../../../engine/view/members/poolFacts.ts";
+  import type { FindingRow } from "../../../engine/view/pool/poolView.ts";
+  import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+  import Button from "../../controls/Button.svelte";
+  import MoreMenu from "../../controls/MoreMenu.svelte";
+  import { t } from "../../l10n.ts";
+  import type { PoolCommand } from "../../protocol.ts";
+  import JoinLines from "../../remediation/JoinLines.svelte";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { actionsOf, type FindingAction } from "./findingActions.ts";
+
+  let { whole, finding }: { whole: WholeCluster; finding: FindingRow } = $props();
+  const { view, own } = $derived(whole);
+
+  const { pool, remedy, selection } = dashboard;
+  const firstMerge = $derived(
+    view.findings.find((each) => own.findings.includes(each) && edgeOfFinding(own, each)),
+  );
+  const situation = $derived({
+    isObserved: pool.playback === undefined && pool.lack?.kind !== "detached",
+    hasRunbook: remedy.runbook?.now !== undefined,
+  });
+
+  const source = $derived(whole.sourceOf(finding));
+  const command = (name: PoolCommand) => () =>
+    dashboard.send("poolCommand", { command: name, pool: source.view.info.id });
+  const ACTIONS: Readonly<Record<FindingAction, readonly [label: string, () => void]>> = {
+    startRunbook: [t`Start Runbook…`, () => dashboard.send("startRunbook", {})],
+    openRunbook: [t`Open Runbook`, () => dashboard.goTo("separate")],
+    otherPool: [
+      t`How to Separate`,
+      () => dashboard.send("openPool", { pool: source.view.info.id, page: "separate" }),
+    ],
+    rules: [t`Block Traffic…`, () => dashboard.showRules({ edge: edgeOfFinding(view, finding)?.id ?? "" })],
+    includeMembers: [t`Include These Members…`, command("includeMembers")],
+    onePool: [
+      t`They Are Meant to Be One Pool`,
+      () =>
+        dashboard.send("sayOnePool", {
+          pool: source.view.info.id,
+          finding: source.finding.id,
+          isMeant: true,
+        }),
+    ],
+    copySummary: [t`Copy Incident Summary`, copySummary],
+    saveReport: [t`Save Incident Report…`, command("saveReport")],
+    checkHealth: [t`Check Pool Health…`, command("checkHealth")],
+    members: [t`Show Members`, showMembers],
+    timeline: [t`Show Timeline`, () => dashboard.goTo("timeline")],
+  };
+
+  const actions = $derived(
+    actionsOf(source.view, source.finding, { ...situation, isOwn: source.view === own }).map((id) => {
+      const [label, run] = ACTIONS[id];
+      return { id, label, run };
+    }),
+  );
+  const hasRulesButton = $derived(
+    actions[1]?.id === "rules" && !situation.hasRunbook && isIsolationNext(own, finding),
+  );
+  const buttonCount = $derived(hasRulesButton ? 2 : 1);
+
+  function showMembers(): void {
+    dashboard.openMember(finding.members[0]);
+    selection.add(finding.members);
+  }
+
+  function copySummary(): void {
+    const { fromMs, events } = pool.log;
+    const noticedMs = events.find((event) => event.finding === finding.id)?.atMs ?? finding.sinceMs;
+    const last = {
+      atMs: view.atMs,
+      alive: countAlive(own, finding),
+      merge: isOver(view, finding) ? undefined : finding,
+    };
+    const contact = firstContact(own, finding, fromMs);
+    const lines = remedy.current.joinLines?.lines ?? [];
+    const response = { runbook: remedy.runbook, lines, isRedacted: false };
+    dashboard.copy(incidentSummary({ view: own, finding, fromMs, noticedMs, contact, last }, response));
+  }
+</script>
+
+{#if finding === firstMerge && remedy.current.joinLines !== undefined}
+  <JoinLines found={remedy.current.joinLines} />
+{/if}
+<div class="offers-row">
+  {#each actions.slice(0, buttonCount) as { id, label, run }, at (id)}
+    <Button {label} look={at === 0 ? "primary" : "secondary"} onclick={run} />
+  {/each}
+  <MoreMenu label={t`More actions`} actions={actions.slice(buttonCount)} />
+</div>

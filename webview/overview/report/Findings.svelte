@@ -1,0 +1,121 @@
+<script lang="ts">
+  /** Each finding as a card: what is wrong with which members, the first safe step, and one main button. */
+  import { firstContact } from "../../../engine/view/separation/mergeSummary.ts";
+  import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";
+  import { compareNames } from "../../../engine/view/members/nameOrder.ts";
+  import { isCompared, type LiveProblem } from "../../../engine/view/report/places.ts";
+  import type { Problem } from "../../../engine/view/report/report.ts";
+  import { shownName, stateOf, type FindingRow, type PoolView } from "../../../engine/view/pool/poolView.ts";
+  import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+  import { clockText } from "../../../engine/view/text/formatting.ts";
+  import Button from "../../controls/Button.svelte";
+  import Sentence from "../../controls/Sentence.svelte";
+  import StateBadge from "../../controls/StateBadge.svelte";
+  import { t } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { CERTAINTY_LABELS, toBeCertainText } from "../../words.ts";
+  import { runbookStepFor } from "./findingActions.ts";
+  import FindingButtons from "./FindingButtons.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
+  import TestStep from "./TestStep.svelte";
+
+  interface Props {
+    whole: WholeCluster;
+    findings: readonly LiveProblem[];
+    /** The problem of the headline. Its step stands there, and so do its buttons if it is a merge. */
+    lead?: Problem | undefined;
+  }
+  let { whole, findings, lead }: Props = $props();
+  const { view, own } = $derived(whole);
+
+  const FINDINGS_MAX = 5;
+  const NAMED_MAX = 5;
+  const { pool, remedy } = dashboard;
+  let isAllShown = $state(false);
+
+  /** The comparisons with several other pools can have one id. */
+  function keyOf({ live }: LiveProblem): string | number {
+    return isCompared(live) ? findings.findIndex((each) => each.live === live) : live.shown.id;
+  }
+
+  function namedMembers(of: PoolView, { members }: FindingRow): FindingRow["members"] {
+    return members.slice(0, NAMED_MAX).sort((a, b) => compareNames(shownName(of, a), shownName(of, b)));
+  }
+</script>
+
+<ul class="findings">
+  {#each isAllShown ? findings : findings.slice(0, FINDINGS_MAX) as problem (keyOf(problem))}
+    {@const source = problem.live}
+    {@const finding = source.shown}
+    {@const { certainty, members, evidence } = finding}
+    {@const isOwn = source.view === own}
+    {@const contact =
+      isMerge(finding) && isOwn && !isCompared(source)
+        ? firstContact(own, finding, pool.log.fromMs)
+        : undefined}
+    {@const runbookStep = runbookStepFor(finding, whole, remedy.runbook)}
+    {@const revives = finding.brief?.step[0]?.revives}
+    <li class="finding is-{problem.tone}">
+      <p class="finding-sentence">
+        <span class="certainty certainty-{certainty}">{CERTAINTY_LABELS[certainty]}</span>
+        <Sentence text={finding.sentence} />
+      </p>
+      <p class="finding-facts quiet">
+        {#each namedMembers(source.view, source.finding) as id (id)}
+          {@const row = whole.rowOf({ view: source.view, id })}
+          {@const state = source.view.columns.state[id]}
+          {@const isDisputed = isOwn && state !== view.columns.state[id]}
+          <span>
+            <Button
+              label={shownName(source.view, id)}
+              look="link"
+              onclick={() => dashboard.openMember(row)}
+            />
+            <StateBadge state={stateOf(state)} suffix={isDisputed ? t`in ${own.info.name}` : ""} />
+          </span>
+        {/each}
+        {#if members.length > NAMED_MAX}<span>{t`and ${members.length - NAMED_MAX} more`}</span>{/if}
+        {#if !isOwn}<span>
+            {source.view.info.poolType === "wan" ? t`in the WAN pool` : t`in ${source.view.info.name}`}
+          </span>{/if}
+        <span>
+          {contact !== undefined && contact.atMs === undefined
+            ? t`since before observing began at ${clockText(pool.log.fromMs)}`
+            : t`since ${clockText(finding.sinceMs)}`}
+          {#if contact?.through !== undefined}· {t`probably through ${contact.through}`}{/if}
+        </span>
+      </p>
+      {#if runbookStep !== undefined && problem !== lead}
+        <p>
+          <strong>{t`Current step of the runbook:`}</strong>
+          <Sentence text={runbookStep} />
+        </p>
+      {:else if finding.firstStep !== "" && problem !== lead}
+        <p>
+          <strong>{t`First step:`}</strong>
+          {#if revives !== undefined && dashboard.cluster !== undefined && pool.isLive}
+            <TestStep cluster={dashboard.cluster} agents={revives} />
+          {:else}
+            <Sentence text={finding.firstStep} />
+          {/if}
+          <OpenPortsButton {problem} />
+        </p>
+      {/if}
+      {#if finding.toBeCertain !== ""}<p class="quiet">
+          <Sentence text={toBeCertainText(source.view, source.finding)} />
+        </p>{/if}
+      {#if problem !== lead || !isMerge(finding)}<FindingButtons {finding} {whole} />{/if}
+      {#if evidence.length > 0}
+        <details class="quiet" open={isAboutHealth(finding)}>
+          <summary>{t`Evidence`}</summary>
+          <ul>
+            {#each evidence as line, at (at)}<li><Sentence text={line} /></li>{/each}
+          </ul>
+        </details>
+      {/if}
+    </li>
+  {/each}
+</ul>
+{#if findings.length > FINDINGS_MAX && !isAllShown}
+  <Button label={t`All ${findings.length} Findings`} onclick={() => (isAllShown = true)} />
+{/if}

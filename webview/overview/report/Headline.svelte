@@ -1,0 +1,32 @@
+<script lang="ts">
+  /** The report's headline, and since when its trouble has lasted. */
+  import { durationText, escapeControlChars, momentText } from "../../../engine/view/text/formatting.ts";
+  import type { Report } from "../../../engine/view/report/report.ts";
+  import Sentence from "../../controls/Sentence.svelte";
+  import { t, textOf } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { kindOf } from "./checkMarks.ts";
+  import { KIND_SIGNS } from "../signs.ts";
+
+  let { report, nowMs }: { report: Report; nowMs: number } = $props();
+
+  const kind = $derived(kindOf(report));
+  const time = $derived.by(() => {
+    const { lead, leadSinceMs: sinceMs, pool } = dashboard;
+    if (sinceMs === undefined || !pool.isLive) return "";
+
+    const goodSinceMs = lead?.goodSinceMs;
+    const start = momentText(Math.min(sinceMs, goodSinceMs ?? sinceMs), nowMs);
+    return goodSinceMs === undefined
+      ? t`seen since ${start} · ${durationText(nowMs - sinceMs)}`
+      : t`began at ${start} · lasted ${durationText(goodSinceMs - sinceMs)}`;
+  });
+</script>
+
+<div class="headline kind-{kind}">
+  <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kind]}</span>
+  <div>
+    <h2><Sentence text={escapeControlChars(textOf(report.headline))} /></h2>
+    <span class="headline-time quiet">{time}</span>
+  </div>
+</div>

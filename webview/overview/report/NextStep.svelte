@@ -1,0 +1,88 @@
+<script lang="ts">
+  /** The report's one step, with its commands or buttons. */
+  import { isMerge } from "../../../engine/view/kinds/findingKinds.ts";
+  import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
+  import type { Report } from "../../../engine/view/report/report.ts";
+  import { datacentersIn } from "../../../engine/view/kinds/subject.ts";
+  import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+  import Button from "../../controls/Button.svelte";
+  import Sentence from "../../controls/Sentence.svelte";
+  import { t, textOf } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import AcceptButton from "./AcceptButton.svelte";
+  import { runbookStepFor } from "./findingActions.ts";
+  import FindingButtons from "./FindingButtons.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
+  import TestStep from "./TestStep.svelte";
+
+  let { report, whole }: { report: Report; whole: WholeCluster } = $props();
+
+  const { step } = $derived(report);
+  const worst = $derived(report.problems[0]);
+  const lead = $derived(worst?.live?.shown);
+  const runbookStep = $derived(lead && runbookStepFor(lead, whole, dashboard.remedy.runbook));
+
+  function openRecovery(): void {
+    if (worst?.live === undefined) return;
+    const [datacenter = ""] = datacentersIn(worst.subject);
+    dashboard.send("openRecovery", { pool: worst.live.view.info.id, datacenter });
+  }
+</script>
+
+<section class="next-step" aria-label={t`What to do`}>
+  {#if runbookStep !== undefined}
+    <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
+  {:else}
+    {#each step as { text, commands = [], caution, needsSource, opens, revives }, at (at)}
+      {#if revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive}
+        <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
+      {:else if opens !== undefined && worst !== undefined}
+        <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
+      {:else if needsSource && lead !== undefined && dashboard.pool.isLive}
+        <p>
+          <Sentence {text} />
+          <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
+        </p>
+      {:else}
+        <p class:is-urgent={caution === "urgent"}><Sentence {text} /></p>
+        {#each commands.map((command) => textOf(command)) as line, index (index)}
+          <p class="step-command">
+            <code>{line}</code>
+            {#if dashboard.pool.isLive}
+              <Button
+                label={t`Copy`}
+                look="tool"
+                aria-label={t`Copy ${line}`}
+                onclick={() => dashboard.copy(line)}
+              />
+            {/if}
+          </p>
+        {/each}
+      {/if}
+    {/each}
+  {/if}
+  {#if dashboard.pool.isLive && worst?.kind !== "leftovers" && step.some(({ offersForceLeave }) => offersForceLeave)}
+    <p>
+      {t`For clients that are gone for good:`}
+      <Button
+        label={t`Show Force-Leave Commands`}
+        look="tool"
+        needsPool
+        onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
+      />
+    </p>
+  {/if}
+  {#if dashboard.pool.isLive && report.problems.some(({ cause }) => cause?.kind === "wrongKey")}
+    <p>
+      <Button
+        label={t`Set Gossip Key…`}
+        look="primary"
+        onclick={() => dashboard.send("poolCommand", { command: "setKey" })}
+      />
+    </p>
+  {/if}
+  {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
+  {#if worst?.toAccept !== undefined && !isLeftovers(worst)}<p>
+      <AcceptButton problem={worst} />
+    </p>{/if}
+</section>

@@ -1,0 +1,22 @@
+<script lang="ts">
+  /** Leads to the rules that open the ports, if this problem's step offers them. */
+  import { HERE } from "../../../engine/view/kinds/closedPath.ts";
+  import type { Problem } from "../../../engine/view/report/report.ts";
+  import Button from "../../controls/Button.svelte";
+  import { t } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+
+  let { problem }: { problem: Problem } = $props();
+
+  const parts = $derived(dashboard.report.steps.get(problem) ?? []);
+  const only = $derived(parts.find(({ opens }) => opens !== undefined)?.opens);
+</script>
+
+{#if only !== undefined}
+  <Button
+    label={only.to.includes(HERE) ? t`Admit This Machine…` : t`Open Ports…`}
+    look="tool"
+    needsPool
+    onclick={() => dashboard.showSheet({ kind: "allow", only })}
+  />
+{/if}

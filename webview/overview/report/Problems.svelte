@@ -1,0 +1,19 @@
+<script lang="ts">
+  /** Some problems of the report: a sentence for each, or a card if it is a finding. */
+  import { liveAmong } from "../../../engine/view/report/places.ts";
+  import type { Problem } from "../../../engine/view/report/report.ts";
+  import Sentence from "../../controls/Sentence.svelte";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import Findings from "./Findings.svelte";
+  import OpenPortsButton from "./OpenPortsButton.svelte";
+
+  let { problems }: { problems: readonly Problem[] } = $props();
+
+  const { whole, report } = $derived(dashboard);
+  const findings = $derived(liveAmong(problems));
+</script>
+
+{#each problems.filter(({ live }) => live === undefined) as problem, at (at)}
+  <p><Sentence text={problem.sentence} /> <OpenPortsButton {problem} /></p>
+{/each}
+{#if whole && findings.length > 0}<Findings {findings} {whole} lead={report.problems[0]} />{/if}

@@ -1,0 +1,68 @@
+/** The marks of a report's headline and checks, and the buttons beside them. Pure. */
+import { NAMED_MAX } from "../../../engine/incidents/poolStatus.ts";
+import {
+  CHECK_TITLES,
+  checkTitle,
+  overallTone,
+  type CheckRow,
+  type Report,
+} from "../../../engine/view/report/report.ts";
+import { ownServers } from "../../../engine/view/cluster/survey.ts";
+import { isLeaderRead } from "../../../engine/view/pool/raft.ts";
+import { isTest } from "../../../engine/view/pool/poolView.ts";
+import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+import { listed, t, textOf } from "../../l10n.ts";
+import { canPing } from "./findingActions.ts";
+import { TONE_KINDS, type Kind } from "../signs.ts";
+
+export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
+
+interface CheckMark extends Pick<CheckRow, "check" | "status"> {
+  readonly title: string;
+  readonly kind: Kind;
+  readonly action: CheckAction | undefined;
+}
+
+/** The colour and the sign of a headline or a check. */
+export function kindOf(judged: Report | CheckRow): Kind {
+  return TONE_KINDS[overallTone(judged)];
+}
+
+export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
+  const actions = report.rows.map((row) => actionOf(row, whole));
+  return report.rows.map((row, at) => ({
+    check: row.check,
+    status: row.status,
+    title: titleOf(row, report),
+    kind: kindOf(row),
+    // Checks that need the same action share one button.
+    action: actions.includes(actions[at], at + 1) ? undefined : actions[at],
+  }));
+}
+
+/** A grey "Leader" would contradict a leader in the picture, and a green one a dead datacenter. So it says whose. */
+function titleOf({ check, status }: CheckRow, { seen }: Report): string {
+  const { clusters, remote } = seen;
+  if (status === "ok" && remote.length > 0 && ["members", "servers", "leader"].includes(check))
+    return clusters.length <= NAMED_MAX
+      ? t`${CHECK_TITLES[check]} of ${listed(clusters)}`
+      : t`${CHECK_TITLES[check]} outside ${listed(remote, NAMED_MAX)}`;
+
+  const all = check === "leader" && status === "unchecked" ? ownServers(seen) : [];
+  const unread = all.filter((each) => !isLeaderRead(each)).map(({ cluster }) => cluster);
+  if (unread.length === 0 || unread.length === all.length) return textOf(checkTitle(check, seen));
+  return unread.length === 1 ? t`Leader of ${unread.join()}` : t`${unread.length} leaders`;
+}
+
+function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): CheckAction | undefined {
+  if (check === "network" && canPing(own)) return "checkHealth";
+  if (status !== "unchecked" || isTest(own)) return undefined;
+  if (check === "network") return "addGossip";
+
+  const apis = pools.filter(({ view }) => view.info.attach === "api");
+  const problems = apis.flatMap(({ view }) => view.problems);
+  if (problems.some(({ kind }) => kind === "forbidden" || kind === "votersRefused")) return "setKey";
+
+  const lacksApi = canPing(own) ? apis.every(({ isStale }) => isStale) : apis.length === 0;
+  return lacksApi && ["servers", "leader", "wan"].includes(check) ? "addApi" : undefined;
+}
