@@ -6,7 +6,7 @@ const OPTIONAL_PARTS = {
   separation: "remediate/|io/files/(runbookFolder|confirmedAccess)|io/network/readAgents",
   simulation: "simulate/",
   recordings: "observe/recording/|io/files/(recordings|playedRecording)",
-  monitoring: "observe/(check|metrics)/|io/network/(checkPool|metricsServer|webhook)",
+  monitoring: "observe/(check|metrics)/|io/network/(checkPool|http/(metricsServer|webhook))",
 };
 
 /** These put the parts together, as `extension/` and `webview/` do. */
@@ -20,6 +20,7 @@ const LAYERS = [
   "base",
   "view",
   "judge",
+  "incidents",
   "protocol",
   "diagnose",
   "observe",
@@ -31,8 +32,10 @@ const LAYERS = [
   "cli",
 ];
 
-/** The same order within a folder. */
+/** The same order within a folder. Folders that are written as `a|b` may import each other. */
 const INNER_LAYERS = {
+  view: ["kinds", "pool", "text", "members", "separation", "cluster", "report", "requests", "testCluster"],
+  judge: ["gather", "explain", "accept", "rate", "word"],
   protocol: ["wire", "swim", "serf", "products"],
   diagnose: [
     "evidence",
@@ -47,8 +50,11 @@ const INNER_LAYERS = {
     "answer",
     "explain",
   ],
+  "diagnose/input": ["text", "cleanup", "lists", "logs"],
   observe: ["client", "cluster", "check", "recording", "metrics"],
-  remediate: ["firewall", "runbook"],
+  remediate: ["firewall", "forceLeave", "runbook"],
+  "remediate/runbook": ["state", "readings", "isolation", "commands|lostQuorum|steps|shortCure", "screens"],
+  "io/network": ["access", "transport", "http", "gossip", "api"],
   simulate: ["world", "experiments", "rehearse", "testCluster"],
 };
 
@@ -89,7 +95,7 @@ function layerRules(folder, layers) {
     .slice(0, -1)
     .map((layer, index) =>
       forbid(
-        `${layer}-imports-lower-layers-only`,
+        `${folder}/${layer}-imports-lower-layers-only`,
         { path: `^${folder}/(${layer})/` },
         { path: `^${folder}/(${layers.slice(index + 1).join("|")})/` },
       ),
@@ -106,10 +112,18 @@ export default {
       { path: "^engine/\\w+/", pathNot: `^engine/(${LAYERS.join("|")})/` },
       {},
     ),
+    ...Object.entries(INNER_LAYERS).map(([folder, layers]) =>
+      forbid(
+        `every-folder-of-${folder}-is-a-layer`,
+        { path: `^engine/${folder}/\\w+/`, pathNot: `^engine/${folder}/(${layers.join("|")})/` },
+        {},
+      ),
+    ),
+    forbid("view-has-no-loose-files", { path: "^engine/view/[^/]+$" }, {}),
     forbid(
       "protocol-does-not-know-the-view",
       { path: "^engine/protocol/" },
-      { path: "^engine/(view|judge)/" },
+      { path: "^engine/(view|judge|incidents)/" },
     ),
     forbid("outputs-only-show-the-report", { path: OUTPUTS }, JUDGES),
     forbid("judges-are-not-exported-again", {}, { ...JUDGES, dependencyTypes: ["export"] }),
@@ -144,7 +158,10 @@ export default {
     forbid(
       "extension-uses-the-entry-points",
       { path: "^extension/" },
-      { path: "^engine/", pathNot: ["^engine/((index|tools)\\.ts$|view/)", SHARED_BASE, MAKE_REPORT] },
+      {
+        path: "^engine/",
+        pathNot: ["^engine/((index|tools)\\.ts$|view/|incidents/)", SHARED_BASE, MAKE_REPORT],
+      },
     ),
     forbid(
       "tools-are-loaded-late",
@@ -157,11 +174,17 @@ export default {
       { path: "^webview/", pathNot: [CONTRACT, SHARED_TEXTS] },
     ),
     forbid(
+      "workbench-knows-no-feature",
+      { path: "^extension/workbench/" },
+      { path: "^extension/", pathNot: "^extension/(workbench/|(contributions|tools)\\.ts$)" },
+    ),
+    ...layerRules("webview/overview", ["report", "picture"]),
+    forbid(
       "webview-sees-the-view-only",
       { path: "^webview/" },
       {
         path: "^(extension|engine)/",
-        pathNot: ["^engine/view/", SHARED_BASE, MAKE_REPORT],
+        pathNot: ["^engine/(view|incidents)/", SHARED_BASE, MAKE_REPORT],
       },
     ),
     forbid("no-cycles", {}, { circular: true }),

@@ -54,14 +54,9 @@ export type { Action } from "./remediate/runbook/state/step.ts";
 export type { PoolUpdate } from "./view/pool/poolMirror.ts";
 export type { Playback } from "./view/requests/playback.ts";
 export { parseFilter } from "./view/members/filter.ts";
-export {
-  commandBlocks,
-  copyNotice,
-  edgeOfFinding,
-  isIsolationNext,
-  offersRules,
-  NO_REMEDIATION,
-} from "./view/separation/remediation.ts";
+export { commandBlocks, NO_REMEDIATION } from "./view/separation/runbookPage.ts";
+export { copyNotice, isIsolationNext, offersRules } from "./view/separation/safeRemedies.ts";
+export { edgeOfFinding } from "./view/separation/mergedPool.ts";
 export type { AgentMetricsAnswer } from "./view/pool/vitals.ts";
 export type { PoolEvent } from "./view/pool/event.ts";
 export { foreignDatacenters, isForeign, troubleOf } from "./view/members/role.ts";
@@ -69,13 +64,8 @@ export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/me
 export * from "./incidents/poolStatus.ts";
 export { distinctProblems, isAnswering } from "./view/members/poolFacts.ts";
 export * from "./view/separation/declaredPools.ts";
-export type {
-  JoinLine,
-  JoinLines,
-  MergedPool,
-  MissingAccess,
-  Remediation,
-} from "./view/separation/remediation.ts";
+export type { MissingAccess, Remediation } from "./view/separation/runbookPage.ts";
+export type { JoinLine, JoinLines, MergedPool } from "./view/separation/mergedPool.ts";
 export type { KeyringAnswer } from "./view/requests/keyring.ts";
 
 export type * from "./view/testCluster/testCluster.ts";

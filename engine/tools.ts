@@ -64,7 +64,7 @@ export { portsSheet } from "./remediate/firewall/allow/liveSheet.ts";
 export { addressTowards } from "./io/network/transport/addresses.ts";
 export { leaveOne } from "./remediate/forceLeave/leaveOne.ts";
 export { actionKey } from "./remediate/runbook/state/step.ts";
-export { mergedPool } from "./view/separation/remediation.ts";
+export { mergedPool } from "./view/separation/mergedPool.ts";
 export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall/rulesView.ts";
 export { recoveryPage } from "./remediate/runbook/lostQuorum/lostQuorum.ts";
 export { isClusterRunning } from "./io/clusterControl.ts";

@@ -17,7 +17,7 @@ import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
 import type { Playback } from "../engine/view/requests/playback.ts";
 import type { PoolUpdate } from "../engine/view/pool/poolMirror.ts";
 import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/incidents/poolStatus.ts";
-import type { Remediation } from "../engine/view/separation/remediation.ts";
+import type { Remediation } from "../engine/view/separation/runbookPage.ts";
 import { RULE_SCOPES, type RulesView } from "../engine/view/separation/firewallRules.ts";
 import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testCluster/testMembers.ts";
 import type { PoolView } from "../engine/view/pool/poolView.ts";

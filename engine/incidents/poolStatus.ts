@@ -1,5 +1,5 @@
 /** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
-import { t, textOf } from "../base/message.ts";
+import { textOf } from "../base/message.ts";
 import type { Background } from "../view/report/background.ts";
 import type { Incident } from "./incident.ts";
 import type { StoryEntry } from "./story.ts";
@@ -86,9 +86,6 @@ export type PoolTitle = Pick<
   | "isFailing"
 >;
 
-/** The most names that a row or the status bar has room for. */
-export const NAMED_MAX = 2;
-
 /** The most IP ranges that one click can confirm, because the label has to name them all. */
 export const RANGES_NAMED_MAX = 3;
 
@@ -122,13 +119,6 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
     suspect: view?.info.attach === "api" ? undefined : suspect,
     failed,
   };
-}
-
-/** A label such as `likely merged with dc2`. An undefined `certainty` means that the merge is over. */
-export function mergeLabel(certainty: FindingRow["certainty"] | undefined, others = ""): string {
-  const labels = { certain: t`merged`, likely: t`likely merged`, possible: t`possibly merged` };
-  const label = certainty === undefined ? t`was merged` : labels[certainty];
-  return others === "" ? label : t`${label} with ${others}`;
 }
 
 /** `merged with dc2 · web-1 failed`; "" if the pool is well. */

@@ -21,7 +21,8 @@ import { acceptedLine, leftoversLine, retiredLine } from "./word/backgroundLines
 import { withUntriedAddresses } from "./gather/clientAddresses.ts";
 import { thisMachineLine, toOpenPorts, withClosedPaths } from "./word/closedPaths.ts";
 import { withoutDuplicates } from "./explain/duplicates.ts";
-import { gatherExamined, withEarlierPings, withLinks, withPings } from "./gather/examined.ts";
+import { gatherExamined, withLinks, withPings } from "./gather/examined.ts";
+import { withEarlierPings } from "./rate/earlierPings.ts";
 import { explain } from "./explain/explain.ts";
 import { federatedNews } from "./gather/otherDatacenters.ts";
 import { headlineOf } from "./word/headline.ts";

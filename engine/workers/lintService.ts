@@ -56,7 +56,7 @@ import { rehearsalMarkdown, verdict } from "../simulate/rehearse/report.ts";
 import { rehearseUnmix } from "../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalMarkdown } from "../simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, retryLoopsOf } from "../simulate/rehearse/unmix/selection.ts";
-import type { MergedPool } from "../view/separation/remediation.ts";
+import type { MergedPool } from "../view/separation/mergedPool.ts";
 import { decodeConfig, discover, FILE_BYTES_MAX } from "../io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../io/files/rulePages.ts";
 

@@ -1,13 +1,6 @@
 /** What the status bar says about all pools. No VS Code here. */
-import {
-  compareNames,
-  byTone,
-  mergeLabel,
-  NAMED_MAX,
-  series,
-  type BriefProblem,
-  type PoolStatus,
-} from "../../engine/index.ts";
+import { compareNames, byTone, series, type BriefProblem, type PoolStatus } from "../../engine/index.ts";
+import { mergeLabel, NAMED_MAX } from "../../engine/view/text/formatting.ts";
 import { byCertainty } from "../../engine/incidents/poolStatus.ts";
 import { hasNature, isKind, PROBLEMS } from "../../engine/view/kinds/problemKinds.ts";
 import { isOrWasMerge, toneOf, type Tone } from "../../engine/view/report/report.ts";

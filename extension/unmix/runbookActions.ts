@@ -1,7 +1,7 @@
 /** What a user can do on the page of a runbook: show commands, confirm, or verify. */
 import * as vscode from "vscode";
 import { commandBlocks, type Action, type Journal, type RuleFile } from "../../engine/index.ts";
-import type { Answer } from "../../engine/view/separation/remediation.ts";
+import type { Answer } from "../../engine/view/separation/runbookPage.ts";
 import { t } from "../../webview/l10n.ts";
 import { openDocument, saveFiles } from "../workbench/documents.ts";
 import type { Sessions } from "../pools/sessions.ts";

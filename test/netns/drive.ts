@@ -28,7 +28,7 @@ import {
   type RunbookStatus,
 } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey, type Action, type ActionCommands } from "../../engine/remediate/runbook/state/step.ts";
-import { commandBlocks } from "../../engine/view/separation/remediation.ts";
+import { commandBlocks } from "../../engine/view/separation/runbookPage.ts";
 import { complaints } from "./generated.ts";
 import type { Lab } from "./lab.ts";
 import { worded } from "../support/worded.ts";

@@ -8,7 +8,7 @@ import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
-import { reportedLists } from "../../engine/remediate/runbook/state/observation.ts";
+import { reportedLists } from "../../engine/remediate/forceLeave/agentLists.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,

@@ -30,7 +30,7 @@ import type { TreeRow } from "../../extension/trees/treeRow.ts";
 import { footText } from "../../webview/frame/footText.ts";
 import { kindOf } from "../../webview/overview/report/checkMarks.ts";
 import { ALIVE_MARK } from "../../webview/overview/picture/dots.ts";
-import { pageHints } from "../../webview/overview/report/hints.ts";
+import { pageHints } from "../../webview/overview/hints.ts";
 import { countsText, pictureOf } from "../../webview/overview/picture/picture.ts";
 import { Playback } from "../engine/incidents/playback.ts";
 import { reportOn } from "../engine/view/judged.ts";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The Overview page: the report, the picture, and the last minutes. */
   import { areMany, manyTexts } from "../../engine/view/cluster/recentSuspicions.ts";
-  import { offersRules } from "../../engine/view/separation/remediation.ts";
+  import { offersRules } from "../../engine/view/separation/safeRemedies.ts";
   import { otherFindings } from "../../engine/view/report/places.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";

@@ -3,7 +3,7 @@
    * One block of shell for each group of hosts. Lines that may run only after a check, such as `confirm` after
    * `apply`, are never in the same block: one paste would defeat the timer that ends a lockout.
    */
-  import { commandBlocks } from "../../engine/view/separation/remediation.ts";
+  import { commandBlocks } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

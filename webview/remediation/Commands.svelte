@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The commands of one action: where to run them, their files, and their lines. */
-  import type { CommandsView } from "../../engine/view/separation/remediation.ts";
+  import type { CommandsView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

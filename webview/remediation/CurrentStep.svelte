@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The current step: one instruction, its commands, one button, and its progress. The reasons are folded. */
   import { onMount, untrack } from "svelte";
-  import type { NowView, RunbookView, StepView } from "../../engine/view/separation/remediation.ts";
+  import type { NowView, RunbookView, StepView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The button for force-leave commands. While they can't work, it is disabled and says why. */
-  import { forceLeaveObstacle, withCurrentLists } from "../../engine/view/separation/remediation.ts";
+  import { forceLeaveObstacle, withCurrentLists } from "../../engine/view/separation/safeRemedies.ts";
   import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";

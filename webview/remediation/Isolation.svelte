@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The isolation matrix: which members still reach each other, as they see it. Showing it sends nothing. */
-  import type { IsolationView, PairView } from "../../engine/view/separation/remediation.ts";
+  import type { IsolationView, PairView } from "../../engine/view/separation/runbookPage.ts";
   import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The lines of the workspace that join the two sides, and what the workspace can't show. */
-  import type { JoinLine, JoinLines } from "../../engine/view/separation/remediation.ts";
+  import type { JoinLine, JoinLines } from "../../engine/view/separation/mergedPool.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** What the current step needs and Lanekeeper can't read, with the button that gives it access. */
-  import type { NowView, RunbookView } from "../../engine/view/separation/remediation.ts";
+  import type { NowView, RunbookView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

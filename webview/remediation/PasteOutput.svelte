@@ -1,6 +1,6 @@
 <script lang="ts">
   /** A form for what agents printed. Without `agents`, the output names its servers itself. */
-  import type { ReadingsView } from "../../engine/view/separation/remediation.ts";
+  import type { ReadingsView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** What was read of each agent and how long ago, and a form for the output of agents that can't be reached. */
-  import type { ReadingsView, RunbookView } from "../../engine/view/separation/remediation.ts";
+  import type { ReadingsView, RunbookView } from "../../engine/view/separation/runbookPage.ts";
   import Sentence from "../controls/Sentence.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** One runbook: the current step first, then the list of all steps and the record. */
-  import type { RunbookView } from "../../engine/view/separation/remediation.ts";
+  import type { RunbookView } from "../../engine/view/separation/runbookPage.ts";
   import { clockText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";

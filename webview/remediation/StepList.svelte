@@ -1,6 +1,6 @@
 <script lang="ts">
   /** All steps with their state. Each unfolds to show its reasons. */
-  import type { StepView } from "../../engine/view/separation/remediation.ts";
+  import type { StepView } from "../../engine/view/separation/runbookPage.ts";
   import { clockText } from "../../engine/view/text/formatting.ts";
   import { t } from "../l10n.ts";
   import StepReasons from "./StepReasons.svelte";

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Why a step is needed, when it is done, and what to do if it fails. */
-  import type { StepView } from "../../engine/view/separation/remediation.ts";
+  import type { StepView } from "../../engine/view/separation/runbookPage.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
 

@@ -8,7 +8,7 @@ import type {
   PairView,
   ReadingCount,
   ReadingsView,
-} from "../../engine/view/separation/remediation.ts";
+} from "../../engine/view/separation/runbookPage.ts";
 import { durationText } from "../../engine/view/text/formatting.ts";
 import { t } from "../l10n.ts";
 

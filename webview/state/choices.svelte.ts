@@ -4,7 +4,7 @@ import {
   NO_REMEDIATION,
   type Remediation,
   type RunbookView,
-} from "../../engine/view/separation/remediation.ts";
+} from "../../engine/view/separation/runbookPage.ts";
 import type { MemberId } from "../../engine/view/pool/poolView.ts";
 import type { RulesSubject, SheetSubject } from "../protocol.ts";
 import { keepState, keptState } from "../vscodeApi.ts";

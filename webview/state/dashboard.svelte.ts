@@ -13,7 +13,7 @@ import { liveAmong } from "../../engine/view/report/places.ts";
 import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
 import { WholeCluster, type ObservedPool } from "../../engine/view/cluster/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
-import { pageHints } from "../overview/report/hints.ts";
+import { pageHints } from "../overview/hints.ts";
 import { RoundTrips } from "../overview/picture/roundTrips.ts";
 import {
   pageOf,

@@ -1,7 +1,8 @@
 /** Why writes fail although a leader is named: requests don't reach it, it commits nothing, or it keeps changing. */
 import { portIn } from "../../base/hostPort.ts";
 import { listed, msg, technical, type Message } from "../../base/message.ts";
-import type { PathFault, RaftAnswer } from "../../view/pool/raft.ts";
+import type { RaftAnswer } from "../../view/pool/raft.ts";
+import type { PathFault } from "../../view/kinds/kindRow.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Found } from "../model/detector.ts";
 import { rpcPort } from "./down.ts";

@@ -1,15 +1,11 @@
 /** Gathers what one look has shown, and joins pings with what the watched pools show. */
-import { joinMessages, msg, type Message } from "../../base/message.ts";
-import { clockText } from "../../view/text/formatting.ts";
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
-import type { EarlierPings, Examined } from "../../view/report/inputs.ts";
+import type { Examined } from "../../view/report/inputs.ts";
 import { namesIn, type Seen } from "../../view/cluster/survey.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
-import { isSameProblem } from "../explain/duplicates.ts";
-import { joinStates, statesInList } from "./memberStates.ts";
+import { statesInList } from "./memberStates.ts";
 import { ofFinding, type Gathered, type Reason } from "../reason.ts";
-import { rate } from "../rate/severity.ts";
 
 export function gatherExamined({ findings, seen, gaps }: Examined): Gathered {
   return {
@@ -71,39 +67,5 @@ function withOtherSources(own: Seen, all: Seen): Seen {
     federated,
     servers,
     down,
-  };
-}
-
-/**
- * Adds what an earlier check has found, unless the watch reports the same problem. It may have been repaired since, so
- * it is only a warning.
- */
-export function withEarlierPings(
-  { reasons, seen }: Gathered,
-  { atMs, pools, skipped }: EarlierPings,
-): Gathered {
-  const dated = (text: Message): Message => msg`Checked at ${clockText(atMs)}: ${text}`;
-  const found = pools.map(gatherExamined).flatMap((pool) => {
-    const news = pool.reasons.filter((reason) => !reasons.some((known) => isSameProblem(reason, known)));
-    return rate({ ...pool, reasons: joinStates(news) }).problems;
-  });
-
-  const doubts = found.map(({ check, status, subject, label, sentence }): Reason => ({
-    kind: "earlierCheck",
-    tone: status === "error" ? "trouble" : "doubt",
-    subject,
-    label: msg`${label} (at ${clockText(atMs)})`,
-    sentence: dated(sentence),
-    effect: { check, status: status === "error" ? "warning" : status },
-    step: [{ text: msg`See the result of the check, below the picture.` }],
-  }));
-
-  const proofs = pools.flatMap(({ name, seen: { pinged } }) =>
-    pinged === undefined ? [] : msg`${name}: ${pinged}`,
-  );
-  const isProved = skipped.length === 0 && proofs.length === pools.length;
-  return {
-    reasons: [...reasons, ...doubts],
-    seen: { ...seen, pinged: isProved ? dated(joinMessages(proofs, "; ")) : undefined },
   };
 }

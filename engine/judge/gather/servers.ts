@@ -4,7 +4,7 @@ import { leadershipOf } from "../../view/cluster/survey.ts";
 import { noLeaderSentence, type Leadership, type UnreadyServer } from "../../view/pool/raft.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import type { Gathered, Reason } from "../reason.ts";
-import { leaderStatus } from "../rate/severity.ts";
+import type { Mark } from "../../base/document.ts";
 
 /** `home` are the datacenters through which requests are sent. */
 export function withServers(gathered: Gathered, home: readonly string[]): Gathered {
@@ -120,4 +120,10 @@ function whyLeaderless({ isPastElection, suspectPort }: Leadership, reasons: rea
   return reasons.some(({ kind }) => kind === "raft")
     ? msg`Is TCP port ${String(suspectPort)} blocked between the sides? Then waiting won't help. Copy Raft's folder and start the runbook before you open it.`
     : msg`Is TCP port ${String(suspectPort)} blocked between the servers?`;
+}
+
+/** An election is ordinary, so the first moments without a leader are only a warning. */
+export function leaderStatus({ leader, isPastElection }: Leadership): Mark {
+  if (leader === "") return isPastElection === false ? "warning" : "error";
+  return leader === undefined ? "unchecked" : "ok";
 }

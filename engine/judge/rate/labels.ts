@@ -2,7 +2,7 @@
 import { msg, series, type Message } from "../../base/message.ts";
 import { titleOf } from "../../view/kinds/findingKinds.ts";
 import { mergedSides } from "../../view/members/poolFacts.ts";
-import { mergeLabel, NAMED_MAX } from "../../incidents/poolStatus.ts";
+import { mergeLabel, NAMED_MAX } from "../../view/text/formatting.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { isOrWasMerge, type Problem } from "../../view/report/report.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";

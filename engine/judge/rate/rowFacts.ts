@@ -16,7 +16,7 @@ import {
 import { isLeaderRead, type Leadership } from "../../view/pool/raft.ts";
 import { federatedFacts, isFederationRead } from "../gather/otherDatacenters.ts";
 import { arePeeringsRead, peeringFacts } from "../gather/peerings.ts";
-import { leaderStatus } from "./severity.ts";
+import { leaderStatus } from "../gather/servers.ts";
 
 export interface Facts {
   readonly status: Mark;

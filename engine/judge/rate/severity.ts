@@ -6,10 +6,10 @@ import { isUrgent } from "../../view/kinds/reportParts.ts";
 import { rowFor } from "../../view/report/places.ts";
 import type { Problem, Report, Tone } from "../../view/report/report.ts";
 import type { Seen } from "../../view/cluster/survey.ts";
-import type { Leadership } from "../../view/pool/raft.ts";
 import { labelOf } from "./labels.ts";
 import { inOrder } from "./order.ts";
 import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "../reason.ts";
+import { leaderStatus } from "../gather/servers.ts";
 
 export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "notes" | "explained"> {
   const isShown = ({ explainedBy, keepsRow }: Reason): boolean =>
@@ -73,12 +73,6 @@ function statusOf(reason: Reason, seen: Seen): Mark {
   // For Consul and Nomad, and for rings, a finding says when too many are down.
   const areManyDown = seen.kind === "serf" && seen.down.length > 0 && !areFewClientsDown(seen);
   return kind === "failed" && areManyDown ? "error" : (PROBLEMS[kind].status ?? "error");
-}
-
-/** An election is ordinary, so the first moments without a leader are only a warning. */
-export function leaderStatus({ leader, isPastElection }: Leadership): Mark {
-  if (leader === "") return isPastElection === false ? "warning" : "error";
-  return leader === undefined ? "unchecked" : "ok";
 }
 
 function toneFor(reason: Reason, status: Mark): Tone {

@@ -3,7 +3,7 @@ import { addTo } from "../../base/collections.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
-import type { JoinLines, MergedPool, MergedSide } from "../../view/separation/remediation.ts";
+import type { JoinLines, MergedPool, MergedSide } from "../../view/separation/mergedPool.ts";
 import { removeJoin } from "../fixes/edits.ts";
 import { changesAsDeclared, readForEdits } from "../fixes/checkEdits.ts";
 import type { Agent } from "../model/agent.ts";

@@ -2,7 +2,7 @@
  * The messages between an editor and its linter thread. They are structured-clone safe, and use the session's
  * paths.
  */
-import type { JoinLine, JoinLines, MergedPool } from "../../view/separation/remediation.ts";
+import type { JoinLine, JoinLines, MergedPool } from "../../view/separation/mergedPool.ts";
 import type { LintFinding, FindingLocation, ResolvedFix, Severity } from "../finding.ts";
 import type { LaneIsolation } from "../laneIsolation.ts";
 import type { LiveLane, LivePool } from "../live/comparison.ts";

@@ -4,7 +4,7 @@ import { groupBy } from "../../base/collections.ts";
 import { series, t, textOf } from "../../base/message.ts";
 import { clusterName } from "../../diagnose/evidence/member.ts";
 import { isOver } from "../../view/members/poolFacts.ts";
-import { isIsolationNext } from "../../view/separation/remediation.ts";
+import { isIsolationNext } from "../../view/separation/safeRemedies.ts";
 import type {
   RulesAnswers,
   RuleScope,

@@ -16,7 +16,7 @@ import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
 import { isActive } from "../../view/members/memberStates.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
 import { isAnswering, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
-import { withCurrentLists } from "../../view/separation/remediation.ts";
+import { withCurrentLists } from "../../view/separation/safeRemedies.ts";
 import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/members/role.ts";

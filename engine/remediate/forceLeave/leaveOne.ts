@@ -7,7 +7,7 @@ import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { serverLeaveRisk, withCurrentLists } from "../../view/separation/remediation.ts";
+import { serverLeaveRisk, withCurrentLists } from "../../view/separation/safeRemedies.ts";
 import type { Report } from "../../view/report/report.ts";
 import { afterRemoval, removalOf } from "../../view/pool/raft.ts";
 import { isReadFromMemory, type MemberId, type PoolView } from "../../view/pool/poolView.ts";

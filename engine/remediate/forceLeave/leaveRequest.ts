@@ -2,7 +2,7 @@
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { isGone } from "../../view/members/memberStates.ts";
-import { forceLeaveObstacle } from "../../view/separation/remediation.ts";
+import { forceLeaveObstacle } from "../../view/separation/safeRemedies.ts";
 import { divisionAt } from "../../view/report/places.ts";
 import type { Report } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
@@ -15,7 +15,7 @@ import {
   type LeavePlan,
   type LeaveSet,
 } from "./leavePlan.ts";
-import { agentLists, reportedLists } from "../runbook/state/observation.ts";
+import { agentLists, reportedLists } from "./agentLists.ts";
 import { clusterCommand, type TestClusterInfo } from "../../view/pool/testClusterInfo.ts";
 import { t } from "../../base/message.ts";
 

@@ -5,7 +5,7 @@
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
-import type { Answer } from "../../view/separation/remediation.ts";
+import type { Answer } from "../../view/separation/runbookPage.ts";
 import { isLabelRunbook, isShortCure, withKind, type RunbookCase } from "./state/case.ts";
 import { correctClockSetback } from "./state/clockSetback.ts";
 import { commandsId, commandsOf, type ShownCommands } from "./commands/commands.ts";

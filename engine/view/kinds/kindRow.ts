@@ -3,7 +3,6 @@ import type { Mark } from "../../base/document.ts";
 import type { Sentence } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import type { Check, ReleasedKind } from "./reportParts.ts";
-import type { PathFault } from "../pool/raft.ts";
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
@@ -127,3 +126,6 @@ export interface KindRow<Step extends string = string> extends ProblemRow {
   /** The step if no entry of `when` matches. */
   readonly step: Step;
 }
+
+/** What an agent blames for a failed connection to a server. `unstated`: it only says that there is none. */
+export type PathFault = "network" | "tls" | "unstated";

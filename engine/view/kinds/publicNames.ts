@@ -4,7 +4,6 @@
  */
 import type { Mark } from "../../base/document.ts";
 import { MERGE_KINDS, type Certainty, type MergeKind } from "./findingKinds.ts";
-import type { CensusView } from "../pool/census.ts";
 import { isDoubt, isProblemKind, PROBLEMS, type ProblemKind } from "./problemKinds.ts";
 import type { ReleasedKind } from "./reportParts.ts";
 import type { Subject } from "./subject.ts";
@@ -120,12 +119,4 @@ export function problemKindOf({
 /** The kind of finding that an alarm has for a problem without one. */
 export function alarmKind(problem: Named & { readonly status: Mark }): string {
   return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedName(problem));
-}
-
-export function censusJson({ by, groups, question }: CensusView): object {
-  return {
-    by,
-    groups: groups.map(({ selector, members, description }) => ({ selector, members, description })),
-    question: question === undefined ? null : { sentence: question.sentence, sides: question.sides },
-  };
 }

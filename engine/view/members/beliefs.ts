@@ -1,5 +1,12 @@
 /** What each reporter believes about one member. Their beliefs may differ. */
-import { memberRow, stateOf, type MemberId, type MemberState, type PoolView } from "../pool/poolView.ts";
+import {
+  memberRow,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+  type Reporter,
+} from "../pool/poolView.ts";
 
 /** What one asked member said about a member in its last answer. */
 export interface ReporterBelief {
@@ -28,4 +35,19 @@ export function suspectingIds({ reporters }: PoolView, id: MemberId): MemberId[]
   return reporters
     .filter(({ states, problem }) => problem === undefined && stateOf(states[id]) === "suspect")
     .flatMap(({ member }) => member ?? []);
+}
+
+/**
+ * The state that a reporter gives a member; undefined if it doesn't list it. A member that is missing from a
+ * list filtered by ACLs is `unknown`, unless the view already has it as failed or left.
+ */
+export function reportedState(
+  { columns }: Pick<PoolView, "columns">,
+  { states, partial }: Pick<Reporter, "states" | "partial">,
+  id: number,
+): MemberState | undefined {
+  const code = states[id] ?? 0;
+  if (code !== 0) return stateOf(code);
+  const before = stateOf(columns.state[id]);
+  return partial === undefined || before === "failed" || before === "left" ? undefined : "unknown";
 }

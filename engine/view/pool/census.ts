@@ -33,3 +33,11 @@ export interface CensusQuestion {
   /** What a report advises. */
   readonly step?: Step;
 }
+
+export function censusJson({ by, groups, question }: CensusView): object {
+  return {
+    by,
+    groups: groups.map(({ selector, members, description }) => ({ selector, members, description })),
+    question: question === undefined ? null : { sentence: question.sentence, sides: question.sides },
+  };
+}

@@ -2,6 +2,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import type { PathFault } from "../kinds/kindRow.ts";
 
 /** Source: consul /v1/operator/raft/configuration. */
 export interface RaftPeer {
@@ -72,9 +73,6 @@ export interface Peering {
 
 /** `unchecked`: refused or absent. `broken`: it keeps failing on the way from the agent to the leader. */
 export const PROOF_OUTCOMES = ["broken", "failed", "reached", "unchecked"] as const;
-
-/** What an agent blames for a failed connection to a server. `unstated`: it only says that there is none. */
-export type PathFault = "network" | "tls" | "unstated";
 
 /** What became of a request that only the leader can answer. */
 export interface LeaderProof {

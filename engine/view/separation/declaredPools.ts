@@ -1,7 +1,7 @@
 /** Groups of members that look like two pools, but that the user has declared to be one. */
 import type { CensusQuestion } from "../pool/census.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
-import { edgeOfFinding } from "./remediation.ts";
+import { edgeOfFinding } from "./mergedPool.ts";
 import type { FindingRow, PoolView } from "../pool/poolView.ts";
 
 /** Two sides that are meant to be one pool. */

@@ -5,7 +5,8 @@ import { utcText } from "../../base/time.ts";
 import { t } from "../../base/message.ts";
 import { ORIGINS } from "../pool/columns.ts";
 import { isActive } from "../members/memberStates.ts";
-import type { JoinLine, RunbookView } from "./remediation.ts";
+import type { RunbookView } from "./runbookPage.ts";
+import type { JoinLine } from "./mergedPool.ts";
 import { idsWith, memberRow, stateOf, type FindingRow, type PoolView } from "../pool/poolView.ts";
 import { CERTAINTY_TEXTS } from "../text/formatting.ts";
 

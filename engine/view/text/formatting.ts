@@ -1,5 +1,5 @@
 /** Formats counts, durations, times and sizes, the same on every surface. */
-import { msg, type Message } from "../../base/message.ts";
+import { msg, type Message, t } from "../../base/message.ts";
 import { titleOf } from "../kinds/findingKinds.ts";
 import { fromPublicKind } from "../kinds/publicNames.ts";
 import type { FindingRow } from "../pool/poolView.ts";
@@ -67,4 +67,14 @@ export function findingTitle({
   // This kind stands for any error in a log, so its title would add nothing.
   if (kind === "loggedError") return sentence;
   return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
+}
+
+/** The most names that a row or the status bar has room for. */
+export const NAMED_MAX = 2;
+
+/** A label such as `likely merged with dc2`. An undefined `certainty` means that the merge is over. */
+export function mergeLabel(certainty: FindingRow["certainty"] | undefined, others = ""): string {
+  const labels = { certain: t`merged`, likely: t`likely merged`, possible: t`possibly merged` };
+  const label = certainty === undefined ? t`was merged` : labels[certainty];
+  return others === "" ? label : t`${label} with ${others}`;
 }

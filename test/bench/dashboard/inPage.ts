@@ -6,7 +6,7 @@ import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { parseFilter } from "../../../engine/view/members/filter.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { shownIds, sortIds } from "../../../webview/members/order.ts";
-import { pageHints } from "../../../webview/overview/report/hints.ts";
+import { pageHints } from "../../../webview/overview/hints.ts";
 import { pictureOf } from "../../../webview/overview/picture/picture.ts";
 import { crowdPaths, gridFor } from "../../../webview/overview/picture/shapes.ts";
 import { wholeOf } from "../../engine/view/judged.ts";

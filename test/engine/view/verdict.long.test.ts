@@ -23,7 +23,7 @@ import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { barSummary } from "../../../extension/status/statusSummary.ts";
 import { poolRow } from "../../../extension/trees/poolRows.ts";
 import { kindOf } from "../../../webview/overview/report/checkMarks.ts";
-import { pageHints } from "../../../webview/overview/report/hints.ts";
+import { pageHints } from "../../../webview/overview/hints.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";

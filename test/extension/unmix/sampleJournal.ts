@@ -1,7 +1,7 @@
 /** A runbook of the sample pool, its datacenters on two sides. */
 import { RunbookDriver } from "../../../engine/remediate/runbook/driver.ts";
 import { runbookView, type RunbookFacts } from "../../../engine/remediate/runbook/screens/runbookView.ts";
-import type { RunbookView } from "../../../engine/view/separation/remediation.ts";
+import type { RunbookView } from "../../../engine/view/separation/runbookPage.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { openCase } from "../../../engine/remediate/runbook/state/case.ts";
 import { openJournal, type Journal } from "../../../engine/remediate/runbook/state/journal.ts";

@@ -8,7 +8,7 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Frame, Locator } from "playwright-core";
 import { BETWEEN_RAFT_READINGS_MS } from "../../../engine/diagnose/census/raftState.ts";
-import { commandBlocks } from "../../../engine/view/separation/remediation.ts";
+import { commandBlocks } from "../../../engine/view/separation/runbookPage.ts";
 import { blocksOf, type Driven } from "../../netns/drive.ts";
 import { complaints, withSecondCopy } from "../../netns/generated.ts";
 import { eventually } from "../agents/agents.ts";

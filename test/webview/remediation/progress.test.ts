@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { NOTHING_SEEN, type IsolationRow } from "../../../engine/remediate/runbook/state/observation.ts";
 import { recordVerification } from "../../../engine/remediate/runbook/runbook.ts";
 import { casePlan } from "../../../engine/remediate/runbook/isolation/verification.ts";
-import type { IsolationView, NowView } from "../../../engine/view/separation/remediation.ts";
+import type { IsolationView, NowView } from "../../../engine/view/separation/runbookPage.ts";
 import {
   CELLS_MAX,
   matricesOf,

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Leads to the rules that block a link: a button for a merge, and a menu for a federation, which is rarely unwanted. */
-  import { offersRules } from "../../../engine/view/separation/remediation.ts";
+  import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
   import Button from "../../controls/Button.svelte";
   import MoreMenu from "../../controls/MoreMenu.svelte";
   import { t } from "../../l10n.ts";

@@ -1,8 +1,8 @@
 /** The links between the groups of one pool, as the report sees them. */
-import { clockText } from "../../../engine/view/text/formatting.ts";
+import { clockText, mergeLabel } from "../../../engine/view/text/formatting.ts";
 import { hasTwoSides } from "../../../engine/view/kinds/findingKinds.ts";
-import { mergeLabel } from "../../../engine/incidents/poolStatus.ts";
-import { edgeOfFinding, mergeStart, offersRules } from "../../../engine/view/separation/remediation.ts";
+import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
+import { edgeOfFinding, mergeStart } from "../../../engine/view/separation/mergedPool.ts";
 import { linkMark, type LinkMark } from "../../../engine/view/report/linkMarks.ts";
 import { placesOf } from "../../../engine/view/report/places.ts";
 import { mergesIn, toneOf, type Problem, type Report } from "../../../engine/view/report/report.ts";

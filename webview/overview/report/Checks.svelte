@@ -11,7 +11,7 @@
   import ConnectVia from "../../frame/ConnectVia.svelte";
   import Problems from "./Problems.svelte";
   import { checkMarks, type CheckAction } from "./checkMarks.ts";
-  import { connectionNotes } from "./hints.ts";
+  import { connectionNotes } from "../hints.ts";
   import { KIND_SIGNS, type Kind } from "../signs.ts";
 
   let { report, whole }: { report: Report; whole: WholeCluster } = $props();

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** What can be done about a finding: the config lines behind a merge, one main button, and a menu. */
-  import { edgeOfFinding, isIsolationNext } from "../../../engine/view/separation/remediation.ts";
+  import { isIsolationNext } from "../../../engine/view/separation/safeRemedies.ts";
+  import { edgeOfFinding } from "../../../engine/view/separation/mergedPool.ts";
   import { countAlive, firstContact, incidentSummary } from "../../../engine/view/separation/mergeSummary.ts";
   import { isOver } from "../../../engine/view/members/poolFacts.ts";
   import type { FindingRow } from "../../../engine/view/pool/poolView.ts";

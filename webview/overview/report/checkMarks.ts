@@ -1,5 +1,5 @@
 /** The marks of a report's headline and checks, and the buttons beside them. Pure. */
-import { NAMED_MAX } from "../../../engine/incidents/poolStatus.ts";
+import { NAMED_MAX } from "../../../engine/view/text/formatting.ts";
 import {
   CHECK_TITLES,
   checkTitle,

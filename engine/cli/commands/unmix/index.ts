@@ -18,7 +18,7 @@ import {
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
-import type { Answer } from "../../../view/separation/remediation.ts";
+import type { Answer } from "../../../view/separation/runbookPage.ts";
 import type { PlanOptions } from "./plan.ts";
 import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";

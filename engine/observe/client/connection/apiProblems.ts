@@ -3,7 +3,7 @@
 import { portIn } from "../../../base/hostPort.ts";
 import { joinMessages, listed, msg, technical, term, type Message } from "../../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
-import type { PathFault } from "../../../view/pool/raft.ts";
+import type { PathFault } from "../../../view/kinds/kindRow.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import {
   asksForToken,

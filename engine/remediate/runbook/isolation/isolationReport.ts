@@ -20,7 +20,8 @@ import type { RosterMember } from "../../../diagnose/evidence/member.ts";
 import type { SideKey, Split } from "../../../diagnose/census/sides.ts";
 import { capital } from "../../../view/text/formatting.ts";
 import type { PoolType } from "../../../view/pool/poolView.ts";
-import type { IsolationRow, SidedList } from "../state/observation.ts";
+import type { IsolationRow } from "../state/observation.ts";
+import type { SidedList } from "../../forceLeave/agentLists.ts";
 import {
   isolationFaults,
   forgottenMembers,

@@ -16,7 +16,8 @@ import {
 import type { ListsSay } from "./isolationFaults.ts";
 import { conclusiveFromMs, isolationDocument, judgeLists, reportIsolation } from "./isolationReport.ts";
 import { downMembers, type Journal } from "../state/journal.ts";
-import { observeView, readLists, type SidedList } from "../state/observation.ts";
+import { observeView } from "../state/observation.ts";
+import { readLists, type SidedList } from "../../forceLeave/agentLists.ts";
 import { currentStep } from "../runbook.ts";
 
 export interface Verification {

@@ -13,7 +13,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { NO_POD } from "../../../diagnose/evidence/pods.ts";
 import type { SecretOwner } from "../../../view/requests/poolProtocol.ts";
-import { commandBlocks } from "../../../view/separation/remediation.ts";
+import { commandBlocks } from "../../../view/separation/runbookPage.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { addressesOf, hasSharedRaft, isShortCure, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { agentsToRead } from "./listChecks.ts";

@@ -5,7 +5,7 @@
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { either, textOf } from "../../../base/message.ts";
 import { agentProductOf, isWanPool, membersCommandOf } from "../../../base/products.ts";
-import type { ReadingCount, ReadingsView } from "../../../view/separation/remediation.ts";
+import type { ReadingCount, ReadingsView } from "../../../view/separation/runbookPage.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { hasSharedRaft, isLabelRunbook, wanCaseOf, type CaseMember } from "../state/case.ts";
 import { agentsToRead, readingsSince } from "../readings/listChecks.ts";

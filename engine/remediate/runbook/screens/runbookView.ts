@@ -13,7 +13,7 @@ import {
   type PairView,
   type RunbookView,
   type StepView,
-} from "../../../view/separation/remediation.ts";
+} from "../../../view/separation/runbookPage.ts";
 import { caseSplit, isShortCure, type RunbookCase } from "../state/case.ts";
 import { commandsId, commandsOf, remainingOf } from "../commands/commands.ts";
 import type { AllowedCommands, RunbookState } from "../driver.ts";

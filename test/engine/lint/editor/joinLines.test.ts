@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { LintService } from "../../../../engine/workers/lintService.ts";
 import type { EditorJoinLine, LintReply } from "../../../../engine/lint/editor/lintProtocol.ts";
-import { mergedPool, type JoinLines } from "../../../../engine/view/separation/remediation.ts";
+import { mergedPool, type JoinLines } from "../../../../engine/view/separation/mergedPool.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
 /** dc1 has srv-1 at 10.1.0.0 and so on; edge-1 of dc2 is at 10.2.0.9. */

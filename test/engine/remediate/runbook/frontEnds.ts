@@ -6,7 +6,7 @@ import path from "node:path";
 import { expect, vi } from "vitest";
 import { unmixNext, unmixSay } from "../../../../engine/cli/commands/unmix/runbook.ts";
 import { toStoredJournal, type Journal } from "../../../../engine/remediate/runbook/state/journal.ts";
-import type { Answer, RunbookView } from "../../../../engine/view/separation/remediation.ts";
+import type { Answer, RunbookView } from "../../../../engine/view/separation/runbookPage.ts";
 import { Editor } from "../../../support/vscode/editor.ts";
 
 export interface FrontEnd {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { IncidentReport } from "../../../../engine/observe/recording/incidentReport.ts";
 import { ORIGINS } from "../../../../engine/view/pool/columns.ts";
 import { firstContact } from "../../../../engine/view/separation/mergeSummary.ts";
-import type { RunbookView } from "../../../../engine/view/separation/remediation.ts";
+import type { RunbookView } from "../../../../engine/view/separation/runbookPage.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { OPENED_AT_MS, sampleJournal, viewOfRunbook } from "../../../extension/unmix/sampleJournal.ts";
 import { SAMPLE_MS, samplePool } from "../../../webview/samplePool.ts";

@@ -8,7 +8,7 @@ import { kindOf } from "../../../../webview/overview/report/checkMarks.ts";
 import { linkDetails } from "../../../../webview/overview/picture/details.ts";
 import { dotText } from "../../../../webview/overview/picture/dots.ts";
 import { textOf } from "../../../../webview/l10n.ts";
-import { pageHints } from "../../../../webview/overview/report/hints.ts";
+import { pageHints } from "../../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../../webview/overview/picture/links.ts";
 import { countsText, pictureOf } from "../../../../webview/overview/picture/picture.ts";
 import { RoundTrips } from "../../../../webview/overview/picture/roundTrips.ts";

@@ -8,7 +8,7 @@ import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { textOf } from "../../../../webview/l10n.ts";
 import { checkMarks, kindOf } from "../../../../webview/overview/report/checkMarks.ts";
-import { pageHints } from "../../../../webview/overview/report/hints.ts";
+import { pageHints } from "../../../../webview/overview/hints.ts";
 import { pictureOf } from "../../../../webview/overview/picture/picture.ts";
 import { wholeOf } from "../../../engine/view/judged.ts";
 import { SAMPLE_MS } from "../../samplePool.ts";

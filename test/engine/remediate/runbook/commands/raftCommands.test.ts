@@ -6,7 +6,7 @@ import {
   saveAgainCommands,
   saveCommands,
 } from "../../../../../engine/remediate/runbook/commands/raftCommands.ts";
-import { commandBlocks } from "../../../../../engine/view/separation/remediation.ts";
+import { commandBlocks } from "../../../../../engine/view/separation/runbookPage.ts";
 import { Hosts } from "../shortCure/hosts.ts";
 import { caseOf, NOW } from "../shortCure/outputs.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { SidedList } from "../../../../../engine/remediate/runbook/state/observation.ts";
+import type { SidedList } from "../../../../../engine/remediate/forceLeave/agentLists.ts";
 import {
   judgeLists,
   conclusiveFromMs,

@@ -19,7 +19,7 @@ import type { Journal } from "../../../../../engine/remediate/runbook/state/jour
 import { stepNumber } from "../../../../../engine/remediate/runbook/runbook.ts";
 import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { stepText } from "../../../../../engine/remediate/runbook/screens/stepText.ts";
-import { commandBlocks } from "../../../../../engine/view/separation/remediation.ts";
+import { commandBlocks } from "../../../../../engine/view/separation/runbookPage.ts";
 import { NOW } from "./outputs.ts";
 
 /** A line that the runbook printed for a host, and the `cure.sh` that the host has. */

@@ -1,10 +1,10 @@
 /** The report's words for a page: the picture's names, and buttons instead of flags. Pure. */
-import { distinctProblems } from "../../../engine/view/members/poolFacts.ts";
-import type { Remediation } from "../../../engine/view/separation/remediation.ts";
-import type { Hints } from "../../../engine/view/report/inputs.ts";
-import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
-import { t } from "../../l10n.ts";
-import { groupsOf, hasLeft } from "../picture/groups.ts";
+import { distinctProblems } from "../../engine/view/members/poolFacts.ts";
+import type { Remediation } from "../../engine/view/separation/runbookPage.ts";
+import type { Hints } from "../../engine/view/report/inputs.ts";
+import type { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
+import { t } from "../l10n.ts";
+import { groupsOf, hasLeft } from "./picture/groups.ts";
 
 /** Without `remediation`, the page shows a past moment. */
 export function pageHints(whole: WholeCluster, remediation?: Remediation): Hints {

@@ -1,11 +1,8 @@
 import { expect, it, describe } from "vitest";
 import { toPlain, type Candidate } from "../../../../engine/diagnose/model/finding.ts";
 import { withFirstSteps } from "../../../../engine/diagnose/steps/firstStep.ts";
-import {
-  edgeOfFinding,
-  isIsolationNext,
-  forceLeaveObstacle,
-} from "../../../../engine/view/separation/remediation.ts";
+import { isIsolationNext, forceLeaveObstacle } from "../../../../engine/view/separation/safeRemedies.ts";
+import { edgeOfFinding } from "../../../../engine/view/separation/mergedPool.ts";
 import {
   type FindingRow,
   type PoolView,
