@@ -30,7 +30,7 @@ export type * from "./lint/editor/lintProtocol.ts";
 export { endsIn, FOLDERS_IGNORED, LINTED_BEGINNINGS, LINTED_ENDINGS } from "./lint/fileNames.ts";
 export { livePool } from "./lint/live/comparison.ts";
 export { MeteredPool } from "./observe/metrics/poolMeter.ts";
-export { History } from "./observe/recording/history.ts";
+export { PoolHistory } from "./observe/recording/history.ts";
 export type { RecordedUpdate } from "./observe/recording/updateSink.ts";
 export type {
   RecordingCommand,
@@ -84,7 +84,7 @@ export {
   type SessionHost,
   type SessionRole,
 } from "./observe/cluster/session.ts";
-export { WholeCluster, type Place } from "./view/cluster/wholeCluster.ts";
+export { WholeCluster, type MemberRef } from "./view/cluster/wholeCluster.ts";
 export { isRingView } from "./view/members/ringRoles.ts";
 
 export * from "./view/pool/poolView.ts";

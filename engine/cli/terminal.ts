@@ -8,16 +8,16 @@ import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags } from "../view/text/commandWords.ts";
 import type { PoolProblem } from "../view/pool/poolView.ts";
 
-export interface Streams {
+export interface StandardStreams {
   readonly stdin: Readable;
   readonly stdout: Writable & { readonly isTTY?: boolean };
   readonly stderr: Writable & { readonly isTTY?: boolean };
 }
 
 /** MCP runs several commands at once, each with streams of its own. */
-export const redirectedStreams = new AsyncLocalStorage<Streams>();
+export const redirectedStreams = new AsyncLocalStorage<StandardStreams>();
 
-export function streams(): Streams {
+export function streams(): StandardStreams {
   return redirectedStreams.getStore() ?? process;
 }
 

@@ -2,7 +2,7 @@
 import type { Message } from "../base/message.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { Headcount } from "./missing.ts";
-import type { Reading } from "./recovery.ts";
+import type { FactReading } from "./recovery.ts";
 import type { Symptom, Topic } from "./symptom.ts";
 
 export interface Incident {
@@ -25,7 +25,7 @@ export interface Incident {
 }
 
 export interface Tracked extends Symptom, Headcount {
-  readonly needs: readonly Reading[];
+  readonly needs: readonly FactReading[];
   readonly goodSinceMs?: number | undefined;
   /** An earlier process saw it, and this one hasn't yet. */
   readonly isInherited?: boolean;

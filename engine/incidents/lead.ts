@@ -130,7 +130,7 @@ function withAcceptance(problem: Problem, symptoms: readonly Tracked[], report: 
 }
 
 /** The incident at its worst, as a problem. */
-function remembered({ symptoms, label }: Incident, { seen }: Report): Problem | undefined {
+function remembered({ symptoms, label }: Incident, { survey }: Report): Problem | undefined {
   const symptom =
     symptoms.find((each) => isOutage(each) && each.subject.kind !== "link") ??
     symptoms.find(isOutage) ??
@@ -145,7 +145,7 @@ function remembered({ symptoms, label }: Incident, { seen }: Report): Problem | 
     kind,
     subject,
     names,
-    check: rowFor(PROBLEMS[kind].check, subject, seen),
+    check: rowFor(PROBLEMS[kind].check, subject, survey),
     status: isPossible ? "warning" : "error",
     tone: isOutage(symptom) ? "outage" : "trouble",
     label,
@@ -159,7 +159,7 @@ function isCrossed(problem: Problem, report: Report): boolean {
   if (!hasNature(problem, "cut") || (subject.kind !== "link" && status === "error")) return true;
 
   const [name = "", other] = placesOf(subject);
-  const others = other === undefined ? (report.seen.wan?.alive ?? []) : [other];
+  const others = other === undefined ? (report.survey.wan?.alive ?? []) : [other];
   return others.every((each) => each === name || linkMark(report, [name, each]).tone === "well");
 }
 

@@ -32,7 +32,7 @@ interface Needs {
  */
 export type Fate = "accounted" | "accepted" | "removed" | "forgotten";
 
-export function headcountOf(symptom: Symptom, { seen, whole }: Report): Headcount {
+export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headcount {
   const [place = "", other] = whereIs(symptom.subject);
   if (whole === undefined || other !== undefined) return {};
 
@@ -43,15 +43,15 @@ export function headcountOf(symptom: Symptom, { seen, whole }: Report): Headcoun
     return { clients: runningClients(place, whole) + absent.length };
   }
 
-  const { size = 0 } = leadershipOf(place, seen);
+  const { size = 0 } = leadershipOf(place, survey);
   return size > 0 && (rows.length > 0 || symptom.kind === "serversDown") ? { servers: size } : {};
 }
 
 export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fate {
-  const { seen, whole } = report;
+  const { survey, whole } = report;
   const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
   // Other pools drop every failed member within a minute.
-  if (whole === undefined || !isOfMembers || !hasForceLeave(seen.kind) || symptom.kind === "peering")
+  if (whole === undefined || !isOfMembers || !hasForceLeave(survey.kind) || symptom.kind === "peering")
     return "accounted";
 
   const accepted = report.accepted.flatMap(({ condition }) =>
@@ -73,17 +73,21 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   if (symptom.servers === undefined)
     return countsServers(symptom) ? "accounted" : ofClients(open, symptom, place, whole);
 
-  const isAsLarge = (leadershipOf(place, seen).running ?? 0) >= symptom.servers;
+  const isAsLarge = (leadershipOf(place, survey).running ?? 0) >= symptom.servers;
   return isAsLarge || (symptom.names.length > 0 && absent.length === 0) ? "accounted" : "forgotten";
 }
 
 /** Those that the symptom is about, and that no source has any more. */
-export function unlistedDatacenters({ subject, needs }: Symptom & Needs, { seen, whole }: Report): string[] {
+export function unlistedDatacenters(
+  { subject, needs }: Symptom & Needs,
+  { survey, whole }: Report,
+): string[] {
   const places = new Set([...whereIs(subject), ...needs.map(([, place]) => place)]);
   const hasMember = (name: string, { view }: WholeCluster): boolean =>
     view.columns.state.some((code, row) => takesPart(stateOf(code)) && shownDatacenter(view, row) === name);
   return [...places].filter(
-    (name) => !["", ...seen.clusters, ...seen.remote].includes(name) && !(whole && hasMember(name, whole)),
+    (name) =>
+      !["", ...survey.clusters, ...survey.remote].includes(name) && !(whole && hasMember(name, whole)),
   );
 }
 

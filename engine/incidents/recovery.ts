@@ -4,7 +4,7 @@ import { hasNature, isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kin
 import type { Check } from "../view/kinds/reportParts.ts";
 import { placesOf } from "../view/report/places.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
-import { leadershipOf, type Seen } from "../view/cluster/survey.ts";
+import { leadershipOf, type Survey } from "../view/cluster/survey.ts";
 import { areFollowersKnown, isLeaderRead, type Leadership } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
 import { fateOf, unlistedDatacenters, type Headcount } from "./missing.ts";
@@ -33,7 +33,7 @@ export const FACTS = [
 type Fact = (typeof FACTS)[number];
 
 /** Something that was read, whether good or bad. The datacenter is "" if it is about all of them. */
-export type Reading = readonly [fact: Fact, datacenter: string];
+export type FactReading = readonly [fact: Fact, datacenter: string];
 
 const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
   members: ["list", "wholeList", "gossip"],
@@ -48,22 +48,22 @@ const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
 /** What must be read again to end the problem: all that bears on it, and is being read while it shows. */
 export function readingsBehind(
   { kind, finding, check, subject, status, live }: Problem,
-  { seen }: Report,
-): Reading[] {
+  { survey }: Report,
+): FactReading[] {
   if (status === "unchecked" && subject.kind === "source") return [];
   if (isPeering({ kind })) return [["peerings", ""]];
 
   const facts = [...NEEDED[finding === undefined ? check : PROBLEMS[kind].check], live?.view.info.poolType];
   // That a datacenter reaches no other is about all of them.
   const places = kind === "forwardingFails" && subject.kind !== "link" ? [] : placesOf(subject);
-  return readingsIn(seen).filter(
+  return readingsIn(survey).filter(
     ([fact, place]) =>
       facts.includes(fact) && (place === "" || places.length === 0 || places.includes(place)),
   );
 }
 
 export function recoveryOf(
-  symptom: Symptom & Headcount & { readonly needs: readonly Reading[] },
+  symptom: Symptom & Headcount & { readonly needs: readonly FactReading[] },
   report: Report,
 ): "bad" | "unread" | "good" {
   const isSilent = hasProblem(report, "silent", "waiting");
@@ -76,9 +76,9 @@ export function recoveryOf(
   const fate = fateOf(symptom, report);
   if (fate === "forgotten") return "unread";
 
-  const current = readingsIn(report.seen);
+  const current = readingsIn(report.survey);
   const gone = fate === "accounted" ? [] : unlistedDatacenters(symptom, report);
-  const isRead = ([fact, place]: Reading): boolean =>
+  const isRead = ([fact, place]: FactReading): boolean =>
     current.some(([other, at]) => other === fact && (place === "" || at === place)) || gone.includes(place);
   return symptom.needs.every(isRead) ? "good" : "unread";
 }
@@ -131,17 +131,17 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
 }
 
 /** The cut may have got another name, such as that no other datacenter is reached. */
-function doRequestsFail({ subject, harms }: Symptom, { seen }: Report): boolean {
+function doRequestsFail({ subject, harms }: Symptom, { survey }: Report): boolean {
   const far = subject.kind === "link" && harms.includes("cut") ? subject.between[1] : undefined;
-  return far !== undefined && leadershipOf(far, seen).proof === "broken";
+  return far !== undefined && leadershipOf(far, survey).proof === "broken";
 }
 
-function readingsIn(seen: Seen): Reading[] {
-  const { lists = [], links, rings, servers } = seen;
+function readingsIn(survey: Survey): FactReading[] {
+  const { lists = [], links, rings, servers } = survey;
   const ofAll = {
     wan: lists.some(({ poolType }) => poolType === "wan"),
     links: links !== undefined && links.passing + links.failing > 0,
-    rings: rings === "read" && seen.hasLoneIngester !== true,
+    rings: rings === "read" && survey.hasLoneIngester !== true,
     peerings: servers.some(({ peerings }) => peerings !== undefined),
   };
   return [
@@ -152,12 +152,12 @@ function readingsIn(seen: Seen): Reading[] {
         readAt(each.datacenter, { list: true, wholeList: each.isWhole, gossip: each.isByGossip }),
       ),
     ...[...new Set(servers.map(({ cluster }) => cluster))].flatMap((name) =>
-      ofServers(leadershipOf(name, seen)),
+      ofServers(leadershipOf(name, survey)),
     ),
   ];
 }
 
-function ofServers(servers: Leadership): Reading[] {
+function ofServers(servers: Leadership): FactReading[] {
   const { cluster, proof } = servers;
   return readAt(cluster, {
     leader: isLeaderRead(servers),
@@ -166,6 +166,6 @@ function ofServers(servers: Leadership): Reading[] {
   });
 }
 
-function readAt(datacenter: string, facts: Partial<Record<Fact, boolean>>): Reading[] {
+function readAt(datacenter: string, facts: Partial<Record<Fact, boolean>>): FactReading[] {
   return FACTS.filter((fact) => facts[fact]).map((fact) => [fact, datacenter]);
 }

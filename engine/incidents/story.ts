@@ -282,9 +282,9 @@ function isOneEnd(before: Symptom, now: Symptom): boolean {
   return before.subject.kind === "link" && now.subject.kind === "datacenter";
 }
 
-function leadersIn({ seen }: Report): Story["leaders"] {
-  return [...new Set(seen.servers.map(({ cluster }) => cluster))].flatMap((place) => {
-    const { leader } = leadershipOf(place, seen);
+function leadersIn({ survey }: Report): Story["leaders"] {
+  return [...new Set(survey.servers.map(({ cluster }) => cluster))].flatMap((place) => {
+    const { leader } = leadershipOf(place, survey);
     return leader ? [[place, withoutDatacenter(leader, [place])] as const] : [];
   });
 }

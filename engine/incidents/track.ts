@@ -311,7 +311,7 @@ function afterOutage(incident: Incident, report: Report): Incident {
     (each) =>
       isOutage(each) &&
       each.servers !== undefined &&
-      Boolean(leadershipOf(placeOf(each), report.seen).leader) &&
+      Boolean(leadershipOf(placeOf(each), report.survey).leader) &&
       recoveryOf({ ...each, servers: 0 }, report) === "good" &&
       fateOf(each, report) === "forgotten",
   );

@@ -84,9 +84,9 @@ export function waitFor(
 }
 
 /** Whether the source is lost beside a trouble that explains it, or in a datacenter to which requests have begun to fail. */
-function mayHaveCause({ explainedBy, subject }: Problem, { seen }: Report): boolean {
+function mayHaveCause({ explainedBy, subject }: Problem, { survey }: Report): boolean {
   return (
     explainedBy !== undefined ||
-    whereIs(subject).some((name) => leadershipOf(name, seen).failure !== undefined)
+    whereIs(subject).some((name) => leadershipOf(name, survey).failure !== undefined)
   );
 }

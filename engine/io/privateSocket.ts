@@ -8,7 +8,7 @@ import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Program } from "./programs.ts";
+import type { RunningProgram } from "./programs.ts";
 
 export const HAS_SOCKETS = process.platform !== "win32" && existsSync("/bin/sh");
 
@@ -59,7 +59,7 @@ export class PrivateSocket {
   }
 
   /** Takes over a program that was just started. Resolves with true when it listens, or with false if it ends first. */
-  async servedBy(program: Program, timeoutMs = Infinity): Promise<boolean> {
+  async servedBy(program: RunningProgram, timeoutMs = Infinity): Promise<boolean> {
     if (this.hasEnded) program.kill();
     else this.guard.stdin.write(`${program.pid ?? ""}\n`);
     let isRunning = true;

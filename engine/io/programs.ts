@@ -18,7 +18,7 @@ export interface Invocation {
   readonly operands: readonly string[];
 }
 
-export type Program = ChildProcessByStdio<Writable | null, Readable | null, Readable>;
+export type RunningProgram = ChildProcessByStdio<Writable | null, Readable | null, Readable>;
 
 export interface ProgramOutput {
   /** Undefined if the program was ended: by the time limit, by `signal`, or from outside. */
@@ -59,7 +59,7 @@ export function startProgram(
 export function startWithTerminal(
   invocation: Invocation,
   variables: Readonly<Record<string, string>> = {},
-): Promise<Result<Program, string>> {
+): Promise<Result<RunningProgram, string>> {
   const options = { ...SPAWN, env: { ...process.env, ...variables } };
   const input = isatty(0) ? "inherit" : "ignore";
   return start(invocation, (args) =>
@@ -67,7 +67,7 @@ export function startWithTerminal(
   );
 }
 
-function start<Child extends Program>(
+function start<Child extends RunningProgram>(
   invocation: Invocation,
   spawnWith: (args: readonly string[]) => Child,
 ): Promise<Result<Child, string>> {
@@ -94,7 +94,7 @@ function start<Child extends Program>(
 }
 
 /** Collects what a program writes to standard error. The returned function gives the end of it. */
-export function collectStderr(child: Program): () => string {
+export function collectStderr(child: RunningProgram): () => string {
   let text = "";
   child.stderr
     .setEncoding("utf8")

@@ -10,7 +10,7 @@ import { hasWanNames, isWanOff } from "../view/cluster/linkedPools.ts";
 import type { EarlierPings, Examined, Hints, LiveReadings } from "../view/report/inputs.ts";
 import type { Check, Step } from "../view/kinds/reportParts.ts";
 import type { Problem, Report } from "../view/report/report.ts";
-import { NOTHING_SEEN, ownServers } from "../view/cluster/survey.ts";
+import { EMPTY_SURVEY, ownServers } from "../view/cluster/survey.ts";
 import { isLeaderRead } from "../view/pool/raft.ts";
 import { isReadFromMemory, type PoolView } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
@@ -37,7 +37,7 @@ import { NO_ANSWER } from "./gather/poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
 import { retiredIn, withoutRetired, type Retired } from "./explain/retired.ts";
 import { hidesMembers, rowsOf } from "./rate/rows.ts";
-import { seenIn } from "./gather/surveyPools.ts";
+import { surveyPool } from "./gather/surveyPools.ts";
 import { withServers } from "./gather/servers.ts";
 import { rate } from "./rate/severity.ts";
 import { shareFor } from "./gather/shares.ts";
@@ -71,14 +71,14 @@ function reportOn(readings: Readings, given: Hints): Report {
   const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
   const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };
   // Pasted text has no clock, so nothing in it is known to be old.
-  const { reasons, seen } = examined?.pasted === undefined ? withLeftovers(united, background) : united;
-  const explained = { reasons: explain(reasons), seen };
+  const { reasons, survey } = examined?.pasted === undefined ? withLeftovers(united, background) : united;
+  const explained = { reasons: explain(reasons), survey };
 
   const aside = setAside(background.accepted, explained, cluster);
   const open = joinStates(stillOpen(explained, aside))
     .map(withoutBlame)
     .map(withSplitAsCause)
-    .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, seen) }));
+    .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, survey) }));
 
   const shares = new Map<string, Report>();
   if (cluster !== undefined && cluster.pools.length > 1)
@@ -88,18 +88,21 @@ function reportOn(readings: Readings, given: Hints): Report {
         compose(shareFor(pool, open, cluster), { aside, retired: [], cluster }, hints, without),
       );
 
-  const report = { ...compose({ reasons: open, seen }, { aside, retired, cluster }, hints, without), shares };
+  const report = {
+    ...compose({ reasons: open, survey }, { aside, retired, cluster }, hints, without),
+    shares,
+  };
   if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
   return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
 }
 
 function gather(readings: Readings): Gathered {
   const { cluster, links, pings, gaps = [] } = readings;
-  const { reasons, seen } = withLinks(gatherMembers(readings), links);
-  const home = (cluster === undefined ? seen : seenIn(cluster.own)).clusters;
+  const { reasons, survey } = withLinks(gatherMembers(readings), links);
+  const home = (cluster === undefined ? survey : surveyPool(cluster.own)).clusters;
 
   const current = withServers(
-    { reasons: [...reasons, ...gaps, ...peeringProblems(seen)], seen: { ...seen, home } },
+    { reasons: [...reasons, ...gaps, ...peeringProblems(survey)], survey: { ...survey, home } },
     home,
   );
   return pings === undefined ? current : withEarlierPings(current, pings);
@@ -119,7 +122,7 @@ function gatherMembers({ cluster, examined, gaps = [], isFailing, cause }: Readi
         cause,
       }
     : { kind: "waiting", sentence: msg`No member has answered yet.` };
-  return { reasons: [unanswered], seen: NOTHING_SEEN };
+  return { reasons: [unanswered], survey: EMPTY_SURVEY };
 }
 
 interface Context {
@@ -134,8 +137,8 @@ function compose(
   hints: Hints,
   without: readonly Check[],
 ): Report {
-  const seen = withoutAccepted(gathered.seen, aside, hints.isOneLook);
-  const { problems, notes, explained } = withClosedPaths(rate({ ...gathered, seen }), cluster, seen);
+  const survey = withoutAccepted(gathered.survey, aside, hints.isOneLook);
+  const { problems, notes, explained } = withClosedPaths(rate({ ...gathered, survey }), cluster, survey);
   const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
     state,
@@ -143,24 +146,24 @@ function compose(
     problems: rate({ ...gathered, reasons: joinStates(reasons) }).problems,
   }));
 
-  const rows = rowsOf(problems, seen, hints, without);
-  const isListRead = seen.alive > 0 && !problems.some(hidesMembers);
+  const rows = rowsOf(problems, survey, hints, without);
+  const isListRead = survey.alive > 0 && !problems.some(hidesMembers);
   const stepFor = (first: readonly Problem[]): Step =>
-    nextStep([...first, ...problems], { seen, isListRead, cluster }, hints);
+    nextStep([...first, ...problems], { survey, isListRead, cluster }, hints);
 
   return {
-    ...headlineOf(problems, rows, seen, hints.sides),
+    ...headlineOf(problems, rows, survey, hints.sides),
     rows,
     problems,
     notes,
     explained,
     accepted,
-    retired: rate({ seen, reasons: retired.flatMap(({ reasons }) => reasons) }).problems,
+    retired: rate({ survey, reasons: retired.flatMap(({ reasons }) => reasons) }).problems,
     backgroundLines: {
-      retired: retiredLine(retired, problems, seen),
-      federated: federatedNews(seen),
+      retired: retiredLine(retired, problems, survey),
+      federated: federatedNews(survey),
       thisMachine: thisMachineLine({ problems, notes }, hints),
-      leftovers: leftoversLine(problems, seen, isListRead, hints),
+      leftovers: leftoversLine(problems, survey, isListRead, hints),
       accepted: acceptedLine(accepted),
     },
     step: stepFor([]),
@@ -170,9 +173,9 @@ function compose(
     ]),
     isRead:
       isListRead &&
-      (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead)) &&
-      seen.servers.every(({ failure }) => failure === undefined),
-    seen,
+      (!hasRaft(survey.kind) || ownServers(survey).every(isLeaderRead)) &&
+      survey.servers.every(({ failure }) => failure === undefined),
+    survey,
     shares: new Map(),
   };
 }

@@ -3,7 +3,7 @@ import { isMerge } from "../view/kinds/findingKinds.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
 import type { Problem } from "../view/report/report.ts";
-import type { DownMember, Seen } from "../view/cluster/survey.ts";
+import type { DownMember, Survey } from "../view/cluster/survey.ts";
 import { datacentersIn, fullName, whereIs } from "../view/kinds/subject.ts";
 import type { PoolView } from "../view/pool/poolView.ts";
 
@@ -16,13 +16,13 @@ export interface Reason
   /** It comes from the pings of a check, and not from the source that watches `pool`. */
   readonly isPinged?: true;
   /** Set if it is one member's state. `joinStates` makes one reason of those that are alike. */
-  readonly member?: Named;
+  readonly member?: MentionedMember;
   /** The datacenters whose servers list that member as gone. */
   readonly accusers?: readonly string[];
   /** For a request of ours: the datacenter that was asked, and last the one that should have answered. */
   readonly route?: readonly string[];
   /** The WAN pool lists all servers of its datacenter as failed, and none of them answers. `lately`: we saw that happen. */
-  readonly whollyFailed?: "lately" | "earlier" | undefined;
+  readonly allMembersFailed?: "lately" | "earlier" | undefined;
   /** All members that it names are clients. */
   readonly isOfClients?: boolean;
   /** What other reasons call the peers that it accounts for, and the sources at those peers. */
@@ -35,7 +35,7 @@ export interface Reason
 /** All that a report is made from. */
 export interface Gathered {
   readonly reasons: readonly Reason[];
-  readonly seen: Seen;
+  readonly survey: Survey;
 }
 
 /** `isPast`: it is a merge whose other side is gone. */
@@ -59,7 +59,7 @@ function kindFor({ kind, certainty, subject }: PlainFinding, isPast: boolean): P
 }
 
 /** A member as a sentence names it. `cluster` is its datacenter. */
-export interface Named extends Pick<DownMember, "name" | "cluster" | "isServer" | "isClient"> {
+export interface MentionedMember extends Pick<DownMember, "name" | "cluster" | "isServer" | "isClient"> {
   /** How long ago we saw it enter its state. */
   readonly seenForMs?: number | undefined;
 }
@@ -71,7 +71,7 @@ export function fullNamesIn({ names = [], subject }: Reason, home: string): stri
 }
 
 /** The datacenter that the user has named; "" if there are several, as in a WAN pool. */
-export function homeOf({ clusters, home = clusters }: Seen): string {
+export function homeOf({ clusters, home = clusters }: Survey): string {
   return home.length === 1 ? (home[0] ?? "") : "";
 }
 

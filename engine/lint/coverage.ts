@@ -15,7 +15,7 @@ import { fileKind } from "./sources/readFacts.ts";
 import { NOT_DEPLOYED } from "./sources/programCode.ts";
 import { expectedServers, type Agent } from "./model/agent.ts";
 import type { JoinContact } from "./model/contacts.ts";
-import type { FileFacts, Unread } from "./model/facts.ts";
+import type { FileFacts, UnreadLocation } from "./model/facts.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { isLoopbackHost, isShortName } from "./model/host.ts";
 import { portOf, type Join } from "./model/join.ts";
@@ -23,18 +23,22 @@ import type { ConfigLane } from "./model/lane.ts";
 import { isBelowAny, overlaysOf } from "./model/overlay.ts";
 import type { Location } from "./model/source.ts";
 
-export interface Coverage {
+export interface LintCoverage {
   /** The entries of all join lists. One that several agents share counts once. */
   readonly joinCount: number;
   /** The entries whose address a template or a script computes. */
   readonly computed: readonly Location[];
   /** The places that may add joins or change them. */
-  readonly unread: readonly Unread[];
+  readonly unread: readonly UnreadLocation[];
   /** The agents that may get a join list from settings that no file shows. */
   readonly incomplete: readonly Location[];
 }
 
-export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: readonly Unread[]): Coverage {
+export function coverageOf(
+  fleet: Fleet,
+  files: readonly FileFacts[],
+  more: readonly UnreadLocation[],
+): LintCoverage {
   const { agents, lanes } = fleet;
   const joins = agents.flatMap((agent) => agent.joins);
   const computed = distinct(joins.filter(isComputed)).map(({ at }) => at);
@@ -68,9 +72,13 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
 }
 
 /** The places that prevent an all-clear. Those that hold a join come first. */
-export function gapsOf({ computed, unread, incomplete }: Coverage): Unread[] {
+export function gapsOf({ computed, unread, incomplete }: LintCoverage): UnreadLocation[] {
   return [
-    ...computed.map((at): Unread => ({ at, what: t`this join address is computed`, join: "computed" })),
+    ...computed.map((at): UnreadLocation => ({
+      at,
+      what: t`this join address is computed`,
+      join: "computed",
+    })),
     ...unread.filter(({ join }) => join !== undefined),
     ...incomplete.map((at) => ({ at, what: t`this agent may have joins elsewhere` })),
     ...unread.filter(({ join }) => join === undefined),
@@ -126,7 +134,7 @@ const isTemplate = memoize(({ source: { path, text }, fragments, launches }: Fil
 });
 
 /** A template may add joins, and may give the same ones to several clusters. */
-function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {
+function templateGaps(agent: Agent, templates: ReadonlySet<string>): UnreadLocation[] {
   const { cluster, joins, files, home } = agent;
   const fixed = joins.find(({ target, written }) => written !== "chart" && target.kind !== "unknown");
   if (fixed !== undefined && cluster.kind === "unknown" && cluster.setting !== undefined)
@@ -140,7 +148,7 @@ function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {
 }
 
 /** A piece of config that names no cluster, as in `echo 'retry_join = […]' >> consul.hcl`: any agent may get it. */
-function joinsWithoutAgent({ product, isClosed, isPart, cluster, joins: [join] }: Agent): Unread[] {
+function joinsWithoutAgent({ product, isClosed, isPart, cluster, joins: [join] }: Agent): UnreadLocation[] {
   if (!hasRaft(product) || isClosed || isPart || join?.source !== "setting") return [];
   if (cluster.kind !== "unknown" || cluster.setting !== undefined) return [];
 
@@ -148,7 +156,7 @@ function joinsWithoutAgent({ product, isClosed, isPart, cluster, joins: [join] }
 }
 
 /** Anything that looks like a join. If no reader found an agent, such a join shows that one was missed. */
-function strayJoins(files: readonly FileFacts[]): Unread[] {
+function strayJoins(files: readonly FileFacts[]): UnreadLocation[] {
   return files.flatMap(({ source }) => {
     if (NOT_DEPLOYED.test(source.path) || ["readme", "script"].includes(fileKind(source.path) ?? ""))
       return [];
@@ -162,7 +170,7 @@ function strayJoins(files: readonly FileFacts[]): Unread[] {
 }
 
 /** Servers find each other by a join. Consul's chart adds one, and Nomad's servers without one can ask Consul. */
-function missingJoin(lane: ConfigLane, { contacts }: Fleet): Unread[] {
+function missingJoin(lane: ConfigLane, { contacts }: Fleet): UnreadLocation[] {
   const reliesOnJoins =
     lane.product === "consul" || lane.servers.every(({ joins }) => joins.some(({ list }) => list === "lan"));
   if (!reliesOnJoins) return [];
@@ -198,13 +206,13 @@ function isDeadEnd(
 }
 
 /** Joins that miss the port to which all servers have moved. They work only if something that no file shows forwards them. */
-function joinsBesidePort({ product, agents, servers }: ConfigLane, fleet: Fleet): Unread[] {
+function joinsBesidePort({ product, agents, servers }: ConfigLane, fleet: Fleet): UnreadLocation[] {
   const [port, ...others] = new Set(servers.map(({ ports }) => ports.lan));
   const usual = PRODUCTS[servers[0]?.system === "alertmanager" ? "alertmanager" : product].gossipPort;
   if (port === undefined || others.length > 0 || port === usual) return [];
 
   const unproven = agents.filter((agent) => missesOf(agent, fleet).length === 0);
-  return unproven.flatMap(({ joins, ports }): Unread[] => {
+  return unproven.flatMap(({ joins, ports }): UnreadLocation[] => {
     const lan = joins.filter(({ list }) => list === "lan");
     if (lan[0] === undefined || lan.some((join) => (portOf(join) ?? ports.lan ?? port) === port)) return [];
     return [
@@ -218,7 +226,7 @@ function joinsBesidePort({ product, agents, servers }: ConfigLane, fleet: Fleet)
 }
 
 /** Clients of a cluster without any server, beside servers of another name that state no address and so may be the ones joined. */
-function joinsWithoutServer(fleet: Fleet): Unread[] {
+function joinsWithoutServer(fleet: Fleet): UnreadLocation[] {
   const { lanes, contacts } = fleet;
   const byFleet = groupBy(
     lanes.filter(({ product }) => hasRaft(product)),
@@ -234,7 +242,7 @@ function joinsWithoutServer(fleet: Fleet): Unread[] {
 
     return alike
       .filter(({ name, agents }) => !served.has(name) && agents.every(({ isServer }) => isServer === false))
-      .flatMap(({ name, agents }): Unread[] => {
+      .flatMap(({ name, agents }): UnreadLocation[] => {
         const contact = agents
           .filter((agent) => !misnamedIn(fleet).has(agent))
           .flatMap((agent) => contacts.of(agent))
@@ -245,7 +253,7 @@ function joinsWithoutServer(fleet: Fleet): Unread[] {
   });
 }
 
-function unappliedOverlays(files: readonly FileFacts[], agents: readonly Agent[]): Unread[] {
+function unappliedOverlays(files: readonly FileFacts[], agents: readonly Agent[]): UnreadLocation[] {
   const overlays = overlaysOf(files).filter(({ changesObjects }) => changesObjects);
   if (overlays.length === 0) return [];
   const paths = [...new Set(agents.flatMap((agent) => agent.files))];

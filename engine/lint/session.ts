@@ -13,7 +13,7 @@ import {
   type ReadFile,
 } from "./sources/readFacts.ts";
 import { findingAt, SYNTAX } from "./config/ruleNames.ts";
-import { coverageOf, type Coverage } from "./coverage.ts";
+import { coverageOf, type LintCoverage } from "./coverage.ts";
 import { byPosition, type LintFinding } from "./finding.ts";
 import type { Agent } from "./model/agent.ts";
 import { areSame, memoizeLast } from "../base/collections.ts";
@@ -22,7 +22,7 @@ import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.t
 import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
 import { environmentWord, layoutOf, sitesOf } from "./model/site.ts";
-import { Source, type SourceOf } from "./model/source.ts";
+import { SourceText, type SourceOf } from "./model/source.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
 import { RuleRunner } from "./runRules.ts";
@@ -44,7 +44,7 @@ export interface SessionOptions {
 /** A file as the session reads it. */
 export interface LintedFile {
   readonly path: string;
-  readonly source: Source;
+  readonly source: SourceText;
   /** Empty for a language without comments, and for files that concern no agent. */
   readonly comments: readonly Comment[];
 }
@@ -125,7 +125,7 @@ export class FleetSession {
   open(path: string, text: string): void {
     if (this.openFiles.get(path)?.source.saved === text) return;
     if (!this.openFiles.has(path)) this.sortedPaths = undefined;
-    const source = new Source(path, text);
+    const source = new SourceText(path, text);
     this.openFiles.set(path, {
       source,
       influence: readInfluence(source),
@@ -208,7 +208,7 @@ export class FleetSession {
   }
 
   /** How many joins were worked out, and which places may hide others. */
-  coverage(): Coverage {
+  coverage(): LintCoverage {
     const { ansible } = this.last;
     const files = this.inOrder();
     const wary = this.waryAnsible.evaluate(
@@ -309,7 +309,7 @@ function partsOf(agents: readonly Agent[], facts: readonly FileFacts[]): Parts {
 }
 
 interface OpenFile {
-  readonly source: Source;
+  readonly source: SourceText;
   /** How the file affects other files. */
   readonly influence: Influence;
   /** The cached result, with the key of the context that the file was read in. */

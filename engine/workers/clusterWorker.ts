@@ -1,6 +1,6 @@
 /** The worker thread of one test cluster. Its members run here, so that the editor stays responsive. */
 import { unreachable } from "../base/assert.ts";
-import type { ClusterPool } from "../simulate/testCluster/clusterPool.ts";
+import type { TestClusterPool } from "../simulate/testCluster/clusterPool.ts";
 import { SCENARIOS } from "../simulate/testCluster/scenarios/index.ts";
 import { scenarioSpec } from "../simulate/testCluster/scenarios/scenario.ts";
 import type {
@@ -83,7 +83,7 @@ async function runBuiltIn(command: StartCommand): Promise<void> {
   if (!started.ok) return reportFailure(started.error);
 
   // A command may add a pool.
-  const followed = new Set<ClusterPool>();
+  const followed = new Set<TestClusterPool>();
   const sendNews = (): void => {
     sendStatus();
     for (const pool of started.value.cluster.pools.values()) {
@@ -112,7 +112,7 @@ function sendStatus(): void {
   reply({ kind: "status", status });
 }
 
-function follow(pool: ClusterPool, pauseMs: number): void {
+function follow(pool: TestClusterPool, pauseMs: number): void {
   const { key } = pool;
   let flush: NodeJS.Timeout | undefined;
   const sendChanges = (): void => {

@@ -45,7 +45,7 @@ import { isErrorOrWarning, type LintFinding } from "../lint/finding.ts";
 import { rosterOfLanes } from "../lint/laneIsolation.ts";
 import { liveFindings, liveLane, liveMarkdown, type LivePool } from "../lint/live/comparison.ts";
 import type { Fleet } from "../lint/model/fleet.ts";
-import { Source } from "../lint/model/source.ts";
+import { SourceText } from "../lint/model/source.ts";
 import { parseYaml } from "../lint/parse/yaml.ts";
 import { alternativesOf, FixVerifier, isFixable } from "../lint/fixes/verifyFixes.ts";
 import { byPath } from "../lint/report/report.ts";
@@ -367,7 +367,7 @@ export class LintService implements LintQuestions {
   }
 
   private readConfig(text: string): void {
-    const source = new Source(this.start.configFile, text);
+    const source = new SourceText(this.start.configFile, text);
     const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
     this.texts.set(source.path, text);
     this.config = config;

@@ -33,7 +33,7 @@ import { readSettings } from "../workbench/settings.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
 import { inOneBuffer } from "./oneBuffer.ts";
-import { Outbox } from "./outbox.ts";
+import { PushQueue } from "./outbox.ts";
 
 /** What to show when a panel is opened: a page, or a selected member. */
 export interface DashboardTarget extends Omit<PageTarget, "page"> {
@@ -54,7 +54,7 @@ export class DashboardPanel {
   private target: DashboardTarget = {};
   /** The result of the last check. Kept here because the page loses its state while hidden. */
   private result: ShownResult | undefined;
-  private readonly outbox = new Outbox((number, made) => {
+  private readonly outbox = new PushQueue((number, made) => {
     const pushes = made.map(encodePush);
     void this.post({ kind: "update", number, pushes, checksum: checksumOf(pushes) });
   });

@@ -5,7 +5,7 @@
  */
 import type { Push } from "../../webview/protocol.ts";
 
-export class Outbox {
+export class PushQueue {
   private readonly due = new Map<string, () => readonly Push[]>();
   /** That of the last update. */
   private number = 0;

@@ -16,7 +16,7 @@ import {
   POOL_CHOICES,
   poolName,
   type FoundSeed,
-  type PoolAddress,
+  type SourceAddress,
   type PoolChoice,
   type SourceKind,
 } from "./sources.ts";
@@ -35,7 +35,7 @@ export interface ObserveDraft {
   address: string;
   sourceKind: SourceKind;
   /** The parsed address; undefined until one was typed. */
-  source: PoolAddress | undefined;
+  source: SourceAddress | undefined;
   /** The SSH or SOCKS proxy to connect through, and whether the flow includes a step that asks for it. */
   via: Via | undefined;
   asksVia: boolean;
@@ -141,7 +141,7 @@ export function setReport(draft: ObserveDraft, report: PreflightReport): void {
 }
 
 /** Sets the address. If it is a new one, the answers about the old one are cleared. */
-export function setSource(draft: ObserveDraft, address: string, source: PoolAddress): void {
+export function setSource(draft: ObserveDraft, address: string, source: SourceAddress): void {
   const before = draft.source;
   const isPortSame =
     before?.port === source.port || (before?.isPortOpen === true && source.isPortOpen === true);

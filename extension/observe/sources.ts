@@ -74,7 +74,7 @@ export function poolName(
 export type SourceKind = "gossip" | "consulHttp" | "serfRpc";
 
 /** An address at which a pool can be observed. */
-export interface PoolAddress {
+export interface SourceAddress {
   readonly kind: SourceKind;
   readonly host: string;
   readonly port: number;
@@ -90,7 +90,7 @@ export interface SourceChoice {
   /** The address with its port. Kept out of the label, or VS Code would sort the choices by where the text matches. */
   readonly location: string;
   readonly detail: string;
-  readonly source: PoolAddress;
+  readonly source: SourceAddress;
   /** Set if the row also says which kind of pool it is, which is otherwise taken from its answer. */
   readonly pool?: PoolChoice;
   /** The kind of pool and its key are asked for before anything is sent. */
@@ -122,7 +122,7 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
   });
 }
 
-function gossipChoices(source: PoolAddress): SourceChoice[] {
+function gossipChoices(source: SourceAddress): SourceChoice[] {
   const { kind, host, port, isPortOpen } = source;
   const row = { kind, source, location: seedText(source) };
   const range = ownRanges(host)[0] ?? host;
@@ -175,7 +175,7 @@ export function readSource(
   kind: SourceKind,
   text: string,
   pool: Pick<PoolChoice, "kind" | "poolType"> = POOL_CHOICES[0],
-): { readonly ok: true; readonly value: PoolAddress } | { readonly ok: false; readonly error: string } {
+): { readonly ok: true; readonly value: SourceAddress } | { readonly ok: false; readonly error: string } {
   if (kind === "consulHttp") {
     const url = parseApiUrl(text, false, raftProductOf(pool.kind).api.ports);
     return url.ok ? { ok: true, value: { kind, ...url.value } } : url;
@@ -200,7 +200,7 @@ function likelyKinds(text: string): readonly SourceKind[] {
 }
 
 /** The kind of pool that most likely belongs to a source. */
-export function guessSource({ kind, port }: PoolAddress): PoolChoice {
+export function guessSource({ kind, port }: SourceAddress): PoolChoice {
   if (kind === "consulHttp")
     return guessPool(port === NOMAD.api.ports.http ? NOMAD.gossipPort : CONSUL.gossipPort);
   return guessPool(kind === "serfRpc" ? SERF.gossipPort : port);

@@ -14,7 +14,7 @@ import { loadTools } from "../tools.ts";
 import { seedText, type KnownPool } from "./pool.ts";
 import { chooseCluster, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
-import type { ObservedCluster } from "./poolStatuses.ts";
+import type { JudgedCluster } from "./poolStatuses.ts";
 
 interface PoolResult extends PingResult {
   readonly name: string;
@@ -112,7 +112,7 @@ function needsGossip({ id, name }: KnownPool): NeedsFirst {
 }
 
 /** Whether the user has said that the pool's groups belong together, and no merge or question remains. */
-function isMeantAsOnePool({ id }: KnownPool, cluster: ObservedCluster | undefined): boolean {
+function isMeantAsOnePool({ id }: KnownPool, cluster: JudgedCluster | undefined): boolean {
   const pool = cluster?.whole?.pools.find(({ view }) => view.info.id === id);
   if (cluster === undefined || pool === undefined) return false;
   const share = shareOf(cluster.report, pool.view);

@@ -6,7 +6,7 @@ import { POOL_KINDS } from "../../engine/base/products.ts";
 import { parseCidr, type PoolType } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { poolId, type KnownApi, type KnownPool } from "./pool.ts";
-import { readSource, type PoolAddress } from "../observe/sources.ts";
+import { readSource, type SourceAddress } from "../observe/sources.ts";
 
 const POOLS_MAX = 100;
 const POOL_TYPES = ["lan", "wan"] as const satisfies readonly PoolType[];
@@ -74,7 +74,7 @@ function poolOf(entry: v.InferOutput<ReturnType<typeof declaredPool>>): KnownPoo
   return { ...location, ...more, id: poolId(location), name, kind, confirmedCidrs: cidrs };
 }
 
-function apiOf({ kind, url = "" }: PoolAddress): KnownApi | undefined {
+function apiOf({ kind, url = "" }: SourceAddress): KnownApi | undefined {
   if (kind === "consulHttp") return { kind, url };
   return kind === "serfRpc" ? { kind } : undefined;
 }

@@ -31,12 +31,12 @@ import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
 import type { Stories } from "./stories.ts";
 
-export interface ObservedCluster extends ClusterOf<PoolSession> {
+export interface JudgedCluster extends ClusterOf<PoolSession> {
   readonly report: Report;
 }
 
 interface ClusterEvent {
-  readonly cluster: ObservedCluster;
+  readonly cluster: JudgedCluster;
   readonly event: IncidentEvent;
 }
 
@@ -45,7 +45,7 @@ const LOOK_MS = 5_000;
 
 export class PoolStatuses implements vscode.Disposable {
   private statuses: readonly PoolStatus[] = [];
-  clusters: readonly ObservedCluster[] = [];
+  clusters: readonly JudgedCluster[] = [];
   /** By the id of the cluster's main pool. */
   private readonly pings = new Map<string, EarlierPings>();
   private readonly watch: ClusterWatch<PoolSession>;
@@ -84,12 +84,12 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   /** The cluster that has this pool, as its main pool or as a part. */
-  clusterOf(poolId: string): ObservedCluster | undefined {
+  clusterOf(poolId: string): JudgedCluster | undefined {
     return this.clusters.find(({ main, parts }) => [main, ...parts].some(({ pool }) => pool.id === poolId));
   }
 
   /** The cluster's report for a screen, with the incidents that are unread or recovering. */
-  shownReportOf(cluster: ObservedCluster): Report {
+  shownReportOf(cluster: JudgedCluster): Report {
     return shownReport(cluster.report, this.stories.incidentsOf(namedIn(cluster).pool.id), timeOf(cluster));
   }
 
@@ -166,25 +166,25 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */
-  private storeWays({ main, parts }: ObservedCluster): void {
+  private storeWays({ main, parts }: JudgedCluster): void {
     for (const { pool, view } of parts)
       if (isNamed(pool) && view && main.view && isApiOf(main.view, view))
         void this.sessions.stored.add(main.pool.id, pool.id);
   }
 
-  private storeName({ main, whole }: ObservedCluster): void {
+  private storeName({ main, whole }: JudgedCluster): void {
     if (whole?.pools.some(({ view }) => view.info.poolType === "wan"))
       void this.sessions.stored.setFederation(namedId(main.pool.id), federationName(whole));
   }
 
-  private nameOf({ main, parts }: ObservedCluster): string {
+  private nameOf({ main, parts }: JudgedCluster): string {
     return (
       (parts.length > 0 ? testClusterOf(main) : undefined) ??
       this.sessions.stored.nameOf(namedIn({ main, parts }).pool)
     );
   }
 
-  private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
+  private statusOf(session: PoolSession, cluster: JudgedCluster): PoolStatus {
     const { main, whole } = cluster;
     const name = this.nameOf(cluster);
     const isNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === name);
@@ -202,7 +202,7 @@ export class PoolStatuses implements vscode.Disposable {
 }
 
 /** A simulated cluster has a clock of its own. */
-function timeOf({ whole }: ObservedCluster): number {
+function timeOf({ whole }: JudgedCluster): number {
   return whole?.pools[0]?.nowMs ?? Date.now();
 }
 

@@ -12,7 +12,14 @@ import { loadTools } from "../tools.ts";
 import { Refresh } from "../trees/tree.ts";
 import { onlyMerge } from "../unmix/click.ts";
 import type { OpenRunbook } from "../unmix/runbooks.ts";
-import { currentStep, PAUSED, STOPPED, WRONG_ADDRESS, type DemoAction, type Seen } from "./demoSteps.ts";
+import {
+  currentStep,
+  PAUSED,
+  STOPPED,
+  WRONG_ADDRESS,
+  type DemoAction,
+  type DemoProgress,
+} from "./demoSteps.ts";
 import { DEMO_NAME, type TestCluster } from "./testCluster.ts";
 
 export const EAST = `${DEMO_NAME}/lan/east`;
@@ -76,7 +83,7 @@ export class DemoGuide implements vscode.Disposable {
     });
   }
 
-  private see(cluster: TestCluster): Seen {
+  private see(cluster: TestCluster): DemoProgress {
     const { agents = [], faults = [] } = cluster.status ?? {};
     const has = (name: string, state: string) =>
       agents.some((each) => each.name === name && each.state === state);
@@ -123,7 +130,7 @@ export class DemoGuide implements vscode.Disposable {
     return view === undefined ? "unknown" : stateOf(view.columns.state[findMember(view, name) ?? -1]);
   }
 
-  private actions(cluster: TestCluster, { ownFault = 0 }: Seen): Record<DemoAction, () => unknown> {
+  private actions(cluster: TestCluster, { ownFault = 0 }: DemoProgress): Record<DemoAction, () => unknown> {
     const west = cluster.sessionOf(WEST)?.view;
     const members = [west && findMember(west, STOPPED)];
     return {

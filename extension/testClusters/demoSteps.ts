@@ -11,7 +11,7 @@ export const STOPPED = "west-client-3";
 /** In `extension/demo/serf-cache.json`: the LAN port of east-server-1. */
 export const WRONG_ADDRESS = "127.71.1.1:8301";
 
-export interface Seen {
+export interface DemoProgress {
   /** The id of a fault that the user injected. */
   readonly ownFault: number | undefined;
   readonly isPaused: boolean;
@@ -52,7 +52,7 @@ export type DemoAction =
 interface Step {
   /** Counted from 1. Absent for a detour. */
   readonly number?: number;
-  readonly when: (seen: Seen) => boolean;
+  readonly when: (seen: DemoProgress) => boolean;
   readonly sentence: string;
   /** Absent while there is only something to watch. */
   readonly button?: readonly [label: string, action: DemoAction];
@@ -60,10 +60,11 @@ interface Step {
 
 const at =
   (step: string | undefined) =>
-  ({ runbook }: Seen) =>
+  ({ runbook }: DemoProgress) =>
     runbook !== undefined && runbook.step === step;
-const readyAt = (step: string) => (seen: Seen) => at(step)(seen) && seen.runbook?.isReady === true;
-const isForcedOut = ({ stoppedState }: Seen): boolean => stoppedState === "left" || stoppedState === "reaped";
+const readyAt = (step: string) => (seen: DemoProgress) => at(step)(seen) && seen.runbook?.isReady === true;
+const isForcedOut = ({ stoppedState }: DemoProgress): boolean =>
+  stoppedState === "left" || stoppedState === "reaped";
 
 const FIRST: Step = {
   number: 1,
@@ -205,7 +206,7 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-export function currentStep(seen: Seen): Guide & { readonly action: DemoAction | undefined } {
+export function currentStep(seen: DemoProgress): Guide & { readonly action: DemoAction | undefined } {
   const step = [...STEPS].reverse().find(({ when }) => when(seen)) ?? FIRST;
   const [button, action] = step.button ?? [];
   return {

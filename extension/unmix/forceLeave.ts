@@ -9,7 +9,7 @@ import {
   rosterOfView,
   stateOf,
   type MemberState,
-  type Place,
+  type MemberRef,
   type PoolView,
 } from "../../engine/index.ts";
 import { suspectedMerge } from "../../engine/view/report/report.ts";
@@ -75,7 +75,7 @@ async function chooseMember(
   services: Services,
   view: PoolView,
   click: Click,
-): Promise<Place | "sides" | undefined> {
+): Promise<MemberRef | "sides" | undefined> {
   if (click.kind === "members") {
     const [id, ...more] = click.members;
     return id === undefined || more.length > 0 ? "sides" : { view, id };
@@ -99,7 +99,7 @@ async function chooseMember(
   return (await pickOne([side, ...items], { placeHolder: t`Which failed member is gone for good?` }))?.place;
 }
 
-function placesOf(view: PoolView, state: MemberState): Place[] {
+function placesOf(view: PoolView, state: MemberState): MemberRef[] {
   return [...Array(view.count).keys()].flatMap((id) =>
     stateOf(view.columns.state[id]) === state ? [{ view, id }] : [],
   );
@@ -146,7 +146,7 @@ async function openScripts(services: Services, click: Click): Promise<void> {
     await openDocument(file);
 }
 
-async function offerLine(services: Services, { view, id }: Place): Promise<void> {
+async function offerLine(services: Services, { view, id }: MemberRef): Promise<void> {
   const { whole, report } = services.statuses.clusterOf(view.info.id) ?? {};
   const leave = (await loadTools()).leaveOne(view, id, report);
   if (!leave.ok) {
@@ -186,6 +186,6 @@ async function offerToApply(
   await cluster.forceLeave(alive, names);
 }
 
-function isAlive({ view, id }: Place): boolean {
+function isAlive({ view, id }: MemberRef): boolean {
   return isAnswering(view) && stateOf(view.columns.state[id]) === "alive";
 }

@@ -1,7 +1,7 @@
 /** What a user can do on the page of a runbook: show commands, confirm, or verify. */
 import * as vscode from "vscode";
 import { commandBlocks, type Action, type Journal, type RuleFile } from "../../engine/index.ts";
-import type { Answer } from "../../engine/view/separation/runbookPage.ts";
+import type { RunbookAnswer } from "../../engine/view/separation/runbookPage.ts";
 import { t } from "../../webview/l10n.ts";
 import { openDocument, saveFiles } from "../workbench/documents.ts";
 import type { Sessions } from "../pools/sessions.ts";
@@ -88,7 +88,7 @@ export class RunbookActions {
   }
 
   /** Records the user's answer about `step`, if that is still the current step. */
-  async answer(id: string, step: string, answer: Answer): Promise<void> {
+  async answer(id: string, step: string, answer: RunbookAnswer): Promise<void> {
     if (!(await this.runbooks.change(id, (driver) => driver.answer(step, answer))))
       throw new Error(outdatedText());
   }

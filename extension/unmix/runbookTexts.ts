@@ -5,7 +5,7 @@ import { KINDS, MERGE_KINDS, type MergeKind } from "../../engine/view/kinds/find
 import { capital } from "../../engine/view/text/formatting.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 
-export interface RunbookFacts {
+export interface RunbookStanding {
   readonly journal: Journal;
   readonly status: RunbookStatus;
   readonly isAttached: boolean;
@@ -14,7 +14,7 @@ export interface RunbookFacts {
 
 /** `Separating 5/10 · 3 of 6 agents · 0:42`; undefined once all steps are done. */
 export function barText(
-  { journal, status, isAttached, needsPerson }: RunbookFacts,
+  { journal, status, isAttached, needsPerson }: RunbookStanding,
   nowMs: number,
 ): string | undefined {
   const { current, steps, check, alarm } = status;
@@ -45,12 +45,12 @@ export interface Notice {
 }
 
 /** The number of the open step; 0 once all are done. */
-export function stepNumber({ status }: Pick<RunbookFacts, "status">): number {
+export function stepNumber({ status }: Pick<RunbookStanding, "status">): number {
   return status.steps.findIndex(({ state }) => state === "current") + 1;
 }
 
 /** The notice that a reading has reopened finished steps. */
-export function reopenedNotice({ journal, status }: RunbookFacts): Notice {
+export function reopenedNotice({ journal, status }: RunbookStanding): Notice {
   const why = journal.log.at(-1)?.text ?? "";
   const title = status.current?.title ?? "";
   const message = t`${titleOf(journal)}: back to “${title}”. ${why}`;
@@ -62,7 +62,7 @@ function titleOf({ case: { names, pool, kind } }: Journal): string {
 }
 
 /** What the user should know now; undefined while the runbook waits for the pool. */
-export function noticeOf({ journal, status, needsPerson }: RunbookFacts): Notice | undefined {
+export function noticeOf({ journal, status, needsPerson }: RunbookStanding): Notice | undefined {
   const { current, check, alarm, actions } = status;
   const runbook = titleOf(journal);
   if (alarm !== "") return { key: `alarm/${alarm}`, kind: "alarm", message: t`${runbook}: stop. ${alarm}` };

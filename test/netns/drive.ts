@@ -12,7 +12,7 @@ import { commandsOf } from "../../engine/remediate/runbook/commands/commands.ts"
 import {
   openJournal,
   type Journal,
-  type Statement,
+  type UserStatement,
   type StepId,
 } from "../../engine/remediate/runbook/state/journal.ts";
 import {
@@ -97,7 +97,7 @@ export class Drive {
     return this.board;
   }
 
-  say(what: Statement["what"], member?: string): void {
+  say(what: UserStatement["what"], member?: string): void {
     const step = this.board.current?.id;
     if (step === undefined) throw new Error("all steps are done");
     const found = this.journal.case.members.find(({ name }) => name === member);

@@ -1,6 +1,6 @@
 /** Reports that no reading has led to. An output that judges for itself would contradict them. */
 import type { Problem, Report } from "../../engine/view/report/report.ts";
-import { NOTHING_SEEN } from "../../engine/view/cluster/survey.ts";
+import { EMPTY_SURVEY } from "../../engine/view/cluster/survey.ts";
 
 export function allClear(clusters: readonly string[]): Report {
   return {
@@ -16,7 +16,7 @@ export function allClear(clusters: readonly string[]): Report {
     step: [],
     steps: new Map(),
     isRead: true,
-    seen: { ...NOTHING_SEEN, clusters },
+    survey: { ...EMPTY_SURVEY, clusters },
     shares: new Map(),
   };
 }

@@ -141,7 +141,7 @@ describe("pings that find a slow member at home, and a fault elsewhere, are both
   it.each(SINGLE)("$name", async (fault) => {
     for (const [way, readings] of readingsAfter({ fault, victim: "ams" })) {
       const live = await readFederation(readings);
-      const examined = { findings: [slow], gaps: [], seen: reportOn(readings.own).seen };
+      const examined = { findings: [slow], gaps: [], survey: reportOn(readings.own).survey };
       const pings = { atMs: 0, skipped: [], pools: [{ ...examined, name: HOME }] };
 
       for (const both of [makeReport({ ...live, examined }), makeReport({ ...live, pings })]) {
@@ -174,7 +174,7 @@ describe.each(["lost", "unreached"] as const)("a source that is %s turns nothing
         const turnedGreen = okRows(report).filter((check) => !okRows(makeReport(live)).includes(check));
 
         // Only the WAN pool names the other datacenters. Without it, all rows but its own are about home.
-        const isOnlyHome = [...report.seen.clusters, ...report.seen.remote].join() === HOME;
+        const isOnlyHome = [...report.survey.clusters, ...report.survey.remote].join() === HOME;
         expect
           .soft(isOnlyHome ? okRows(report).filter((check) => check === "wan") : turnedGreen, said)
           .toEqual([]);

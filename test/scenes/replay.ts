@@ -23,7 +23,7 @@ import { pingRun } from "../../engine/observe/check/checkRun.ts";
 import { PendingAnswer } from "../../engine/observe/client/guest/pendingAnswer.ts";
 import { readMemberList } from "../../engine/observe/client/members/memberList.ts";
 import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolCheck.ts";
-import type { Exchange, Peer, Request } from "../../engine/observe/check/requests.ts";
+import type { SentRequest, Peer, Request } from "../../engine/observe/check/requests.ts";
 import { Results } from "../../engine/observe/check/results.ts";
 import { validCidrs } from "../../engine/observe/client/connection/ranges.ts";
 import { Endpoint, GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
@@ -53,7 +53,7 @@ export interface Target {
 /** `name@ip`. All members of a scene gossip on one port. */
 type StoredPeer = string;
 
-interface StoredExchange extends Omit<Exchange, "request" | "list"> {
+interface StoredExchange extends Omit<SentRequest, "request" | "list"> {
   readonly kind: Request["kind"];
   readonly to: StoredPeer;
   readonly target?: StoredPeer;
@@ -124,7 +124,7 @@ function storePeer({ name, endpoint }: Peer): StoredPeer {
   return `${name}@${endpoint.address.ip}`;
 }
 
-function storeExchange({ request, sentAt, result, rttMs, key, problem }: Exchange): StoredExchange {
+function storeExchange({ request, sentAt, result, rttMs, key, problem }: SentRequest): StoredExchange {
   return {
     kind: request.kind,
     to: storePeer(request.to),
@@ -236,7 +236,7 @@ function replayCheck(gathered: Gathered, background: Background): string {
     const [name = "", ip = ""] = stored.split("@");
     return { name, endpoint: new Endpoint({ ip, port: gathered.seed.port }, transport) };
   };
-  const exchanges = gathered.exchanges.map(({ kind, to: stored, target = "", ...outcome }): Exchange => {
+  const exchanges = gathered.exchanges.map(({ kind, to: stored, target = "", ...outcome }): SentRequest => {
     const to = peerOf(stored);
     const request = kind === "indirect" ? { kind, to, target: peerOf(target) } : { kind, to };
     if (kind !== "list" || outcome.problem !== undefined) return { ...outcome, request };

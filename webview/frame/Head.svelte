@@ -45,7 +45,7 @@
 <header class="head">
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
-    {@const how = `${WATCHED[view.info.attach]} · ${isRingView(view) ? productIn(view) : dashboard.report.seen.kind} · ${encryptionText(view.info.encrypted)}`}
+    {@const how = `${WATCHED[view.info.attach]} · ${isRingView(view) ? productIn(view) : dashboard.report.survey.kind} · ${encryptionText(view.info.encrypted)}`}
     {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}

@@ -25,27 +25,27 @@ export interface ChartedPool {
 }
 
 /** A datacenter's members in one pool. */
-export interface Datacenter extends ChartedPool {
+export interface ChartedDatacenter extends ChartedPool {
   readonly name: string;
   readonly title: string;
   readonly ids: readonly MemberId[];
 }
 
 /** Each datacenter from the pool that knows it best. If that is silent, also from the WAN pool, which has its servers. */
-export function datacentersIn(pools: readonly ChartedPool[]): Datacenter[] {
+export function datacentersIn(pools: readonly ChartedPool[]): ChartedDatacenter[] {
   const all = pools.flatMap((pool) => {
     const { view } = pool;
     const homes = Array.from({ length: view.count }, (_, id) => shownDatacenter(view, id));
     const names = new Set(homes);
 
-    return [...names].map((name): Datacenter => {
+    return [...names].map((name): ChartedDatacenter => {
       const ids = [...homes.keys()].filter((id) => homes[id] === name);
       const place = name === "" && names.size === 1 ? view.info.name : datacenterText(name);
       return { ...pool, name, ids, title: view.info.poolType === "wan" ? t`${place}, servers only` : place };
     });
   });
 
-  const best = new Map<string, Datacenter>();
+  const best = new Map<string, ChartedDatacenter>();
   for (const each of all) if (bestFirst(each, best.get(each.name) ?? each) <= 0) best.set(each.name, each);
 
   const inWan = all.filter(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
@@ -58,8 +58,8 @@ export function datacentersIn(pools: readonly ChartedPool[]): Datacenter[] {
   ]);
 }
 
-function bestFirst(a: Datacenter, b: Datacenter): number {
-  const isOwnLan = ({ view, name }: Datacenter): boolean =>
+function bestFirst(a: ChartedDatacenter, b: ChartedDatacenter): number {
+  const isOwnLan = ({ view, name }: ChartedDatacenter): boolean =>
     view.info.poolType === "lan" && ownDatacenter(view) === name;
   return (
     Number(isOwnLan(b)) - Number(isOwnLan(a)) ||
@@ -76,7 +76,7 @@ function isApi({ view }: ChartedPool): boolean {
 const STEP_MS = 15_000;
 
 /** Charts of the last `spanMs`. A silent pool's view stands still, but its charts go on. */
-export function datacenterCharts(datacenter: Datacenter, spanMs: number): HealthChart[] {
+export function datacenterCharts(datacenter: ChartedDatacenter, spanMs: number): HealthChart[] {
   const { view, log, isStale, nowMs } = datacenter;
   const toMs = isStale ? Math.max(nowMs, view.atMs) : view.atMs;
   const fromMs = Math.max(log.fromMs, toMs - spanMs);
@@ -107,7 +107,7 @@ function sourceOf(pool: ChartedPool): string {
   return isApi(pool) ? t`the agent's member list, which has no suspicions` : t`events that Lanekeeper saw`;
 }
 
-function statesChart(datacenter: Datacenter, times: readonly number[]): HealthChart {
+function statesChart(datacenter: ChartedDatacenter, times: readonly number[]): HealthChart {
   const { view, log, ids } = datacenter;
 
   // Most members have no event, and have been in their present state all along.
@@ -142,7 +142,7 @@ function statesChart(datacenter: Datacenter, times: readonly number[]): HealthCh
   };
 }
 
-function eventsChart(datacenter: Datacenter, times: readonly number[]): HealthChart {
+function eventsChart(datacenter: ChartedDatacenter, times: readonly number[]): HealthChart {
   const { view, log, ids } = datacenter;
   const names = new Set(ids.map((id) => memberName(view, id)));
   const events = log.events.filter(({ member, sequel }) => names.has(member) && sequel === undefined);
@@ -178,7 +178,7 @@ function eventsChart(datacenter: Datacenter, times: readonly number[]): HealthCh
   };
 }
 
-function roundTripChart(datacenter: Datacenter, fromMs: number, toMs: number): HealthChart {
+function roundTripChart(datacenter: ChartedDatacenter, fromMs: number, toMs: number): HealthChart {
   const { view, name, isStale } = datacenter;
   const samples = datacenter.samples.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
   if (isStale && samples.at(-1)?.atMs !== toMs) samples.push({ atMs: toMs });

@@ -3,10 +3,10 @@ import type { ChosenMember } from "../../engine/view/separation/commandSheet.ts"
 import { rulesOffered } from "../../engine/view/report/memberMarks.ts";
 import { actionsOn, agentName } from "../../engine/view/testCluster/testMembers.ts";
 import { memberName, type MemberId } from "../../engine/view/pool/poolView.ts";
-import { stateAt, type Place, type WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import { dashboard } from "../state/dashboard.svelte.ts";
 
-export function memberMenu({ view, id }: Place): string | undefined {
+export function memberMenu({ view, id }: MemberRef): string | undefined {
   const { whole, report, cluster } = dashboard;
   const row = whole?.rowOf({ view, id });
 
@@ -40,6 +40,6 @@ export function selectionMenu(
   return JSON.stringify({ selected: [...rows].map((row) => toChosen(whole.placeOf(row))) });
 }
 
-export function toChosen({ view, id }: Place): ChosenMember {
+export function toChosen({ view, id }: MemberRef): ChosenMember {
   return { poolId: view.info.id, member: id };
 }

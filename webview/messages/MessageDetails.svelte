@@ -6,10 +6,10 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { millisText } from "../words.ts";
-  import { linesJson, type Line, type MessageEnd } from "./lines.ts";
+  import { linesJson, type MessageLine, type MessageEnd } from "./lines.ts";
   import { messageKindOf, partWords, wrapperWords } from "./words.ts";
 
-  let { line, onclose }: { line: Line; onclose: () => void } = $props();
+  let { line, onclose }: { line: MessageLine; onclose: () => void } = $props();
 
   const { message, from, to } = $derived(line);
 

@@ -6,14 +6,14 @@
   import { t } from "../l10n.ts";
   import { gridOf } from "../members/columns.ts";
   import { millisText } from "../words.ts";
-  import type { Line } from "./lines.ts";
+  import type { MessageLine } from "./lines.ts";
   import { toneOf } from "./words.ts";
 
   interface Props {
-    lines: readonly Line[];
-    chosen: Line | undefined;
+    lines: readonly MessageLine[];
+    chosen: MessageLine | undefined;
     isCompact: boolean;
-    onchoose: (line: Line | undefined) => void;
+    onchoose: (line: MessageLine | undefined) => void;
     onpause: () => void;
   }
   let { lines, chosen, isCompact, onchoose, onpause }: Props = $props();
@@ -38,7 +38,7 @@
     rows.rows.some(({ index }) => lines[index]?.id === focus) ? `message-${focus}` : undefined,
   );
   let isAtEnd = true;
-  let before: readonly Line[] = [];
+  let before: readonly MessageLine[] = [];
 
   onMount(() => rows.mount());
   $effect(() => {
@@ -81,7 +81,7 @@
     event.stopPropagation();
   }
 
-  function onclick(line: Line): void {
+  function onclick(line: MessageLine): void {
     focus = line.id;
     onchoose(line);
   }

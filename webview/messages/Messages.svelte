@@ -9,21 +9,21 @@
   import { t } from "../l10n.ts";
   import { shownIds } from "../members/order.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { chosenLines, Endpoints, linesJson, listen, withMessages, type Line } from "./lines.ts";
+  import { chosenLines, Endpoints, linesJson, listen, withMessages, type MessageLine } from "./lines.ts";
   import MessageDetails from "./MessageDetails.svelte";
   import MessageTable from "./MessageTable.svelte";
-  import { GROUPS, HEARD, type MessageGroup } from "./words.ts";
+  import { GROUPS, HEARD, type WireCategory } from "./words.ts";
 
   let { view }: { view: PoolView } = $props();
 
   const endpoints = new Endpoints();
-  let lines = $state.raw<readonly Line[]>([]);
+  let lines = $state.raw<readonly MessageLine[]>([]);
   let leftOut = $state(0);
   let problem = $state("");
-  let group = $state<MessageGroup>("all");
+  let group = $state<WireCategory>("all");
   let text = $state("");
   let isPaused = $state(false);
-  let chosen = $state.raw<Line | undefined>();
+  let chosen = $state.raw<MessageLine | undefined>();
 
   const { filter, moment, pool } = dashboard;
   const [isHeard, whose] = $derived(HEARD[view.info.attach]);
@@ -129,7 +129,7 @@
             lines={shown}
             {chosen}
             isCompact={pool.settings.density === "compact"}
-            onchoose={(line: Line | undefined) => (chosen = line)}
+            onchoose={(line: MessageLine | undefined) => (chosen = line)}
             onpause={() => (isPaused = !isPaused)}
           />
         {/key}

@@ -4,9 +4,9 @@
 import { ipOf } from "../../engine/base/hostPort.ts";
 import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
 import type { WireAnswer, WireMessage, WireRequest } from "../../engine/view/requests/wireMessages.ts";
-import { isOf, saidBy, typeText, type MessageGroup } from "./words.ts";
+import { isOf, saidBy, typeText, type WireCategory } from "./words.ts";
 
-export interface Line {
+export interface MessageLine {
   /** Counted by this page, because the source starts at 1 again after nobody has listened for a while. */
   readonly id: number;
   readonly message: WireMessage;
@@ -20,11 +20,11 @@ export interface Line {
 const LINES_MAX = 1_000;
 
 export function withMessages(
-  lines: readonly Line[],
+  lines: readonly MessageLine[],
   messages: readonly WireMessage[],
   view: PoolView,
   endpoints: Endpoints,
-): readonly Line[] {
+): readonly MessageLine[] {
   if (messages.length === 0) return lines;
   const firstId = (lines.at(-1)?.id ?? 0) + 1;
   const more = messages.map((message, i) => ({
@@ -39,18 +39,21 @@ export function withMessages(
 }
 
 export interface LineFilter {
-  readonly group: MessageGroup;
+  readonly group: WireCategory;
   /** Text that the line must contain, in upper or lower case. */
   readonly text: string;
   /** Selects messages from or to such members; undefined selects all, also those of unknown addresses. */
   readonly isShown: ((id: MemberId) => boolean) | undefined;
 }
 
-export function chosenLines(lines: readonly Line[], { group, text, isShown }: LineFilter): readonly Line[] {
+export function chosenLines(
+  lines: readonly MessageLine[],
+  { group, text, isShown }: LineFilter,
+): readonly MessageLine[] {
   const wanted = text.trim().toLowerCase();
   const isAbout = ({ member }: MessageEnd): boolean =>
     isShown === undefined || (member !== undefined && isShown(member));
-  const hasText = ({ from, to, type, says }: Line): boolean =>
+  const hasText = ({ from, to, type, says }: MessageLine): boolean =>
     wanted === "" || [from.name, to.name, type, says].some((part) => part.toLowerCase().includes(wanted));
   return lines.filter(
     (line) => isOf(line.message, group) && (isAbout(line.from) || isAbout(line.to)) && hasText(line),
@@ -58,7 +61,7 @@ export function chosenLines(lines: readonly Line[], { group, text, isShown }: Li
 }
 
 /** The decoded messages for other tools, with names beside addresses. */
-export function linesJson(lines: readonly Line[]): string {
+export function linesJson(lines: readonly MessageLine[]): string {
   const list = lines.map(({ message, from, to }) => {
     const { atMs, protocol, sizeBytes, framing, parts, problem } = message;
     return {

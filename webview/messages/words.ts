@@ -1,7 +1,7 @@
 /**
  * Describes a gossip message in a few words, and says whose messages are shown. Names in it are untrusted.
  */
-import type { Attach } from "../../engine/view/pool/poolView.ts";
+import type { AttachMode } from "../../engine/view/pool/poolView.ts";
 import type { Json, JsonObject, WireMessage, WirePart } from "../../engine/view/requests/wireMessages.ts";
 import { t } from "../l10n.ts";
 
@@ -12,11 +12,11 @@ export const GROUPS = {
   lists: t`Push/Pull`,
   serf: "Serf",
 } as const;
-export type MessageGroup = keyof typeof GROUPS;
+export type WireCategory = keyof typeof GROUPS;
 
 interface Kind {
   readonly name: string;
-  readonly group: Exclude<MessageGroup, "all">;
+  readonly group: Exclude<WireCategory, "all">;
 }
 
 /** By the type names of the engine's wire layer. */
@@ -63,7 +63,7 @@ export function toneOf({ parts, problem }: WireMessage): "bad" | "doubtful" | "c
   return types.has("suspect") || types.has("nackResp") ? "doubtful" : "calm";
 }
 
-export function isOf({ parts }: WireMessage, group: MessageGroup): boolean {
+export function isOf({ parts }: WireMessage, group: WireCategory): boolean {
   return group === "all" || parts.some((part) => messageKindOf(part).group === group);
 }
 
@@ -166,7 +166,7 @@ export function wrapperWords({ layer, ...rest }: JsonObject): string {
 }
 
 /** Whose messages are shown, by the way in which the pool is watched; or why there are none. */
-export const HEARD: Readonly<Record<Attach, readonly [isHeard: boolean, words: string]>> = {
+export const HEARD: Readonly<Record<AttachMode, readonly [isHeard: boolean, words: string]>> = {
   shadow: [true, t`Everything that Lanekeeper sends to this pool, and every answer.`],
   member: [true, t`Everything that Lanekeeper's observer sends and receives.`],
   cluster: [true, t`What the members of this test cluster send to each other.`],

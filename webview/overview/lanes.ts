@@ -8,10 +8,10 @@ import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { t, textOf } from "../l10n.ts";
 import { endOf, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
 import { STATE_WORDS } from "../words.ts";
-import type { Kind } from "./signs.ts";
+import type { SignKind } from "./signs.ts";
 
 interface Bar extends TimeWindow {
-  readonly kind: Kind;
+  readonly kind: SignKind;
   readonly word: string;
 }
 
@@ -23,7 +23,7 @@ interface Lane {
   readonly bars: readonly Bar[];
 }
 
-const STATE_KINDS: Partial<Record<MemberState, Kind>> = {
+const STATE_KINDS: Partial<Record<MemberState, SignKind>> = {
   suspect: "degraded",
   failed: "broken",
   leaving: "known",

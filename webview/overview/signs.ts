@@ -13,9 +13,9 @@ export const KIND_SIGNS = {
   separated: "∥",
 } as const;
 
-export type Kind = keyof typeof KIND_SIGNS;
+export type SignKind = keyof typeof KIND_SIGNS;
 
-export const TONE_KINDS: Readonly<Record<Tone, Kind>> = {
+export const TONE_KINDS: Readonly<Record<Tone, SignKind>> = {
   merge: "merge",
   outage: "broken",
   silent: "question",

@@ -18,7 +18,7 @@
   import LastMinutes from "../overview/LastMinutes.svelte";
   import { BOXES_MAX } from "../overview/picture/layout.ts";
   import Legend from "../overview/picture/Legend.svelte";
-  import { sidesOf, type Link } from "../overview/picture/links.ts";
+  import { sidesOf, type GroupLink } from "../overview/picture/links.ts";
   import Matrix from "../overview/picture/Matrix.svelte";
   import NextStep from "../overview/report/NextStep.svelte";
   import { isOwn } from "../overview/picture/open.ts";
@@ -46,7 +46,7 @@
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
 
-  function onrules({ key, kind, from, to, finding }: Link): void {
+  function onrules({ key, kind, from, to, finding }: GroupLink): void {
     if (kind !== "merge")
       dashboard.send("chooseRuleSides", {
         pool: to.view.info.id,

@@ -14,7 +14,7 @@ import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
 import { WholeCluster, type ObservedPool } from "../../engine/view/cluster/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
 import { pageHints } from "../overview/hints.ts";
-import { RoundTrips } from "../overview/picture/roundTrips.ts";
+import { LinkRoundTrips } from "../overview/picture/roundTrips.ts";
 import {
   pageOf,
   type Page,
@@ -56,7 +56,7 @@ class Dashboard {
   readonly federation = new FederationState();
   readonly filter = new FilterState();
   readonly picture = new PictureState();
-  readonly roundTrips = new RoundTrips();
+  readonly roundTrips = new LinkRoundTrips();
   /** Uses the member ids of `whole`. */
   readonly selection = new SelectionState((ids) =>
     this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) }),

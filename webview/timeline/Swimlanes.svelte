@@ -7,14 +7,14 @@
     markSentence,
     neighbourMs,
     swimlaneSentence,
-    type Mark,
+    type TimelineMark,
     type Swimlane,
     type TimeWindow,
   } from "./swimlanes.ts";
 
   interface Props {
     lanes: readonly Swimlane[];
-    marks: readonly Mark[];
+    marks: readonly TimelineMark[];
     window: TimeWindow;
     nowMs: number;
     /** The moment at which all pages stand still; undefined while they are live. */
@@ -51,7 +51,7 @@
     return onThemeChange(draw);
   }
 
-  function markKey({ kind, text, fromMs }: Mark): string {
+  function markKey({ kind, text, fromMs }: TimelineMark): string {
     return `${kind} ${fromMs} ${text}`;
   }
 

@@ -3,7 +3,7 @@ import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { clockText } from "../../engine/view/text/formatting.ts";
 import { prepareCanvas, type Brush } from "../controls/canvas.ts";
 import { stateColourName } from "../words.ts";
-import { isWithin, type Mark, type Swimlane, type TimeWindow } from "./swimlanes.ts";
+import { isWithin, type TimelineMark, type Swimlane, type TimeWindow } from "./swimlanes.ts";
 
 /** Heights in px at a text of 13 px. */
 const AXIS_PX = 22;
@@ -12,13 +12,13 @@ const GAP_PX = 8;
 /** The least width, so that a short state stays visible. */
 const SPAN_PX_MIN = 3;
 
-export interface Picture {
+export interface TimelinePicture {
   readonly widthPx: number;
   readonly heightPx: number;
   /** Width of the names on the left. */
   readonly labelPx: number;
   readonly window: TimeWindow;
-  readonly marks: readonly Mark[];
+  readonly marks: readonly TimelineMark[];
   readonly lanes: readonly Swimlane[];
 }
 
@@ -31,9 +31,9 @@ function labelWidth(widthPx: number, labels: readonly string[]): number {
 export function layoutPicture(
   widthPx: number,
   window: TimeWindow,
-  marks: readonly Mark[],
+  marks: readonly TimelineMark[],
   lanes: readonly Swimlane[],
-): Picture {
+): TimelinePicture {
   const labelPx = labelWidth(
     widthPx,
     lanes.map(({ title }) => title),
@@ -44,12 +44,12 @@ export function layoutPicture(
 }
 
 /** Top of a row, px. Marks are the first rows, lanes follow. */
-export function rowTop({ marks, lanes }: Picture, row: number): number {
+export function rowTop({ marks, lanes }: TimelinePicture, row: number): number {
   return AXIS_PX + row * ROW_PX + (row >= marks.length && marks.length > 0 && lanes.length > 0 ? GAP_PX : 0);
 }
 
 /** The row at the height `y`, px; undefined outside of the rows. */
-export function rowAt(picture: Picture, y: number): number | undefined {
+export function rowAt(picture: TimelinePicture, y: number): number | undefined {
   const rows = picture.marks.length + picture.lanes.length;
   for (let row = 0; row < rows; row += 1) {
     const top = rowTop(picture, row);
@@ -58,24 +58,28 @@ export function rowAt(picture: Picture, y: number): number | undefined {
   return undefined;
 }
 
-export function xOf({ labelPx, widthPx, window }: Picture, atMs: number): number {
+export function xOf({ labelPx, widthPx, window }: TimelinePicture, atMs: number): number {
   return labelPx + ((atMs - window.fromMs) / (window.toMs - window.fromMs)) * (widthPx - labelPx);
 }
 
-export function timeAt({ labelPx, widthPx, window }: Picture, x: number): number {
+export function timeAt({ labelPx, widthPx, window }: TimelinePicture, x: number): number {
   const part = Math.max(0, Math.min(1, (x - labelPx) / Math.max(1, widthPx - labelPx)));
   return window.fromMs + part * (window.toMs - window.fromMs);
 }
 
-export interface Cursor {
+export interface TimelineCursor {
   readonly row: number | undefined;
   /** The moment at which all pages stand still; undefined while they are live. */
   readonly atMs: number | undefined;
 }
 
-type Painter = Brush & { readonly picture: Picture };
+type Painter = Brush & { readonly picture: TimelinePicture };
 
-export function paintPicture(canvas: HTMLCanvasElement, picture: Picture, cursor: Cursor): void {
+export function paintPicture(
+  canvas: HTMLCanvasElement,
+  picture: TimelinePicture,
+  cursor: TimelineCursor,
+): void {
   const plain = prepareCanvas(canvas, picture);
   if (plain === undefined) return;
   const brush = { ...plain, picture };
@@ -107,7 +111,7 @@ function paintAxis({ context, picture, colour }: Painter): void {
 /** Its text is a sentence, so it has the whole width, and the bar runs below it. */
 function paintMark(
   { context, picture, foreign, foreground, background }: Painter,
-  mark: Mark,
+  mark: TimelineMark,
   row: number,
 ): void {
   const { widthPx, labelPx, window, heightPx } = picture;
@@ -222,7 +226,7 @@ function cross(context: CanvasRenderingContext2D, x: number, y: number, colour: 
   line(context, x + 3, y - 3, x - 3, y + 3);
 }
 
-function paintCursor({ context, picture, focus, foreground }: Painter, { row, atMs }: Cursor): void {
+function paintCursor({ context, picture, focus, foreground }: Painter, { row, atMs }: TimelineCursor): void {
   context.lineWidth = 1;
   context.strokeStyle = focus;
   if (row !== undefined) context.strokeRect(0.5, rowTop(picture, row) + 0.5, picture.widthPx - 1, ROW_PX - 1);

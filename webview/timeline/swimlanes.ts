@@ -37,7 +37,7 @@ export interface Swimlane {
 }
 
 /** An event of the whole pool, such as a fault: lasts for a while, or only for a moment. */
-export interface Mark {
+export interface TimelineMark {
   readonly kind: "fault" | "mix" | "note";
   readonly text: string;
   readonly fromMs: number;
@@ -102,8 +102,8 @@ export function flapsOf(events: readonly PoolEvent[]): PoolEvent[] {
 }
 
 /** Oldest first. A fault ends with the event that says it was undone. */
-export function marksOf(events: readonly PoolEvent[]): Mark[] {
-  const marks: Mark[] = [];
+export function marksOf(events: readonly PoolEvent[]): TimelineMark[] {
+  const marks: TimelineMark[] = [];
   /** Where each active fault is in `marks`, by its number. */
   const active = new Map<number | undefined, number>();
   for (const { kind, detail, member, atMs, fault, sequel } of events) {
@@ -121,9 +121,9 @@ export function marksOf(events: readonly PoolEvent[]): Mark[] {
 }
 
 /** The story has a few words where the events of a finding have whole sentences. Those stay in the table. */
-export function marksWithStory(events: readonly PoolEvent[], story: readonly StoryEntry[]): Mark[] {
+export function marksWithStory(events: readonly PoolEvent[], story: readonly StoryEntry[]): TimelineMark[] {
   const others = events.filter(({ kind }) => kind !== "healthFound" && kind !== "healthEnded");
-  const told = story.map((entry): Mark => ({
+  const told = story.map((entry): TimelineMark => ({
     kind: "note",
     text: textOf(entryText(entry)),
     fromMs: entry.fromMs,
@@ -215,7 +215,7 @@ function spanWords(span: StateSpan | undefined): string {
 }
 
 /** `Fault: kill web-1, from 14:02:11 for 30 s.` */
-export function markSentence({ kind, text, fromMs, toMs }: Mark, nowMs: number): string {
+export function markSentence({ kind, text, fromMs, toMs }: TimelineMark, nowMs: number): string {
   const name = kind === "fault" ? t`Fault: ${text}` : text;
   if (toMs === fromMs) return t`${name}, at ${clockText(fromMs)}.`;
   if (toMs !== undefined) return t`${name}, from ${clockText(fromMs)} for ${durationText(toMs - fromMs)}.`;

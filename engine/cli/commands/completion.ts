@@ -4,7 +4,7 @@ import { exitWith } from "../terminal.ts";
 import { verbatim } from "../secretGuard.ts";
 
 /** One command, and the words that can follow it. */
-export interface Completion {
+export interface ShellCompletion {
   /** Such as `unmix plan`; `""` is the program itself. */
   readonly command: string;
   readonly words: readonly string[];
@@ -28,7 +28,7 @@ function printCompletion(program: Command, shell: string): number {
   return 0;
 }
 
-export function completions(command: Command, above = ""): Completion[] {
+export function completions(command: Command, above = ""): ShellCompletion[] {
   const commands = command.commands.map((each) => each.name());
   const options = command.options.flatMap(({ flags, hidden }) =>
     hidden ? [] : (/--[\w-]+/.exec(flags)?.[0] ?? []),
@@ -41,12 +41,12 @@ export function completions(command: Command, above = ""): Completion[] {
 
 const SHELLS = new Map(Object.entries({ bash, zsh, fish }));
 
-function zsh(all: readonly Completion[]): string {
+function zsh(all: readonly ShellCompletion[]): string {
   return `#compdef lanekeeper\nautoload -U +X bashcompinit && bashcompinit\n${bash(all)}`;
 }
 
 /** Finds the command by the beginning of the line. Where no word fits, the shell offers files. zsh runs it too. */
-function bash(all: readonly Completion[]): string {
+function bash(all: readonly ShellCompletion[]): string {
   const cases = all
     .filter(({ command }) => command !== "")
     // Longer commands first: `unmix plan` must match before `unmix`.
@@ -65,7 +65,7 @@ complete -o default -F _lanekeeper lanekeeper
 `;
 }
 
-function fish(all: readonly Completion[]): string {
+function fish(all: readonly ShellCompletion[]): string {
   return all
     .map(({ command, words }) => {
       // One test per word: given several words, this fish function matches any one of them.

@@ -12,7 +12,7 @@ import { readStream } from "../../io/files/decodeText.ts";
 import type { Command } from "commander";
 import { formatOption, keyFileOption, labelOption } from "../options.ts";
 import { readKeyFile } from "../../io/files/secretFiles.ts";
-import type { Streams } from "../terminal.ts";
+import type { StandardStreams } from "../terminal.ts";
 
 export interface DecodeArguments {
   /** A path, or `-` for standard input. */
@@ -44,7 +44,7 @@ export function addCommand(program: Command): void {
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
 export async function runDecode(
   args: DecodeArguments,
-  { stdin, stdout, stderr }: Streams = process,
+  { stdin, stdout, stderr }: StandardStreams = process,
 ): Promise<number> {
   const keyring = await readKeyring(args.keyFile);
   if (!keyring.ok) return misuse(stderr, keyring.error);

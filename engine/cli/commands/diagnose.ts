@@ -19,7 +19,7 @@ import { censusJson } from "../../view/pool/census.ts";
 import { DIAGNOSE_CODES, toAssessment, toDiagnoseVerdict } from "../../view/report/released.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { formatOption } from "../options.ts";
-import { terminalOf, type Streams } from "../terminal.ts";
+import { terminalOf, type StandardStreams } from "../terminal.ts";
 import type { Command } from "commander";
 
 export interface DiagnoseOptions {
@@ -58,7 +58,7 @@ export function addCommand(program: Command): void {
 export async function runDiagnose(
   files: readonly string[],
   { lane, output, verbose = false }: DiagnoseOptions,
-  streams: Streams = process,
+  streams: StandardStreams = process,
 ): Promise<number> {
   const lanes = lanesOf(lane);
   if (!lanes.ok) return refuse(lanes.error, streams);
@@ -78,7 +78,7 @@ export async function runDiagnose(
   return DIAGNOSE_CODES[toDiagnoseVerdict(diagnosis.report)];
 }
 
-function refuse(problem: string, { stderr }: Streams): number {
+function refuse(problem: string, { stderr }: StandardStreams): number {
   stderr.write(`lanekeeper diagnose: ${escapeControlChars(problem)}\n`);
   return 2;
 }
@@ -89,7 +89,7 @@ interface Input {
   readonly startFiles: readonly StartFile[];
 }
 
-async function readInput(files: readonly string[], streams: Streams): Promise<Result<Input, string>> {
+async function readInput(files: readonly string[], streams: StandardStreams): Promise<Result<Input, string>> {
   const folders = await readDebugFolders(files);
   const others = files.filter((file) => !folders.some(({ name }) => name === file));
   const starts = readStartFiles(expandLogFolders(others));

@@ -17,7 +17,7 @@ import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/answ
 import { readPaste } from "../../diagnose/input/paste.ts";
 import { diagnosisText, firstAnswer } from "../../diagnose/answer/diagnosisText.ts";
 import { tooLong } from "../../diagnose/answer/gaps.ts";
-import { terminalOf, type Streams } from "../terminal.ts";
+import { terminalOf, type StandardStreams } from "../terminal.ts";
 import { formatOption } from "../options.ts";
 import { toAssessment } from "../../view/report/released.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
@@ -52,7 +52,7 @@ export function addCommand(program: Command): void {
 export async function runExplain(
   words: readonly string[],
   { output, all = false }: ExplainOptions,
-  streams: Streams = process,
+  streams: StandardStreams = process,
 ): Promise<number> {
   const { stdout, stderr } = streams;
   const read = await readArguments(words, streams);
@@ -103,7 +103,7 @@ const FILE_NAME = /^[\w./~*-]+\.(?:log|txt|json)(?:\.\w+|\*)?$/;
 /** Reads the words as files if at least one exists and the rest look like file names; otherwise as one log line. */
 async function readArguments(
   words: readonly string[],
-  streams: Streams,
+  streams: StandardStreams,
 ): Promise<Result<ReadText[], string>> {
   const isFiles = words.some(isFile) && words.every((word) => isFile(word) || FILE_NAME.test(word));
   const text = words.join(" ");

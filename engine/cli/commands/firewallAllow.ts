@@ -8,18 +8,22 @@ import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { addressTowards } from "../../io/network/transport/addresses.ts";
 import type { GossipProduct } from "../../lint/model/agent.ts";
-import { allowSheet, type AllowSheet, type HostRules } from "../../remediate/firewall/allow/allowSheet.ts";
+import {
+  allowSheet,
+  type AllowSheet,
+  type HostAcceptRules,
+} from "../../remediate/firewall/allow/allowSheet.ts";
 import { liveSheet, type Wanted } from "../../remediate/firewall/allow/liveSheet.ts";
 import { parseSources } from "../../remediate/firewall/allow/sources.ts";
 import { commentText, fingerprint } from "../../remediate/firewall/plainText.ts";
 import { parsePath } from "../../view/kinds/closedPath.ts";
 import { ALLOW_FORMATS } from "../../view/separation/commandSheet.ts";
 import { hasOpenRunbook } from "../input/openRunbook.ts";
-import { readCluster, type ClusterOptions } from "../input/readCluster.ts";
+import { readCluster, type ReadClusterOptions } from "../input/readCluster.ts";
 import { sourcesOf } from "../input/rosterSource.ts";
 import { exitWith, terminalOf, warn, type CommandProblem } from "../terminal.ts";
 
-export interface AllowOptions extends ClusterOptions {
+export interface AllowOptions extends ReadClusterOptions {
   readonly allowFrom?: readonly string[];
   readonly only?: string;
   readonly product?: GossipProduct;
@@ -105,7 +109,7 @@ function documentOf({ summary, table: ports, warnings, groups, notes }: AllowShe
  * `allow-fra-servers.sh` and its undo. Their first comment marks them as generated. The undo's name has a fingerprint,
  * so that new rules don't overwrite the undo of older ones that are still in place.
  */
-function filesOf({ name: hosts, where, lines, undo }: HostRules): { name: string; text: string }[] {
+function filesOf({ name: hosts, where, lines, undo }: HostAcceptRules): { name: string; text: string }[] {
   const undoName = `undo-${hosts}-${fingerprint(undo.join())}.sh`;
   const about = `Lanekeeper rule set that opens ports. ${commentText(where)}.`;
   const textOf = (comment: string, commands: readonly string[]): string =>

@@ -4,13 +4,13 @@ import { t } from "../../base/message.ts";
 import { commentText } from "../../remediate/firewall/plainText.ts";
 import { cleanUpSheet } from "../../remediate/forceLeave/cleanUp.ts";
 import { isRingView } from "../../view/members/ringRoles.ts";
-import { readCluster, type ClusterOptions } from "../input/readCluster.ts";
+import { readCluster, type ReadClusterOptions } from "../input/readCluster.ts";
 import { readRoster, sourcesOf } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
 import { printForget } from "./forgetInstance.ts";
 
-export async function forceLeaveFailed(options: ClusterOptions): Promise<number> {
+export async function forceLeaveFailed(options: ReadClusterOptions): Promise<number> {
   if (sourcesOf(options).some((source) => source === "-" || existsSync(source)))
     return fromPastedText(options);
 
@@ -27,7 +27,7 @@ export async function forceLeaveFailed(options: ClusterOptions): Promise<number>
   return groups.length > 0 ? 0 : 1;
 }
 
-async function fromPastedText(options: ClusterOptions): Promise<number> {
+async function fromPastedText(options: ReadClusterOptions): Promise<number> {
   const source = await readRoster({ ...options, takesRingPage: true });
   if (!source.ok) return exitWith(2, source.error);
   return source.value.roster.kind === "ring"

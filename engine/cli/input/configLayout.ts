@@ -13,7 +13,7 @@ import { hasMeshGateways } from "../../lint/model/lane.ts";
 import {
   throughGateways,
   type AllowedSources,
-  type Host,
+  type FirewallHost,
   type Layout,
   type Listener,
 } from "../../remediate/firewall/allow/layout.ts";
@@ -131,7 +131,7 @@ function listenersOf(agent: Agent): Listener[] {
   ];
 }
 
-function hostsOf(agent: Agent): Host[] {
+function hostsOf(agent: Agent): FirewallHost[] {
   return agent.addresses
     .filter(({ host, isName }) => !isName && !isLoopbackHost(host) && !isUnspecified(host))
     .map(({ host }) => ({ name: agentName(agent), ip: host, isServer: agent.isServer === true }));

@@ -9,7 +9,7 @@ import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 
-export type Attach = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
+export type Attacher = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
 
 /** Between two attempts to reach a pool that is down, ms. */
 export const RETRY_MS = 30_000;
@@ -41,7 +41,7 @@ export class LocalSession implements Session {
   constructor(
     readonly pool: PoolAddress,
     readonly request: AttachRequest,
-    private readonly attach: Attach,
+    private readonly attach: Attacher,
     private readonly keepsTrying = false,
   ) {
     this.firstTry = this.tryToAttach();

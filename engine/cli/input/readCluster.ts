@@ -12,7 +12,7 @@ import { listsOfMembers } from "./memberLists.ts";
 import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
-export interface ClusterOptions extends RosterOptions {
+export interface ReadClusterOptions extends RosterOptions {
   readonly onePool?: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface ReadCluster {
 
 /** Fails unless every source answers, and all are of one cluster. `asksMembers` adds the lists of further members. */
 export async function readCluster(
-  options: ClusterOptions,
+  options: ReadClusterOptions,
   { asksMembers = false } = {},
 ): Promise<Result<ReadCluster, string>> {
   const file = sourcesOf(options).find((source) => source === "-" || existsSync(source));

@@ -9,12 +9,12 @@ import {
 } from "../../io/network/access/clusterAccess.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
-import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
+import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observe/cluster/spareApi.ts";
 import type { Background, Condition } from "../../view/report/background.ts";
 import { backgroundOf, startTracking, type Tracking } from "../../incidents/track.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
-import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
+import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
 
 export interface WatchOptions
   extends Pick<SessionHost<LocalSession>, "requiresWan" | "isOnePool">, Pick<AttachRequest, "otherClients"> {
@@ -27,7 +27,7 @@ export interface WatchOptions
   /** The same, but only for a product without Raft. Raft shows by itself what belongs together. */
   readonly arePeers?: boolean;
   readonly accepted?: readonly Condition[] | undefined;
-  readonly attach?: Attach;
+  readonly attach?: Attacher;
 }
 
 /** Changes are gathered for this long before the watch acts on them, ms. */
@@ -176,7 +176,7 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   private async addSpareApi(): Promise<void> {
     const guest = this.named.find((session) => session.view !== undefined);
     const view = guest?.view;
-    const product = view && productBehindTls(view);
+    const product = view && productThatMayNeedTls(view);
     if (guest === undefined || view === undefined || product === undefined) return;
 
     for (const spare of this.access.spareApis.filter((each) => (each.product ?? product) === product)) {

@@ -14,17 +14,17 @@ import {
   unlintedConfigs,
   unreadLines,
   type Case,
-  type Gap,
+  type DiagnosisGap,
 } from "./gaps.ts";
 import { emptyLanes, failedLanes, openQuestions, serversOutsideRaft } from "./groupGaps.ts";
 import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
 import type { NextStart } from "./nextStart.ts";
 import { unusedPods } from "./podGaps.ts";
 import { byCluster, grouped, isComplete, type Pool } from "../model/pools.ts";
-import { bestClue, openWarnings } from "./warningGaps.ts";
+import { mostTellingLogLine, openWarnings } from "./warningGaps.ts";
 
 /** The conditions for an all-clear. Each yields the gaps that leave it unproved. */
-const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
+const CONDITIONS: readonly ((given: Case) => Iterable<DiagnosisGap>)[] = [
   // Every line that may name a member, a join or a peer was understood, and no list lacks members.
   unreadLines,
   incompleteLists,
@@ -52,11 +52,11 @@ export function examineText(
   given: Case,
   examination: Examination,
   start: NextStart | undefined,
-): { examined: Examined; gaps: readonly Gap[]; shown: Message } {
+): { examined: Examined; gaps: readonly DiagnosisGap[]; shown: Message } {
   const { findings } = examination;
   const questions = openQuestions(given);
   const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
-  const excerpts = findings.length + questions.length === 0 ? bestClue(given, unproved) : [];
+  const excerpts = findings.length + questions.length === 0 ? mostTellingLogLine(given, unproved) : [];
 
   const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));
   const hasText = given.texts.length > 0;
@@ -77,7 +77,7 @@ export function examineText(
 }
 
 function toReason(
-  { kind, what, todo = "", step = [], check = "members" }: Gap,
+  { kind, what, todo = "", step = [], check = "members" }: DiagnosisGap,
   hasFinding: boolean,
 ): ReportGap {
   const reason = { kind: "gap", sentence: what, step: [{ text: todo }, ...step] } as const;

@@ -19,10 +19,10 @@ import { memberKey } from "../model/comparison.ts";
 import { examine } from "../examine/examine.ts";
 import { openFailures } from "./failures.ts";
 import { surestMerge, type Finding } from "../model/finding.ts";
-import type { Gap, ReadText } from "./gaps.ts";
-import { History } from "./history.ts";
+import type { DiagnosisGap, ReadText } from "./gaps.ts";
+import { LogHistory } from "./history.ts";
 import { nextStart, type NextStart } from "./nextStart.ts";
-import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
+import { notesOn, unknownsOf, type Note, type Caveat } from "./notes.ts";
 import { censusesOf, type PoolCensus } from "../examine/poolCensus.ts";
 import { isMemberList, type Pools } from "../model/pools.ts";
 import { weighMessages } from "./warnings.ts";
@@ -55,8 +55,8 @@ export interface Diagnosis {
   readonly isExcerpt: boolean;
   readonly warnings: readonly LoggedWarning[];
   readonly notes: readonly Note[];
-  readonly gaps: readonly Gap[];
-  readonly unknowns: readonly Unknown[];
+  readonly gaps: readonly DiagnosisGap[];
+  readonly unknowns: readonly Caveat[];
   readonly read: Readonly<Record<"lines" | "lists" | "raftConfigurations" | "logs", number>>;
   /** Lines that were not understood: the first few of each text. `unreadCount` counts all of them. */
   readonly unread: readonly TextLine[];
@@ -80,7 +80,7 @@ export function diagnoseRead(
   startFiles: readonly StartFile[] = [],
 ): Diagnosis {
   const evidence = joinEvidence(texts.map((text) => text.evidence));
-  const history = new History(texts, evidence);
+  const history = new LogHistory(texts, evidence);
   const warnings = weighMessages(texts, history);
   const failures = [...evidence.failures, ...texts.flatMap((text) => openFailures(text, history, evidence))];
   const logs = history.logs();

@@ -30,7 +30,7 @@ import { quotesOutside, wordsOf } from "../steps/effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "../model/finding.ts";
 import { asSentence, findingBlocks } from "../steps/findingText.ts";
 import { aboutPlaceholder } from "../steps/layerSteps.ts";
-import type { Gap } from "./gaps.ts";
+import type { DiagnosisGap } from "./gaps.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */
@@ -137,7 +137,7 @@ function withoutRepeats(lines: readonly Message[]): Message[] {
   return [...new Map(lines.map((line) => [textOf(line), line])).values()];
 }
 
-function explainedGap({ gaps }: Diagnosis): Gap | undefined {
+function explainedGap({ gaps }: Diagnosis): DiagnosisGap | undefined {
   return gaps.find(({ step }) => step !== undefined);
 }
 

@@ -5,11 +5,11 @@
 import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import { isMismatch, refusalOf } from "../catalog/facts.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
-import { OF_CONNECTION, OF_TLS, roleOf, type Attempt, type FailureError } from "../evidence/failure.ts";
-import type { MessageGroup } from "../input/logs/messageGroups.ts";
+import { OF_CONNECTION, OF_TLS, roleOf, type FailedAttempt, type FailureError } from "../evidence/failure.ts";
+import type { LogMessageGroup } from "../input/logs/messageGroups.ts";
 
 /** A message that reports a failed attempt has the endings of that attempt, so that the two end together. */
-export function endingsOf(trouble: MessageGroup | Attempt): Ending[] {
+export function endingsOf(trouble: LogMessageGroup | FailedAttempt): Ending[] {
   if ("error" in trouble) return [...recoveriesFrom(trouble), "leave", silenceAfter(trouble)];
 
   // A join through another address doesn't correct the one that was refused.
@@ -21,12 +21,12 @@ export function endingsOf(trouble: MessageGroup | Attempt): Ending[] {
 }
 
 /** Agents retry every call, but they can give up on a join. */
-function silenceAfter({ error, purpose }: Attempt): Ending {
+function silenceAfter({ error, purpose }: FailedAttempt): Ending {
   return purpose === "join" || error === "notJoined" ? "quietJoin" : "quiet";
 }
 
 /** Whether the agent logs the message for as long as its cause lasts. A damaged Raft log is reported only once. */
-function wouldRepeat(group: MessageGroup): boolean {
+function wouldRepeat(group: LogMessageGroup): boolean {
   const { match } = group;
   if (match === undefined) return isSideIssue(group);
 
@@ -36,7 +36,7 @@ function wouldRepeat(group: MessageGroup): boolean {
   return !isEvidence && (isAboutSender || match.of.isEffect === true);
 }
 
-function recoveriesFrom(attempt: Attempt): readonly Ending[] {
+function recoveriesFrom(attempt: FailedAttempt): readonly Ending[] {
   const { error, purpose, to } = attempt;
 
   // A join also succeeds if the only name that resolves is the agent's own.
@@ -51,7 +51,7 @@ function recoveriesFrom(attempt: Attempt): readonly Ending[] {
   return [...CALL_ENDINGS[error === "cut" ? "broken" : "raft"], ...ofRestart];
 }
 
-function recoveriesInCatalog(group: MessageGroup): Ending[] {
+function recoveriesInCatalog(group: LogMessageGroup): Ending[] {
   const { match, causes } = group;
   const call = match?.of.call;
   const endings = [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
@@ -81,10 +81,10 @@ function recoveriesFromRestart(error: FailureError | undefined): Ending[] {
 }
 
 /** An unknown error about something other than the pool, such as a health check. */
-function isSideIssue({ match, causes, isAboutPool }: MessageGroup): boolean {
+function isSideIssue({ match, causes, isAboutPool }: LogMessageGroup): boolean {
   return match === undefined && !isAboutPool && causes.every(({ of }) => of.isPassing);
 }
 
-function isRefusal({ first: { text, more } }: MessageGroup): boolean {
+function isRefusal({ first: { text, more } }: LogMessageGroup): boolean {
   return isMismatch(refusalOf([text, ...more].join(" ")));
 }

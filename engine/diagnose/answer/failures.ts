@@ -9,10 +9,10 @@ import { ownName } from "../evidence/memberEvents.ts";
 import { hasLogLines } from "../input/logs/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
-import type { History } from "./history.ts";
+import type { LogHistory } from "./history.ts";
 
 /** The failures that this text doesn't show to be over. */
-export function openFailures(text: Paste, history: History, evidence: Evidence): Failure[] {
+export function openFailures(text: Paste, history: LogHistory, evidence: Evidence): Failure[] {
   const logged = text.messages.failures.filter(({ isProse }) => !isProse || !hasLogLines(text.messages));
   const open = logged.flatMap((failure) => {
     const course = history.courseOf(text, failure.key, endingsOf(failure));

@@ -9,14 +9,14 @@ import type { Check, Step } from "../../view/kinds/reportParts.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
 import { environmentOf } from "../census/names.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
-import type { Coverage, TextLine } from "../evidence/evidence.ts";
+import type { InputCoverage, TextLine } from "../evidence/evidence.ts";
 import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { isOutOfRing } from "../evidence/pods.ts";
 import type { Paste } from "../input/paste.ts";
 import { ASK, askFor, askMembers, type Ask } from "../model/checks.ts";
 import { counterparts, membersByName, missingFrom } from "../model/comparison.ts";
-import type { History } from "./history.ts";
+import type { LogHistory } from "./history.ts";
 import type { PoolCensus } from "../examine/poolCensus.ts";
 import { grouped, hasOwnList, isComplete, unlistedFailures, type Pool, type Pools } from "../model/pools.ts";
 import { namesOf } from "../model/words.ts";
@@ -32,7 +32,7 @@ export type GapKind =
   | "question"; //    only the user knows whether these members belong together
 
 /** Why there is no all-clear, and the command that may settle it. */
-export interface Gap {
+export interface DiagnosisGap {
   readonly kind: GapKind;
   readonly what: Message;
   readonly ask: Ask;
@@ -48,7 +48,7 @@ export interface Gap {
 }
 
 /** That a log is an excerpt is worth saying only if nothing else is open. */
-export function gapsToShow(gaps: readonly Gap[]): readonly Gap[] {
+export function gapsToShow(gaps: readonly DiagnosisGap[]): readonly DiagnosisGap[] {
   const major = gaps.filter(({ kind }) => kind !== "excerpt");
   return major.length > 0 ? major : gaps.slice(0, 1);
 }
@@ -63,11 +63,11 @@ export interface ReadText extends Paste {
 /** Everything that an all-clear is about. */
 export interface Case extends Pools {
   readonly texts: readonly ReadText[];
-  readonly history: History;
+  readonly history: LogHistory;
   readonly censuses: readonly PoolCensus[];
 }
 
-export function* unreadLines(given: Case): Generator<Gap> {
+export function* unreadLines(given: Case): Generator<DiagnosisGap> {
   const { lists, raft, logs } = given.evidence;
   const ask = askFor(given.program);
   const gaps = [
@@ -88,7 +88,7 @@ export function* unreadLines(given: Case): Generator<Gap> {
   }
 }
 
-export function* unlintedConfigs({ texts }: Case): Generator<Gap> {
+export function* unlintedConfigs({ texts }: Case): Generator<DiagnosisGap> {
   for (const { name, argument = name, config } of texts) {
     if (config === undefined) continue;
     const isFile = config.isWhole && /\.(?:hcl|json|ya?ml)$/.test(argument);
@@ -124,7 +124,7 @@ export function tooLong(name: string): Message {
   return msg`${name} is too long to be read. Give at most 300,000 lines that aren't a log, and at most 128 different lists. \`jq -c\` shortens JSON.`;
 }
 
-function damagedLines(parts: readonly { readonly coverage: Coverage }[]): TextLine[] {
+function damagedLines(parts: readonly { readonly coverage: InputCoverage }[]): TextLine[] {
   return parts.flatMap(({ coverage }) => [...coverage.unread, ...coverage.truncated]);
 }
 
@@ -151,7 +151,7 @@ function linesWithUnknownAddress({ texts, evidence }: Case): TextLine[] {
     );
 }
 
-export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Gap[] {
+export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): DiagnosisGap[] {
   if (first === undefined) return [];
   const { from, line, text } = first;
   const what =
@@ -162,7 +162,7 @@ export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Ga
 }
 
 /** `consul debug` lists only the WAN pool, and an agent's own state has only numbers. */
-export function* missingList(given: Case): Generator<Gap> {
+export function* missingList(given: Case): Generator<DiagnosisGap> {
   const name = given.texts.find(({ isArchive }) => isArchive)?.name ?? unlistedFailures(given)?.from;
   if (name === undefined || hasOwnList(given)) return;
   const { program } = given;
@@ -175,7 +175,7 @@ export function* missingList(given: Case): Generator<Gap> {
 }
 
 /** Ring instances that are inactive or not in the pool. A ring's page shows crashed ones as active for minutes. */
-export function* idleInstances({ pools }: Case): Generator<Gap> {
+export function* idleInstances({ pools }: Case): Generator<DiagnosisGap> {
   const members = pools.flatMap(({ ring, present }) => (ring === "members" ? present : []));
   const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
   const isIdle = (one: Member): boolean =>
@@ -194,7 +194,7 @@ export function* idleInstances({ pools }: Case): Generator<Gap> {
 }
 
 /** Lists that are known to lack members, or to hide their addresses. */
-export function* incompleteLists(given: Case): Generator<Gap> {
+export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
   const { pools, evidence } = given;
   const ask = askFor(given.program).members;
 
@@ -264,7 +264,7 @@ function lacksServers({ kind, isPartial, isLoose, members }: Pool): boolean {
 }
 
 /** Differences between lists of one pool that aren't findings, because the lists may be of two times. */
-export function unexplainedDifferences(given: Case): Gap[] {
+export function unexplainedDifferences(given: Case): DiagnosisGap[] {
   const pairs = given.pools.flatMap((pool) =>
     counterparts(pool, given).map((other) => [pool, other] as const),
   );
@@ -275,7 +275,7 @@ export function unexplainedDifferences(given: Case): Gap[] {
   return [];
 }
 
-function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
+function differenceBetween(pool: Pool, other: Pool): DiagnosisGap["what"] | undefined {
   const missing = isComplete(other) ? missingFrom(other, pool) : [];
   // One agent that lists one more member than before has seen a machine join.
   const isOneJoin = missing.length === 1 && pool.reporter !== "" && pool.reporter === other.reporter;
@@ -299,7 +299,7 @@ function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
 }
 
 /** A server of Consul belongs in the WAN pool too. Since 0.8, it joins the others of its datacenter by itself. */
-export function* serversOutsideWan({ pools }: Case): Generator<Gap> {
+export function* serversOutsideWan({ pools }: Case): Generator<DiagnosisGap> {
   const wans = pools.filter((pool) => pool.poolType === "wan" && isComplete(pool));
   for (const lan of pools.filter(({ poolType }) => poolType === "lan")) {
     const servers = lan.present.filter(isLanSelf);

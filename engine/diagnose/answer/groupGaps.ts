@@ -5,7 +5,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { askFor, type Ask } from "../model/checks.ts";
-import type { Case, Gap, ReadText } from "./gaps.ts";
+import type { Case, DiagnosisGap, ReadText } from "./gaps.ts";
 import { raftGroups } from "../model/raftGroups.ts";
 import { namesOf } from "../model/words.ts";
 
@@ -25,9 +25,9 @@ export function askWithLanes(
 /** As a lane, this says that all members are meant to be one pool. */
 export const ONE_POOL = "*";
 
-export function openQuestions({ censuses, evidence, texts }: Case): Gap[] {
+export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap[] {
   const isSizeKnown = evidence.raft.length > 0 || evidence.counts.some(({ isDeployed }) => isDeployed);
-  const gaps = new Map<string, Gap>();
+  const gaps = new Map<string, DiagnosisGap>();
   for (const { pool, question } of censuses) {
     if (question === undefined) continue;
 
@@ -41,7 +41,7 @@ export function openQuestions({ censuses, evidence, texts }: Case): Gap[] {
 }
 
 /** The list has srv-1 to srv-4, and Raft only srv-1 to srv-3. */
-export function* serversOutsideRaft(given: Case): Generator<Gap> {
+export function* serversOutsideRaft(given: Case): Generator<DiagnosisGap> {
   for (const pool of given.pools)
     for (const { rafts, outside } of raftGroups(pool, given))
       if (rafts.length > 0 && outside.length > 0)
@@ -53,7 +53,7 @@ export function* serversOutsideRaft(given: Case): Generator<Gap> {
 }
 
 /** With `--lane dc1 --lane dc2`, a list has members of dc2, but only failed ones. */
-export function* failedLanes({ lanes, pools }: Case): Generator<Gap> {
+export function* failedLanes({ lanes, pools }: Case): Generator<DiagnosisGap> {
   for (const { from, program, members, present } of pools) {
     const failed = members.filter(({ state }) => state === "failed");
     const gone = declared(lanes).find((lane) => hasAny(lane, failed) && !hasAny(lane, present));
@@ -67,7 +67,7 @@ export function* failedLanes({ lanes, pools }: Case): Generator<Gap> {
 }
 
 /** `--lane prdo-*` matches no member, and prod-1 is in no lane: the lane may be misspelled. */
-export function* emptyLanes(given: Case): Generator<Gap> {
+export function* emptyLanes(given: Case): Generator<DiagnosisGap> {
   const lanes = declared(given.lanes);
   if (lanes.length === 0) return;
 

@@ -20,7 +20,7 @@ import {
   memberEvents,
   ownName,
   strangersWithHistory,
-  type MemberEvent,
+  type LoggedMemberEvent,
 } from "../evidence/memberEvents.ts";
 import type { Paste } from "../input/paste.ts";
 import { isAfter, type Latest, type Moment, type Run } from "../input/logs/runs.ts";
@@ -67,7 +67,7 @@ const ELECTION_MS = 20_000;
 /** How many of the following runs are searched for an ending. */
 const SEQUELS_MAX = 50;
 
-export class History {
+export class LogHistory {
   private readonly runs: readonly AgentRun[];
   /** The names and addresses of the servers that pasted lists show as leaders. */
   private readonly leaders: readonly { readonly name: string; readonly ip: string }[];
@@ -392,7 +392,7 @@ function hasReturned(seen: Sighting): boolean {
   return events.some((event) => event !== undefined && !isFailure(event) && isAfter(event, seen));
 }
 
-function isFailure(event: MemberEvent | undefined): boolean {
+function isFailure(event: LoggedMemberEvent | undefined): boolean {
   return event?.kind === "memberFailed" || event?.kind === "memberForced";
 }
 

@@ -18,17 +18,17 @@ import {
   serversAmong,
   showsMembers,
   STARTING_MS,
-  type MemberEvent,
+  type LoggedMemberEvent,
 } from "../evidence/memberEvents.ts";
-import type { MessageGroup } from "../input/logs/messageGroups.ts";
+import type { LogMessageGroup } from "../input/logs/messageGroups.ts";
 import { askFor } from "../model/checks.ts";
-import { unreadGap, type Case, type Gap } from "./gaps.ts";
+import { unreadGap, type Case, type DiagnosisGap } from "./gaps.ts";
 import { grouped } from "../model/pools.ts";
 import { programOfLog } from "../model/setup.ts";
 import { namesOf } from "../model/words.ts";
 
 /** A log that ends during a join or an election doesn't show how that went. */
-export function* unfinishedStarts(given: Case): Generator<Gap> {
+export function* unfinishedStarts(given: Case): Generator<DiagnosisGap> {
   const { pools, evidence, history } = given;
   for (const log of evidence.logs.filter(({ isOutdated }) => !isOutdated)) {
     const ask = askFor(programOfLog(log, pools));
@@ -55,7 +55,7 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
   }
 }
 
-export function* gapsInLogs(given: Case): Generator<Gap> {
+export function* gapsInLogs(given: Case): Generator<DiagnosisGap> {
   const { pools, lanes, evidence } = given;
   const ask = askFor(given.program);
   const shortened = evidence.logs.find(({ isShortened }) => isShortened);
@@ -105,7 +105,7 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
 }
 
 /** A failed server may cost the quorum, and a log alone doesn't show how many voters there are. */
-function* failedServers(given: Case): Generator<Gap> {
+function* failedServers(given: Case): Generator<DiagnosisGap> {
   const logs = given.evidence.logs.filter(({ product }) => hasRaft(product));
   const clients = new Set(logs.flatMap(knownClients));
   if (failedAtEnd(logs).some((name) => !clients.has(name)))
@@ -126,7 +126,7 @@ function knownClients(log: AgentLog): string[] {
 }
 
 /** Agents don't log that a suspect has answered, so only a failure or a quiet time settles repeated suspicions. */
-function* openSuspicions(given: Case): Generator<Gap> {
+function* openSuspicions(given: Case): Generator<DiagnosisGap> {
   for (const text of given.texts)
     for (const { key, match, count, members } of text.messages.groups) {
       if (match?.of.id !== "suspect" || count < REPEATED_MIN) continue;
@@ -143,7 +143,7 @@ function* openSuspicions(given: Case): Generator<Gap> {
 const TRUNCATED = /^\s*\d{4}[/-][\d/-]*(?:[ T][\d:.Z]*(?: \[\w*\]?(?: +\S*)?)?)?\s*$/;
 
 /** A message of Serf or a join that the catalog doesn't know, or what is left of a truncated one. */
-function mayBeMemberEvent({ match, first: { level, logger, text } }: MessageGroup): boolean {
+function mayBeMemberEvent({ match, first: { level, logger, text } }: LogMessageGroup): boolean {
   if (match !== undefined || /^(?:DEBUG|TRACE)/.test(level)) return false;
   if (level === "") return TRUNCATED.test(text);
   const isLoneWord = !/ |^caller=/.test(text);
@@ -164,7 +164,7 @@ function unclearMassJoin(log: AgentLog): Message | undefined {
 }
 
 /** The events that have no other one shortly before or after them. */
-function singleEvents(events: readonly MemberEvent[]): MemberEvent[] {
+function singleEvents(events: readonly LoggedMemberEvent[]): LoggedMemberEvent[] {
   return events.filter(
     ({ atMs }, index) =>
       atMs !== undefined &&
@@ -178,10 +178,10 @@ function singleEvents(events: readonly MemberEvent[]): MemberEvent[] {
 const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   const events = memberEvents(log);
   const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
-  const isNew = ({ name }: MemberEvent): boolean => firstKinds.get(name) === "memberJoined";
+  const isNew = ({ name }: LoggedMemberEvent): boolean => firstKinds.get(name) === "memberJoined";
 
   // A newcomer from a new network in the log's last line may be the first of a whole pool.
-  const mayLeadPool = (event: MemberEvent): boolean =>
+  const mayLeadPool = (event: LoggedMemberEvent): boolean =>
     isNew(event) &&
     event.line >= (log.facts.at(-1)?.line ?? 0) &&
     !events.some((other) => other !== event && subnetOf(other.ip) === subnetOf(event.ip));

@@ -50,7 +50,7 @@ export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
 }
 
 /** Something outside the texts. Unlike a gap, it doesn't rule out an all-clear about them. */
-export interface Unknown {
+export interface Caveat {
   readonly what: Message;
   /** How to find out. */
   readonly check: Confirmation;
@@ -66,7 +66,7 @@ const DETAILS = [
 export function* unknownsOf(
   { pools, lanes, evidence, program }: Pools,
   findings: readonly Finding[],
-): Generator<Unknown> {
+): Generator<Caveat> {
   if (pools.length === 0)
     yield {
       what: msg`No member list was given, so the current members are unknown.`,

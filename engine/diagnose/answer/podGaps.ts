@@ -2,9 +2,9 @@
 import { msg } from "../../base/message.ts";
 import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
 import { askFor, type Ask } from "../model/checks.ts";
-import type { Case, Gap } from "./gaps.ts";
+import type { Case, DiagnosisGap } from "./gaps.ts";
 
-export function* unusedPods({ texts, pools }: Case): Generator<Gap> {
+export function* unusedPods({ texts, pools }: Case): Generator<DiagnosisGap> {
   if (pools.some(({ members }) => members.some(({ release = "" }) => release !== ""))) return;
   for (const { name, evidence } of texts) {
     const { pods, lists, raft, logs } = evidence;

@@ -8,11 +8,11 @@ import { complete } from "../examine/detect.ts";
 import { describeEffect, describeWarning, effectsIn, inOwnWords } from "../steps/effects.ts";
 import { quoted, type Detection } from "../model/finding.ts";
 import { chooseStep } from "../steps/firstStep.ts";
-import type { Case, Gap } from "./gaps.ts";
+import type { Case, DiagnosisGap } from "./gaps.ts";
 import { inReport } from "../steps/stepParts.ts";
 import { errorIn, explainedMessages } from "./warnings.ts";
 
-export function openWarnings(given: Case): Gap[] {
+export function openWarnings(given: Case): DiagnosisGap[] {
   // A line that names its cause and its fix comes before the effects, even if it was quoted without its level.
   const cause = given.evidence.warnings.find(
     ({ severity, todo, isFailure, level }) =>
@@ -43,7 +43,7 @@ function mayFlap(
   return !isOver && pools.some(({ present }) => present.some(({ name }) => name === member));
 }
 
-function aboutWarning(warning: LoggedWarning, given: Case): Gap {
+function aboutWarning(warning: LoggedWarning, given: Case): DiagnosisGap {
   const { todo, isFailure, first } = warning;
   const isAboutRaft = given.pools.length > 0 && hasRaft(given.program) && /raft|leader/i.test(first.text);
   return {
@@ -54,7 +54,7 @@ function aboutWarning(warning: LoggedWarning, given: Case): Gap {
 }
 
 /** A line that may be over gets the words and the step that it would get as a finding. */
-function toGap(detection: Detection, given: Case): Gap {
+function toGap(detection: Detection, given: Case): DiagnosisGap {
   const { kind, sentence, evidence, loggedIn, liveCheck = "" } = detection;
   const step = inReport(chooseStep(complete(detection, given.program, given)).parts);
   const [command = liveCheck] = step.flatMap(({ commands = [] }) => commands);
@@ -70,9 +70,9 @@ function toGap(detection: Detection, given: Case): Gap {
 }
 
 /** What the logs do show, where they prove too little anyway. A line that is too mild for a warning raises none. */
-export function bestClue(given: Case, unproved: readonly Gap[]): Gap[] {
+export function mostTellingLogLine(given: Case, unproved: readonly DiagnosisGap[]): DiagnosisGap[] {
   const [first] = unproved;
-  const saysMore = ({ kind, check }: Gap): boolean =>
+  const saysMore = ({ kind, check }: DiagnosisGap): boolean =>
     kind === "warning" || kind === "mismatch" || check === "merges";
   if (first === undefined || unproved.some(saysMore)) return [];
 
@@ -86,7 +86,7 @@ export function bestClue(given: Case, unproved: readonly Gap[]): Gap[] {
 }
 
 /** Where nothing is open but that the logs are excerpts: their worst line, or that no line shows trouble. */
-function shownByExcerpt(given: Case, { ask }: Gap): Gap[] {
+function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
   const { warnings, logs } = given.evidence;
   const notice = warnings.find(({ end }) => end === undefined);
   if (notice !== undefined) return [aboutWarning(notice, given)];

@@ -7,16 +7,16 @@ import type { LoggedWarning } from "../evidence/evidence.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { isEffect } from "../evidence/failure.ts";
 import { ERROR_FIELD, inOneLine, ownReasonOf, upTo } from "../input/logs/failures.ts";
-import { hasLogLines, isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/logs/messageGroups.ts";
+import { hasLogLines, isHarmless, WARNING_LEVEL, type LogMessageGroup } from "../input/logs/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
 import { adviceFor, usuallyOf } from "../steps/fillIn.ts";
-import type { Course, History } from "./history.ts";
+import type { Course, LogHistory } from "./history.ts";
 
 type Severity = LoggedWarning["severity"];
 
 /** One warning for each kind of message, from the text in which it is worst. The worst comes first. */
-export function weighMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
+export function weighMessages(texts: readonly Paste[], history: LogHistory): LoggedWarning[] {
   const all = texts.flatMap((text) => weighText(text, history));
 
   const byKey = new Map<string, LoggedWarning>();
@@ -31,7 +31,7 @@ export function weighMessages(texts: readonly Paste[], history: History): Logged
  * A ticket may mention any trouble, also one that is long fixed. So its sentences count for nothing beside a log that
  * shows a trouble. Beside a log that shows none, they only rule out an all-clear.
  */
-function weighText(text: Paste, history: History): LoggedWarning[] {
+function weighText(text: Paste, history: LogHistory): LoggedWarning[] {
   const weighAll = (ofProse: boolean): LoggedWarning[] =>
     text.messages.groups.flatMap((group) => (group.isProse === ofProse && weigh(group, text, history)) || []);
   const logged = weighAll(false);
@@ -59,7 +59,7 @@ function worstFirst(a: LoggedWarning, b: LoggedWarning): number {
   );
 }
 
-function weigh(group: MessageGroup, text: Paste, history: History): LoggedWarning | undefined {
+function weigh(group: LogMessageGroup, text: Paste, history: LogHistory): LoggedWarning | undefined {
   const { key, match } = group;
   if (isHarmless(group) && group.causes.length === 0) return undefined;
 
@@ -70,7 +70,7 @@ function weigh(group: MessageGroup, text: Paste, history: History): LoggedWarnin
 }
 
 /** The open troubles and warnings that the catalog explains, however mild: one missed ping is enough. */
-export function explainedMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
+export function explainedMessages(texts: readonly Paste[], history: LogHistory): LoggedWarning[] {
   const all = texts.flatMap((text) =>
     text.messages.groups
       .filter((group) => group.match !== undefined && !isHarmless(group))
@@ -83,7 +83,7 @@ export function explainedMessages(texts: readonly Paste[], history: History): Lo
 }
 
 function toWarning(
-  group: MessageGroup,
+  group: LogMessageGroup,
   { end, lastTime }: Course,
   severity: Severity,
 ): LoggedWarning | undefined {
@@ -120,20 +120,20 @@ function toWarning(
   };
 }
 
-function poolTypeOf({ match, first }: MessageGroup): LoggedWarning["poolType"] {
+function poolTypeOf({ match, first }: LogMessageGroup): LoggedWarning["poolType"] {
   if (match?.of.saidBy !== "memberlist" && match?.of.saidBy !== "Serf") return undefined;
   return first.logger.endsWith(".wan") ? "wan" : "lan";
 }
 
 /** The first message with its fields, or only its part that names a lasting cause. */
-export function errorIn(group: MessageGroup): string {
+export function errorIn(group: LogMessageGroup): string {
   const { text, more } = group.first;
   const words = causeOrEffect(group) === "cause" ? lastingCause(group)?.words : undefined;
   const line = [text, ...more].find((each) => words?.test(each));
   return words === undefined || line === undefined ? inOneLine([text, ...more]) : upTo(words, line);
 }
 
-function causeOrEffect({ match, causes }: MessageGroup): LoggedWarning["shows"] {
+function causeOrEffect({ match, causes }: LogMessageGroup): LoggedWarning["shows"] {
   // The reason decides: "RPC failed: ACL not found" names a cause, and "RPC failed: i/o timeout" doesn't.
   if (causes.some(({ of }) => !isEffect(of.fails) && of.endedBy === undefined)) return "cause";
   if (causes.length > 0) return "effect";
@@ -145,7 +145,7 @@ function causeOrEffect({ match, causes }: MessageGroup): LoggedWarning["shows"] 
 }
 
 /** Whether it names a cause that won't pass by itself. One "failed to sync: ACL not found" is part of a start. */
-function needsFix(group: MessageGroup): boolean {
+function needsFix(group: LogMessageGroup): boolean {
   const canRecover = endingsOf(group).some((ending) => ending !== "quiet");
   const mayPass = lastingCause(group) === undefined && group.count < REPEATED_MIN && canRecover;
   return causeOrEffect(group) === "cause" && !mayPass;
@@ -159,12 +159,12 @@ const OUTAGE =
 function severityOfUnknown({
   first: { level, text, more },
   isAboutPool,
-}: MessageGroup): Severity | undefined {
+}: LogMessageGroup): Severity | undefined {
   const isSerious = WARNING_LEVEL.test(level) && (isAboutPool || !level.startsWith("WARN"));
   return isSerious || OUTAGE.test([text, ...more].join(" ")) ? "warning" : undefined;
 }
 
-function severityOf(group: MessageGroup, course: Course): Severity | undefined {
+function severityOf(group: LogMessageGroup, course: Course): Severity | undefined {
   const {
     match,
     causes,
@@ -195,7 +195,7 @@ function severityOf(group: MessageGroup, course: Course): Severity | undefined {
   return isAboutPool ? "warning" : "notice";
 }
 
-function lastingCause({ causes }: MessageGroup): Cause | undefined {
+function lastingCause({ causes }: LogMessageGroup): Cause | undefined {
   return causes.map(({ of }) => of).find(isLasting);
 }
 

@@ -1,13 +1,13 @@
 /** What the lines about probes, suspicions and keys say about a member's health. */
 import { ipOf } from "../../base/hostPort.ts";
-import type { Symptom } from "../evidence/logFact.ts";
+import type { LoggedSymptom } from "../evidence/logFact.ts";
 import type { Names } from "./entry.ts";
 import type { Meaning } from "./lookup.ts";
 
-export type BareSymptom = Pick<Symptom, "kind" | "member" | "ip">;
+export type BareSymptom = Pick<LoggedSymptom, "kind" | "member" | "ip">;
 
 const about =
-  (kind: Symptom["kind"]) =>
+  (kind: LoggedSymptom["kind"]) =>
   ({ member, by, address = "" }: Names): BareSymptom => ({ kind, member: member ?? by ?? "", ip: address });
 
 const NO_CONNECTION =

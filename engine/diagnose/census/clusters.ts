@@ -13,7 +13,7 @@ import { isWhole, setSize, takeCensus, type Group, type Grouping } from "./censu
 import { hasRingRole, isIngester, stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 
-export interface Clusters extends Grouping {
+export interface ClusterGrouping extends Grouping {
   /** At least two of the groups. */
   readonly clusters: readonly Group[];
 }
@@ -21,7 +21,7 @@ export interface Clusters extends Grouping {
 export function findClusters(
   members: readonly Member[],
   census: readonly Grouping[] = takeCensus(members),
-): Clusters | undefined {
+): ClusterGrouping | undefined {
   const isCluster = members.some(isServer) ? isServerCluster : isPeerCluster;
   for (const grouping of census) {
     const clusters = grouping.groups.filter(

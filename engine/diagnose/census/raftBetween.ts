@@ -10,7 +10,7 @@ import {
   isShared,
   soleSide,
   stateOfRafts,
-  type Group,
+  type ServerSide,
   type PlacedRaft,
   type RaftState,
 } from "./raftState.ts";
@@ -41,7 +41,7 @@ export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): 
   if (silentServers(sides, raft).length > 0) return "oneSide";
 
   // Only a listed member proves whose a peer is. A name or an address in a lane doesn't.
-  const groupOf = (peer: RaftPeer): Group => groupWith(sides, (member) => isSameServer(peer, member));
+  const groupOf = (peer: RaftPeer): ServerSide => groupWith(sides, (member) => isSameServer(peer, member));
   const counted = sides.apart === undefined ? read : raft;
   return stateOfRafts(counted.map((each) => placeRaft(each, groupOf, groupOfOwner(each, sides))));
 }
@@ -61,8 +61,8 @@ export function hasOwnLeaders(sides: Sides, raft: readonly RaftConfiguration[]):
 
 export function placeRaft(
   raft: RaftConfiguration,
-  groupOf: (peer: RaftPeer) => Group,
-  owner?: Group,
+  groupOf: (peer: RaftPeer) => ServerSide,
+  owner?: ServerSide,
 ): PlacedRaft {
   const leader = leaderOf(raft);
   const hasOnlyAddresses = raft.hasOnlyAddresses ?? raft.peers.every(({ id, node }) => id + node === "");
@@ -79,11 +79,11 @@ function onSides(raft: RaftConfiguration, sides: Sides): PlacedRaft {
   return placeRaft(raft, (peer) => sideOf(peer, sides), groupOfOwner(raft, sides));
 }
 
-function groupOfOwner(raft: RaftConfiguration, sides: Sides): Group {
+function groupOfOwner(raft: RaftConfiguration, sides: Sides): ServerSide {
   return groupWith(sides, (member) => member.name === raft.member && isServer(member));
 }
 
-function groupWith(sides: Sides, fits: (member: Member) => boolean): Group {
+function groupWith(sides: Sides, fits: (member: Member) => boolean): ServerSide {
   const fitting = [...KEYS, "apart" as const].filter((key) => sides[key]?.some(fits));
   return fitting.length === 1 ? fitting[0] : undefined;
 }

@@ -8,17 +8,17 @@ import type { SideKey } from "./sides.ts";
 export type RaftState = "unread" | "oneSide" | "strayPeer" | "apart" | "undecided" | "merged";
 
 /** Where a server is: on a side, among the other members, or unknown. */
-export type Group = SideKey | "apart" | undefined;
+export type ServerSide = SideKey | "apart" | undefined;
 
 /** One server's list of peers, in terms of the sides. */
 export interface PlacedRaft {
   /** The group of the server that gave the list. */
-  readonly owner: Group;
+  readonly owner: ServerSide;
   readonly peers: readonly PlacedPeer[];
 }
 
 export interface PlacedPeer {
-  readonly group: Group;
+  readonly group: ServerSide;
   readonly leader: boolean;
   /** Undefined if the list has only addresses. */
   readonly voter: boolean | undefined;
@@ -87,6 +87,6 @@ export function areTwoRafts(state: RaftState): boolean {
   return state === "apart" || state === "strayPeer";
 }
 
-function groupsIn({ owner, peers }: PlacedRaft): Set<Group> {
+function groupsIn({ owner, peers }: PlacedRaft): Set<ServerSide> {
   return new Set([owner, ...peers.map(({ group }) => group)].filter((group) => group !== undefined));
 }

@@ -264,12 +264,12 @@ function namesToGoBy(members: readonly Member[]): string[] {
   return members.filter(({ state }) => !hasLeft(state)).map(({ name }) => name);
 }
 
-export type Named = Pick<Member, "name" | "ip" | "port">;
+export type MemberIdentity = Pick<Member, "name" | "ip" | "port">;
 
 /**
  * Traits that may survive a restart, the most reliable first. Each is "" for a member that doesn't have it.
  */
-const TRAITS: readonly ((member: Named) => string)[] = [
+const TRAITS: readonly ((member: MemberIdentity) => string)[] = [
   ({ name }) => name,
   ({ name }) => hostOf(name),
   // The pods of a Deployment.
@@ -282,8 +282,8 @@ const TRAITS: readonly ((member: Named) => string)[] = [
 
 /** A ring's member has a new name after each restart. This finds its side by the first trait that only one side had. */
 export function sideFinder<Side>(
-  members: readonly (Named & { readonly side: Side })[],
-): (member: Named) => Side | undefined {
+  members: readonly (MemberIdentity & { readonly side: Side })[],
+): (member: MemberIdentity) => Side | undefined {
   const tables = TRAITS.map((traitOf) => {
     const sides = new Map<string, Side | undefined>([["", undefined]]);
     for (const member of members) {

@@ -2,14 +2,14 @@
 import { ipOf } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
-import type { Facts, MergeKind } from "../../view/kinds/findingKinds.ts";
+import type { StepFacts, MergeKind } from "../../view/kinds/findingKinds.ts";
 import type { PoolType } from "../../view/pool/poolView.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
 import { isInLane, type Lane, type Placed } from "../census/sides.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
-import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
+import { factsOf, type LoggedMemberEvent } from "../evidence/memberEvents.ts";
 import { mayShareRaft } from "../evidence/raft.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
@@ -49,7 +49,7 @@ function classify(
   pool: Pool,
   sides: Record<"a" | "b", readonly Member[]>,
   raft: RaftState,
-): { kind: MergeKind; raft: Facts["raft"] } {
+): { kind: MergeKind; raft: StepFacts["raft"] } {
   const mayShare = mayShareRaft({ ...pool, kind: pool.product }, sides);
 
   // dc1 and dc2 in a WAN pool.
@@ -110,7 +110,8 @@ function sidesInLog<Item extends Placed & { readonly line: number }>(
 /** The log of an agent in 10.1.0.0/16 has "EventMemberJoin: b1 10.2.0.1". */
 function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType): Generator<Detection> {
   const events = log.facts.filter(
-    (fact): fact is MemberEvent => "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
+    (fact): fact is LoggedMemberEvent =>
+      "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
   );
   const [own, ...others] = sidesInLog(log, lanes, events);
   const isRaftUnread = poolType === "lan" && hasRaft(log.product);

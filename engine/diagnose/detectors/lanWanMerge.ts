@@ -28,7 +28,7 @@ export const lanWanMerge: Detector = {
           ...likelyMerge(log.from),
           sentence: msg`${member} isn't a server, but is in a WAN pool, where only servers belong.`,
           evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
-          mayBe: "oneAgent",
+          otherExplanation: "oneAgent",
           sinceMs: atMs,
         };
   },
@@ -109,7 +109,7 @@ function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Gener
         ...found,
         certainty: "possible",
         sentence: msg`WAN names of ${datacenter} are in the LAN pool of ${own}.`,
-        mayBe: "oneAgent",
+        otherExplanation: "oneAgent",
       };
   }
 }

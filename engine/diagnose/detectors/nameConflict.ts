@@ -12,7 +12,7 @@ import {
   lastLabel,
   memberEvents,
   type FactOf,
-  type MemberEvent,
+  type LoggedMemberEvent,
 } from "../evidence/memberEvents.ts";
 import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import { areTwoViews, counterparts, membersByName } from "../model/comparison.ts";
@@ -79,7 +79,7 @@ const eventsByName = memoize((log: AgentLog) =>
 
 /** Later in the log, the member joins at its new address, or is gone from the old one. It had only moved. */
 function isSettled({ name, mine, theirs, line }: Conflict, log: AgentLog): boolean {
-  const settles = ({ kind, ip }: MemberEvent): boolean =>
+  const settles = ({ kind, ip }: LoggedMemberEvent): boolean =>
     kind === "memberJoined" ? ip === ipOf(theirs) && ip !== ipOf(mine) : ip === ipOf(mine);
   return (eventsByName(log).get(name) ?? []).some((event) => event.line > line && settles(event));
 }

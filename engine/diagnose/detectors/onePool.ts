@@ -40,7 +40,7 @@ export const onePool: Detector = {
       checks: [msg`ask again in a minute, when the lists have caught up`],
       program: pool.program,
       raft: isRaftAtRisk(pool, [a.view, b.view], all) ? "unread" : "apart",
-      mayBe: "namedTwice",
+      otherExplanation: "namedTwice",
       source: a.source ?? `--from ${a.name}`,
     };
   },

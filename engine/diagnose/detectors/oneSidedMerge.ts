@@ -122,7 +122,7 @@ function* refusedGossip(log: AgentLog): Generator<Detection> {
           ? first.text
           : msg`it cannot be read: one side is encrypted, the other not, or the keys differ`,
       ],
-      mayBe: facts.some(({ kind }) => kind === "refusedHere") ? undefined : "otherKey",
+      otherExplanation: facts.some(({ kind }) => kind === "refusedHere") ? undefined : "otherKey",
       checks: [msg`list the members on ${ip}: certain if it lists this agent`],
       sinceMs: first.atMs,
     };

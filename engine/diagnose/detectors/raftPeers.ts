@@ -2,7 +2,7 @@
 import { listed, msg } from "../../base/message.ts";
 import type { RaftPeer } from "../../view/pool/raft.ts";
 import { placeRaft } from "../census/raftBetween.ts";
-import { isShared, type Group } from "../census/raftState.ts";
+import { isShared, type ServerSide } from "../census/raftState.ts";
 import { isInLane, peerPlace } from "../census/sides.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
@@ -28,7 +28,7 @@ export const sharedRaft: Detector = {
     if (own === undefined) return;
 
     for (const { name, servers, members, peers } of others) {
-      const groupOf = (peer: RaftPeer): Group => {
+      const groupOf = (peer: RaftPeer): ServerSide => {
         if (own.peers.includes(peer)) return "a";
         return peers.includes(peer) ? "b" : undefined;
       };

@@ -69,7 +69,7 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
       certainty: "possible",
       sentence: msg`Unencrypted connections from ${listed(senders)} reach the gossip port. They come from an agent without the key, or from a health check or scraper.`,
       checks: [msg`run \`ss -tnp\` on ${senders[0] ?? ""} to see which program connects`],
-      mayBe: "scraper",
+      otherExplanation: "scraper",
     };
 
   const found = refusedJoin(log, refused, senders);
@@ -102,7 +102,7 @@ function refusedJoin(
         ? msg`compare the gossip keys of both`
         : msg`look at the join addresses of the member that asks, and compare the settings of both`,
     ],
-    mayBe: isAboutKeys ? "otherKey" : undefined,
+    otherExplanation: isAboutKeys ? "otherKey" : undefined,
     refusedFor: matchCauses(refused[0]?.text ?? "")[0]?.of.id,
     sinceMs: refused[0]?.atMs,
   };

@@ -73,7 +73,7 @@ function* joinedAlertmanager(log: AgentLog): Generator<Detection> {
       certainty: "likely",
       sentence: msg`Members of ${capital(system)}, by name, joined this pool of Alertmanager.`,
       evidence: [msg`${log.from}, line ${members[0]?.line ?? 0}: ${namesOf(members)}`],
-      mayBe: "misnamed",
+      otherExplanation: "misnamed",
       sinceMs: members[0]?.atMs,
     };
 }

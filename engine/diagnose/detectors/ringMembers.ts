@@ -90,7 +90,7 @@ function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
     sentence: msg`Members of ${listed(names)} are in one pool.`,
     evidence: sides.map(([name, members]) => msg`${from}: ${namedAll(members)} of ${name}`),
     checks: ["lanes"],
-    mayBe: "intended",
+    otherExplanation: "intended",
     isByLooks: true,
     members: sides.slice(1).flatMap(([, members]) => members),
   };
@@ -141,7 +141,7 @@ function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): G
     sentence: msg`This Alertmanager has ${present.length} peers, more than the text shows to be running or configured.`,
     evidence: [msg`${most.from}: at most ${most.members} are expected`, msg`${from}: ${namedAll(present)}`],
     checks: ["lanes"],
-    mayBe: "intended",
+    otherExplanation: "intended",
   };
 }
 

@@ -9,7 +9,7 @@ import { hostOf } from "../../view/members/ringRoles.ts";
 import { laterArrivals } from "../evidence/arrivals.ts";
 import { isPasted } from "../evidence/evidence.ts";
 import { clusterName, isClient, isPresent, type Member } from "../evidence/member.ts";
-import type { MemberEvent } from "../evidence/memberEvents.ts";
+import type { LoggedMemberEvent } from "../evidence/memberEvents.ts";
 import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
@@ -37,7 +37,7 @@ export const sharedAddress: Detector = {
   // A log names no ports, so only addresses that can't be a member's own count.
   *inLog({ from, facts }) {
     const events = facts
-      .filter((fact): fact is MemberEvent => "name" in fact && "ip" in fact && fact.poolType !== "wan")
+      .filter((fact): fact is LoggedMemberEvent => "name" in fact && "ip" in fact && fact.poolType !== "wan")
       .filter(({ ip }) => isUnspecified(ip) || isDockerBridge(ip))
       // Consul's servers join the WAN pool as `node.dc`, from the same address.
       .map(({ name, ip }) => ({ name: name.split(".", 1)[0] ?? "", ip }));

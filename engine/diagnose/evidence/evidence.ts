@@ -3,17 +3,17 @@
  * Missing information is never guessed, and nothing here judges.
  */
 import type { Message } from "../../base/message.ts";
-import type { Facts } from "../../view/kinds/findingKinds.ts";
+import type { StepFacts } from "../../view/kinds/findingKinds.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import type { MemberId, PoolType, PoolView } from "../../view/pool/poolView.ts";
 import type { FailedStart, Failure } from "./failure.ts";
-import { type AgentLog, type Coverage, type RepeatedLine } from "./logFact.ts";
+import { type AgentLog, type InputCoverage, type RepeatedLine } from "./logFact.ts";
 import type { RingReadings } from "../../view/pool/ringCopy.ts";
 import type { Member } from "./member.ts";
 import type { PodList } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";
 
-export { ALL_READ, type Coverage, type TextLine } from "./logFact.ts";
+export { ALL_READ, type InputCoverage, type TextLine } from "./logFact.ts";
 
 /** A time in which a watched pool wasn't read: from the last answer to the next, ms since 1970. */
 export interface Pause {
@@ -45,7 +45,7 @@ export interface MemberList {
   readonly members: readonly Member[];
   /** Members that a watched ring no longer lists, but may still try to reach. */
   readonly dropped?: readonly Member[];
-  readonly coverage: Coverage;
+  readonly coverage: InputCoverage;
 }
 
 /** Raft's peers, as one server lists them. */
@@ -54,7 +54,7 @@ export interface RaftConfiguration extends RaftAnswer {
   readonly reporter?: string;
   /** From a server's own statistics: the last entry that it has committed, and the last that it has. */
   readonly log?: { readonly committed: number; readonly last: number } | undefined;
-  readonly coverage: Coverage;
+  readonly coverage: InputCoverage;
 }
 
 /** `lister` lists `unlisting` as alive, but `unlisting`, asked later, doesn't list `lister` at all. */
@@ -144,8 +144,8 @@ export interface LoggedWarning extends RepeatedLine {
 
 /** What the wording of one text suggests about the setup. A field is undefined if the text gives no hint. */
 export interface Clues {
-  readonly program: Facts["program"] | undefined;
-  readonly platform: Facts["platform"] | undefined;
+  readonly program: StepFacts["program"] | undefined;
+  readonly platform: StepFacts["platform"] | undefined;
   readonly namespace: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export interface Failure extends RepeatedLine {
 }
 
 /** A failure without the lines that report it. */
-export type Attempt = Omit<Failure, "first" | "count" | "isCurrent">;
+export type FailedAttempt = Omit<Failure, "first" | "count" | "isCurrent">;
 
 /** The error with which an agent's last start ended. */
 export interface FailedStart extends RepeatedLine {

@@ -109,7 +109,7 @@ export type LogFact = At &
   );
 
 /** What a line of a log says about the health of a member, which it names or gives the address of. */
-export interface Symptom extends Omit<At, "line"> {
+export interface LoggedSymptom extends Omit<At, "line"> {
   /** `accusedBy`: the member suspected the agent that wrote the line. */
   readonly kind:
     | "udpSilent"
@@ -153,8 +153,8 @@ export interface AgentLog {
   readonly raftStart: RaftStart;
   readonly facts: readonly LogFact[];
   /** Oldest first. Of a long log, only the latest are kept. */
-  readonly symptoms?: readonly Symptom[];
-  readonly coverage: Coverage;
+  readonly symptoms?: readonly LoggedSymptom[];
+  readonly coverage: InputCoverage;
   /** Members and addresses that lines about gossip and Raft name in passing, each at its first line. */
   readonly mentioned: readonly { readonly name: string; readonly line: number }[];
   /** It has a line that an agent writes only when it starts. */
@@ -188,14 +188,14 @@ export interface RepeatedLine {
 }
 
 /** The parts of a member list, a Raft configuration or a log that couldn't be read. */
-export interface Coverage {
+export interface InputCoverage {
   /** Lines that weren't understood. Each may be a row, so if there are any, a member's absence proves nothing. */
   readonly unread: readonly TextLine[];
   /** Rows whose end is missing, and with it a state or a datacenter. */
   readonly truncated: readonly TextLine[];
 }
 
-export const ALL_READ: Coverage = { unread: [], truncated: [] };
+export const ALL_READ: InputCoverage = { unread: [], truncated: [] };
 
 /** A message repeats once it occurs this many times. */
 export const REPEATED_MIN = 3;

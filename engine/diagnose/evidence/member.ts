@@ -2,7 +2,7 @@
 import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { Origin } from "../../view/pool/columns.ts";
+import type { MemberOrigin } from "../../view/pool/columns.ts";
 import { takesPart } from "../../view/members/memberStates.ts";
 import { systemOfName } from "../../view/members/ringRoles.ts";
 import type { MemberId, MemberState } from "../../view/pool/poolView.ts";
@@ -23,7 +23,7 @@ export interface Member {
   /** ms since 1970 when the observer first saw it; undefined in pasted text. */
   readonly firstSeenMs?: number | undefined;
   /** Which pool it joined first, as the pool's clock shows; absent where that is unknown. */
-  readonly origin?: Exclude<Origin, "unknown">;
+  readonly origin?: Exclude<MemberOrigin, "unknown">;
   /** The datacenter that it had when it was first seen, where its tags have changed since. */
   readonly beganIn?: string;
   /** The observer has seen it at another address before. */

@@ -6,7 +6,7 @@ import type { AgentLog, LogFact } from "./logFact.ts";
 
 export type FactOf<Kind extends LogFact["kind"]> = LogFact & { readonly kind: Kind };
 /** A fact that names a member and its address. */
-export type MemberEvent = Extract<LogFact, { readonly name: string; readonly ip: string }>;
+export type LoggedMemberEvent = Extract<LogFact, { readonly name: string; readonly ip: string }>;
 
 /** A log reports all members of a joined pool within about this time, ms. */
 export const BURST_MS = 2_000;
@@ -20,7 +20,7 @@ export function factsOf<Kind extends LogFact["kind"]>({ facts }: AgentLog, ...ki
 }
 
 /** Joins, failures and leaves in the agent's own LAN pool or region. */
-export const memberEvents = memoize((log: AgentLog): readonly MemberEvent[] => {
+export const memberEvents = memoize((log: AgentLog): readonly LoggedMemberEvent[] => {
   const events = factsOf(log, "memberJoined", "memberFailed", "memberLeft").filter(
     ({ poolType }) => poolType !== "wan",
   );
@@ -37,14 +37,14 @@ export function ownName(log: AgentLog): string {
 }
 
 /** The last event of the member that has this name, or was the last at this address. */
-export function lastEventOf(log: AgentLog, nameOrIp: string): MemberEvent | undefined {
+export function lastEventOf(log: AgentLog, nameOrIp: string): LoggedMemberEvent | undefined {
   const events = lastEvents(log);
   // An IP is resolved to a name first, because the member may have moved since.
   return events.get(events.get(nameOrIp)?.name ?? "");
 }
 
 /** The same, but also for a server of another datacenter or region. */
-export function lastEventOfPeer(log: AgentLog, nameOrIp: string): MemberEvent | undefined {
+export function lastEventOfPeer(log: AgentLog, nameOrIp: string): LoggedMemberEvent | undefined {
   const events = lastEventsInAllPools(log);
   return lastEventOf(log, nameOrIp) ?? events.get(events.get(nameOrIp)?.name ?? "");
 }
@@ -55,13 +55,13 @@ export function failedAtEnd(logs: readonly AgentLog[]): string[] {
   const events = new Set(
     current.flatMap((log) => memberEvents(log).flatMap(({ name }) => lastEventOf(log, name) ?? [])),
   );
-  const hasLaterNews = ({ name, atMs = NaN }: MemberEvent): boolean =>
+  const hasLaterNews = ({ name, atMs = NaN }: LoggedMemberEvent): boolean =>
     current.some((log) => (lastEventOf(log, name)?.atMs ?? NaN) > atMs);
   const failures = [...events].filter((event) => event.kind === "memberFailed" && !hasLaterNews(event));
   return [...new Set(failures.map(({ name }) => name))];
 }
 
-const lastEvents = memoize((log: AgentLog): ReadonlyMap<string, MemberEvent> => {
+const lastEvents = memoize((log: AgentLog): ReadonlyMap<string, LoggedMemberEvent> => {
   const names = new Set(memberEvents(log).map(({ name }) => name));
   return indexLastEvents(log, (name) => names.has(name));
 });
@@ -69,8 +69,8 @@ const lastEvents = memoize((log: AgentLog): ReadonlyMap<string, MemberEvent> => 
 const lastEventsInAllPools = memoize((log: AgentLog) => indexLastEvents(log, () => true));
 
 /** By name and by IP address. */
-function indexLastEvents(log: AgentLog, isWanted: (name: string) => boolean): Map<string, MemberEvent> {
-  const last = new Map<string, MemberEvent>();
+function indexLastEvents(log: AgentLog, isWanted: (name: string) => boolean): Map<string, LoggedMemberEvent> {
+  const last = new Map<string, LoggedMemberEvent>();
   for (const event of factsOf(log, "memberJoined", "memberFailed", "memberLeft", "memberForced"))
     if (isWanted(event.name)) last.set(event.name, event).set(event.ip, event);
   return last;
@@ -116,7 +116,7 @@ export function lastLabel(name: string): string {
 }
 
 /** The event at this index, and those that follow it within `BURST_MS`. */
-export function burstFrom(events: readonly MemberEvent[], index: number): MemberEvent[] {
+export function burstFrom(events: readonly LoggedMemberEvent[], index: number): LoggedMemberEvent[] {
   const endMs = (events[index]?.atMs ?? -Infinity) + BURST_MS;
   let end = index + 1;
   while (end < index + BURST_EVENTS_MAX && (events[end]?.atMs ?? Infinity) <= endMs) end += 1;
@@ -125,7 +125,7 @@ export function burstFrom(events: readonly MemberEvent[], index: number): Member
 
 /** Members that joined together, when the agent was already in a pool. */
 export interface MassJoin {
-  readonly newcomers: readonly MemberEvent[];
+  readonly newcomers: readonly LoggedMemberEvent[];
   /** How many members the pool had before. */
   readonly before: number;
   /** False if their addresses are masked, or if this agent joined them in its own network. */
@@ -139,12 +139,12 @@ export interface MassJoin {
 export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
   const subnetByName = new Map<string, string>();
   const subnetSizes = new Map<string, number>();
-  const isKnownNetwork = ({ ip }: MemberEvent): boolean => (subnetSizes.get(subnetOf(ip)) ?? 0) > 0;
+  const isKnownNetwork = ({ ip }: LoggedMemberEvent): boolean => (subnetSizes.get(subnetOf(ip)) ?? 0) > 0;
 
   for (const { events, joined, wasAlone, followsOwnJoin } of burstsOf(log)) {
     const isJoinedByHand = followsOwnJoin && joined.some(isKnownNetwork);
     const isFromOtherNetworks = !isJoinedByHand && joined.every(({ ip }) => parseIp(ip).ok);
-    const isNew = (event: MemberEvent): boolean =>
+    const isNew = (event: LoggedMemberEvent): boolean =>
       !subnetByName.has(event.name) && !(isFromOtherNetworks && isKnownNetwork(event));
     if (!wasAlone && subnetByName.size >= 2 && joined.length >= 2 && joined.every(isNew))
       return { newcomers: joined, before: subnetByName.size, isFromOtherNetworks };
@@ -163,8 +163,8 @@ export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
 
 /** Member events that an agent logged at about the same time. */
 interface Burst {
-  readonly events: readonly MemberEvent[];
-  readonly joined: readonly MemberEvent[];
+  readonly events: readonly LoggedMemberEvent[];
+  readonly joined: readonly LoggedMemberEvent[];
   /** The agent had met no other member since its start. */
   readonly wasAlone: boolean;
   /** The agent had just joined one of these members, long after its start. */
@@ -178,7 +178,7 @@ function* burstsOf(log: AgentLog): Generator<Burst> {
   const order = new Map(log.facts.map((fact, index) => [fact, index]));
   const indexOf = (fact?: LogFact): number => (fact && order.get(fact)) ?? Infinity;
   const [self] = all;
-  const isOther = ({ name }: MemberEvent): boolean => name !== self?.name;
+  const isOther = ({ name }: LoggedMemberEvent): boolean => name !== self?.name;
   let isAlone = true;
   let nextJoin = 0;
   for (let index = 0; index < all.length;) {
@@ -209,7 +209,7 @@ function* burstsOf(log: AgentLog): Generator<Burst> {
 /** The join with which this agent reached one of the newcomers. */
 export function joinThatReached(
   joins: readonly FactOf<"joinStarted">[],
-  newcomers: readonly MemberEvent[],
+  newcomers: readonly LoggedMemberEvent[],
 ): FactOf<"joinStarted"> | undefined {
   return joins.find(
     ({ line, addresses }) =>
@@ -219,7 +219,10 @@ export function joinThatReached(
 }
 
 /** The events about servers. Only Consul's need filtering: Nomad's members are all servers, and a ring's all alike. */
-export function serversAmong(log: AgentLog, events: readonly MemberEvent[]): readonly MemberEvent[] {
+export function serversAmong(
+  log: AgentLog,
+  events: readonly LoggedMemberEvent[],
+): readonly LoggedMemberEvent[] {
   const servers = new Set(factsOf(log, "serverSeen").map(({ name }) => name));
   return log.product === "consul" ? events.filter(({ name }) => servers.has(name)) : events;
 }

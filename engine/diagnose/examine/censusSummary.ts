@@ -12,7 +12,7 @@ import { areInOneLane, type Lane } from "../census/sides.ts";
 import { isRing, type Pool } from "../model/pools.ts";
 import { stepForMergedRaft } from "../steps/firstStep.ts";
 import { groupingOf, takeCensus, type Group } from "../census/census.ts";
-import { findClusters, sidesOfPause, type Clusters } from "../census/clusters.ts";
+import { findClusters, sidesOfPause, type ClusterGrouping } from "../census/clusters.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
 import { networkOf, PREFIXES, tagsOf } from "../census/traits.ts";
 import { inReport } from "../steps/stepParts.ts";
@@ -64,13 +64,13 @@ export function summarizeCensus(
 function findInOneDatacenter(
   members: readonly Member[],
   raft: readonly RaftConfiguration[],
-): Clusters | undefined {
+): ClusterGrouping | undefined {
   return [...groupBy(members, clusterName).values()].flatMap(
     (own) => findClusters(own, takeCensus(own, raft)) ?? [],
   )[0];
 }
 
-function findAroundPause(pool: Pool): Clusters | undefined {
+function findAroundPause(pool: Pool): ClusterGrouping | undefined {
   const sides = isRing(pool) ? undefined : sidesOfPause(pool.present, pool.pauses);
   if (sides === undefined) return undefined;
 

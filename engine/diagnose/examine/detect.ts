@@ -114,12 +114,12 @@ function combine(one: Candidate, other: Candidate): Candidate {
   const first = compareCertainty(one, other) <= 0 ? one : other;
   const second = first === one ? other : one;
   // Firewall rules come first only if the facts of both allow them.
-  const { program, raft, mayBe } = leadsToCut(first) ? second : first;
+  const { program, raft, otherExplanation } = leadsToCut(first) ? second : first;
   return {
     ...first,
     program,
     raft,
-    mayBe,
+    otherExplanation,
     subject:
       datacentersIn(second.subject).length > datacentersIn(first.subject).length
         ? second.subject

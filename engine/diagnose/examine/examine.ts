@@ -3,7 +3,7 @@ import { msg } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import type { Examined, Gap } from "../../view/report/inputs.ts";
-import { placesOf, type Seen } from "../../view/cluster/survey.ts";
+import { placesOf, type Survey } from "../../view/cluster/survey.ts";
 import type { ServerSummary } from "../../view/pool/raft.ts";
 import type { MemberState } from "../../view/pool/poolView.ts";
 import type { Lane } from "../census/sides.ts";
@@ -35,8 +35,8 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
 
 /** The input of a report. `gaps` are what only the source knows, such as what it failed to read. */
 export function toExamined({ all, findings, servers }: Examination, gaps: readonly Gap[] = []): Examined {
-  const seen = seenIn(all, servers);
-  const subject = { kind: "sides", datacenters: seen.clusters } as const;
+  const survey = seenIn(all, servers);
+  const subject = { kind: "sides", datacenters: survey.clusters } as const;
   const questions = censusesOf(all)
     .flatMap(({ question }) => question ?? [])
     .sort((a, b) => b.sides.length - a.sides.length)
@@ -50,13 +50,13 @@ export function toExamined({ all, findings, servers }: Examination, gaps: readon
       isByLooks: finding.isByLooks,
       loggedIn: finding.loggedIn,
     })),
-    seen,
+    survey,
     gaps: [...questions, ...countedAsFailed(all), ...gaps],
   };
 }
 
 /** What the evidence covers, so that the report can say what wasn't checked. */
-function seenIn(all: Pools, servers: readonly ServerSummary[]): Seen {
+function seenIn(all: Pools, servers: readonly ServerSummary[]): Survey {
   const { program, pools, lanes, evidence } = all;
   return {
     ...headCount(all, servers),
@@ -86,7 +86,7 @@ function serverSummaries(all: Pools): ServerSummary[] {
 function headCount(
   { evidence, pools, program }: Pools,
   servers: readonly ServerSummary[],
-): Pick<Seen, "clusters" | "remote" | "alive" | "down" | "rings" | "lacksTags"> {
+): Pick<Survey, "clusters" | "remote" | "alive" | "down" | "rings" | "lacksTags"> {
   const lans = pools.filter(({ poolType }) => poolType === "lan");
   const present = (lans.length > 0 ? lans : pools).flatMap((pool) => pool.present);
   const byName = new Map(

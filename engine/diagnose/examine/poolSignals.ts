@@ -3,7 +3,7 @@ import { memoize } from "../../base/collections.ts";
 import { poolKindOf, PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
 import { isInLane } from "../census/sides.ts";
-import type { Symptom } from "../evidence/logFact.ts";
+import type { LoggedSymptom } from "../evidence/logFact.ts";
 import type { PoolSignals, Signal } from "../evidence/signals.ts";
 import {
   listingInLog,
@@ -50,7 +50,7 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): PoolSignals
  * Old versions of Consul don't log the pool. There, `web-3.dc1` beside `web-3` is the same agent in the WAN
  * pool.
  */
-function withPoolTypes(symptoms: readonly Symptom[]): Symptom[] {
+function withPoolTypes(symptoms: readonly LoggedSymptom[]): LoggedSymptom[] {
   const names = new Set(symptoms.map(({ member }) => member));
   const isWanName = (name: string): boolean => name.includes(".") && names.has(name.replace(/\.[^.]*$/, ""));
   return symptoms.map((each) =>

@@ -6,7 +6,7 @@
  */
 import type { PoolSignals } from "../evidence/signals.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import type { Detector, Found } from "../model/detector.ts";
+import type { Detector, NamedDetection } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
 import { takesSignalsFrom } from "./supersedes.ts";
 import { Tally } from "../model/tally.ts";
@@ -20,7 +20,7 @@ export function signalFindings(
   const judged = withoutAccusations(asRead);
   const tally = judged === pool ? asRead : new Tally(judged, new Set());
   const atFirst = detectors.map((detector) => ({ detector, found: detector.inSignals?.(tally) ?? [] }));
-  const settled = new Map<Detector, readonly Found[]>();
+  const settled = new Map<Detector, readonly NamedDetection[]>();
 
   for (let open = atFirst.filter(hasFindings); open.length > 0;) {
     // Those that nothing supersedes are final. If some supersede each other, all of them stay.
@@ -40,7 +40,7 @@ export function signalFindings(
 
 interface Look {
   readonly detector: Detector;
-  readonly found: readonly Found[];
+  readonly found: readonly NamedDetection[];
 }
 
 function hasFindings({ found }: Look): boolean {
@@ -52,8 +52,8 @@ function isFinal(look: Look, all: readonly Look[]): boolean {
   return winnersOver(look.found, others).length === 0;
 }
 
-function lookAgain({ detector, found }: Look, known: readonly Found[], tally: Tally): Look {
-  const without = (some: readonly Found[]): readonly Found[] =>
+function lookAgain({ detector, found }: Look, known: readonly NamedDetection[], tally: Tally): Look {
+  const without = (some: readonly NamedDetection[]): readonly NamedDetection[] =>
     detector.inSignals?.(
       tally.without(some.flatMap(({ members, affected = [] }) => [...members, ...affected])),
     ) ?? [];
@@ -64,12 +64,12 @@ function lookAgain({ detector, found }: Look, known: readonly Found[], tally: Ta
   return { detector, found: winners.length === 0 ? found : without(winners) };
 }
 
-function winnersOver(losers: readonly Found[], others: readonly Found[]): Found[] {
+function winnersOver(losers: readonly NamedDetection[], others: readonly NamedDetection[]): NamedDetection[] {
   return others.filter((other) => losers.some((loser) => takesSignalsFrom(other, loser)));
 }
 
 function toDetection(
-  { members, affected = [], toBeCertain = "", about, ...facts }: Found,
+  { members, affected = [], toBeCertain = "", about, ...facts }: NamedDetection,
   tally: Tally,
 ): Detection {
   return {

@@ -32,7 +32,7 @@ const SAME = {
   /** Both describe how the same members' lists differ. */
   difference: () => true,
   /** The loser rests on gossip that couldn't be decrypted. */
-  undecrypted: (_, { mayBe }) => mayBe === "otherKey",
+  undecrypted: (_, { otherExplanation }) => otherExplanation === "otherKey",
   /** The loser has only a log's word for what the winner has read. */
   outage: (winner, loser) => loser.isEffect === true && winner.isEffect !== true,
 } satisfies Record<string, (winner: Candidate, loser: Candidate) => boolean>;

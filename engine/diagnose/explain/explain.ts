@@ -3,13 +3,13 @@ import type { Message } from "../../base/message.ts";
 import { outcomeOf } from "../../view/report/released.ts";
 import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
-import type { LogMessage, MessageGroup, MessageSummary } from "../input/logs/messageGroups.ts";
+import type { LogMessage, LogMessageGroup, MessageSummary } from "../input/logs/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
 import type { Diagnosis } from "../answer/diagnosis.ts";
 import { adviceFor, usuallyOf, type Filled } from "../steps/fillIn.ts";
 
 /** What we know of a message. Only a whole match is `known`, because a similar line may mean the contrary. */
-export type Answer =
+export type MessageAnswer =
   | { readonly kind: "known"; readonly explanation: Filled<CatalogEntry> }
   | { readonly kind: "unknown"; readonly nearest: readonly CatalogEntry[] };
 
@@ -21,7 +21,7 @@ export interface Explained {
   readonly count: number;
   /** Members that only the other messages name, as many as fit into a line. */
   readonly others: readonly string[];
-  readonly answer: Answer;
+  readonly answer: MessageAnswer;
   /** The message comes from a startup banner or from systemd. */
   readonly isFrame: boolean;
   /** What ended these messages, if a diagnosis has found them to be over. */
@@ -60,7 +60,7 @@ export function explainMessages(
   };
 }
 
-function explainGroup(group: MessageGroup, end: Message | undefined): Explained {
+function explainGroup(group: LogMessageGroup, end: Message | undefined): Explained {
   const { first, lines, count, members, match } = group;
   const { entry, causes } = adviceFor(group);
   return {

@@ -5,7 +5,7 @@ import { hasWanPool } from "../../base/products.ts";
 import { clusterName } from "../evidence/member.ts";
 import { spansDatacenters, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers, aboutSides } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, otherClusters } from "./sharedWords.ts";
 import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "../model/tally.ts";
@@ -51,7 +51,7 @@ function answersThisMachine(tally: Tally, member: string): boolean {
 }
 
 /** web-3 answers all our pings, but every third one between it and other members is lost. */
-export function lossBetweenMembers(tally: Tally): Found[] {
+export function lossBetweenMembers(tally: Tally): NamedDetection[] {
   // In the order of time, which tells loss from a restart.
   const onWorkingLinks = new Set(pingsOn(linksOf(tally).filter(works)));
   const pings = tally.all("probe").filter((probe) => onWorkingLinks.has(probe));
@@ -81,7 +81,7 @@ export function lossBetweenMembers(tally: Tally): Found[] {
 const MISSES_MIN = 10;
 
 /** Pings to and from several servers of sfo get lost. */
-export function lossOverWan(tally: Tally): Found[] {
+export function lossOverWan(tally: Tally): NamedDetection[] {
   if (!spansDatacenters(tally.pool) || wanCuts(tally).length > 0) return [];
 
   // Behind a cut, no missed ping is saved over TCP. Where UDP is blocked, all are.
@@ -118,7 +118,7 @@ export function lossOverWan(tally: Tally): Found[] {
 }
 
 /** All answer this machine, but no ping passes between a-1 a-2 and b-1 b-2, or between web-3 and any other. */
-export function blockedBetweenGroups(tally: Tally): Found[] {
+export function blockedBetweenGroups(tally: Tally): NamedDetection[] {
   const working = linksOf(tally).filter(works);
   const down = linksOf(tally).filter(isDown);
   const [first] = pingsOn(down);
@@ -167,7 +167,7 @@ function otherEnds(member: string, links: readonly Link[]): string[] {
 }
 
 /** web-1 and web-2 miss only each other's pings. */
-export function linkCut(tally: Tally): Found[] {
+export function linkCut(tally: Tally): NamedDetection[] {
   const inGroups = new Set(blockedBetweenGroups(tally).flatMap(({ affected = [] }) => affected));
   const linksAt = new Map<string, Link[]>();
   for (const link of linksOf(tally)) for (const end of link.ends) addTo(linksAt, end, link);

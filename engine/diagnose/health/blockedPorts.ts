@@ -5,7 +5,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { mayHaveGateways, THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine } from "./sharedWords.ts";
 import { reachedBy, relayedTo } from "./silence.ts";
@@ -62,7 +62,7 @@ function isMostOfPool(tally: Tally, members: readonly string[], over: Transport)
   return members.length > 0 && 2 * members.length > tally.othersAnswering(members, over);
 }
 
-export function udpBlocked(tally: Tally): Found[] {
+export function udpBlocked(tally: Tally): NamedDetection[] {
   const hasAnyAnswered = tally.probed.some((member) => tally.ownProbes(member, "udp").some(isAnswered));
   if (mayHaveGateways(tally.pool) && !hasAnyAnswered) return udpBlockedInLogs(tally);
 
@@ -70,7 +70,7 @@ export function udpBlocked(tally: Tally): Found[] {
   const silent = [...new Set([...answeringOnly(tally, "tcp", "udp", 3), ...everywhere])];
   const onlyHere = silent.filter((member) => reachedBy(tally, member).length > 0);
   const blocked = silent.filter((member) => !onlyHere.includes(member));
-  const found: Found[] = [];
+  const found: NamedDetection[] = [];
   if (blocked.length > 0)
     found.push(everywhere.length > 0 ? noUdpAnywhere(tally, blocked) : noUdpFromHere(tally, blocked));
   if (onlyHere.length > 0)
@@ -79,7 +79,7 @@ export function udpBlocked(tally: Tally): Found[] {
 }
 
 /** It is no trouble of the pool if every other member that has pinged them got an answer. */
-function onlyFromHere(tally: Tally, members: readonly string[], evidence: Message): Found {
+function onlyFromHere(tally: Tally, members: readonly string[], evidence: Message): NamedDetection {
   if (members.some((member) => isMissedByAnyPeer(tally, member)))
     return thisMachine(
       members,
@@ -107,7 +107,7 @@ function pingedBy(tally: Tally, member: string): string[] {
 }
 
 /** Without UDP there are no indirect pings, so a block at the members looks the same as one at this machine. */
-function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
+function noUdpAnywhere(tally: Tally, members: readonly string[]): NamedDetection {
   return {
     kind: "udpBlocked",
     certainty: "possible",
@@ -118,11 +118,11 @@ function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
       them.`,
     evidence: [msg`Requests over TCP are answered by ${tally.names(members)}.`],
     toBeCertain: msg`If it is closed on the members, their logs warn that they reach each other only over TCP.`,
-    mayBe: "thisMachine",
+    otherExplanation: "thisMachine",
   };
 }
 
-function noUdpFromHere(tally: Tally, members: readonly string[]): Found {
+function noUdpFromHere(tally: Tally, members: readonly string[]): NamedDetection {
   const missed = members.reduce((sum, member) => sum + missedHere(tally, member, "udp"), 0);
   const here = msg`This machine got answers over TCP, but none to its last ${missed} pings over UDP.`;
   const peersOf = (member: string): string[] => pingedBy(tally, member);
@@ -148,7 +148,7 @@ function noUdp(
   members: readonly string[],
   evidence: readonly Message[],
   toBeCertain: Message,
-): Found {
+): NamedDetection {
   const [first = ""] = members;
   const place = tally.wholeCluster(members);
   const where = place === "" ? tally.described(members) : msg`all servers of ${place}`;
@@ -178,7 +178,7 @@ export function pathsWithoutUdp(tally: Tally): Complaint[] {
   );
 }
 
-function udpBlockedInLogs(tally: Tally): Found[] {
+function udpBlockedInLogs(tally: Tally): NamedDetection[] {
   const complaints = pathsWithoutUdp(tally);
   if (complaints.length < 3) return [];
 
@@ -216,7 +216,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
     // Only web-1 says it of web-3, so either end may be at fault.
     ...[...groupBy(rest, ({ to }) => to)]
       .filter(([, warnings]) => warnings.length >= 3)
-      .map(([member, warnings]): Found => {
+      .map(([member, warnings]): NamedDetection => {
         const reporters = sendersOf(warnings);
         const otherEnd = msg`UDP may instead be blocked at ${tally.names(reporters)}. The log of a third
           member shows which.`;
@@ -232,7 +232,7 @@ function noUdpInOwnLog(
   member: string,
   peers: readonly string[],
   evidence: readonly Message[],
-): Found {
+): NamedDetection {
   const others = tally.names(peers);
   return {
     kind: "udpBlocked",
@@ -246,7 +246,7 @@ function noUdpInOwnLog(
   };
 }
 
-export function tcpBlocked(tally: Tally): Found[] {
+export function tcpBlocked(tally: Tally): NamedDetection[] {
   const silent = answeringOnly(tally, "udp", "tcp", 1).filter((member) => !mayBeRestarting(tally, member));
   if (isMostOfPool(tally, silent, "tcp")) {
     const sentence = msg`TCP doesn't get through from this machine to ${tally.names(silent)}.`;
@@ -268,7 +268,7 @@ function mayBeRestarting(tally: Tally, member: string): boolean {
 }
 
 /** web-1 and web-2 both log "Push/Pull with web-3 failed: i/o timeout", while its pings work. */
-function tcpBlockedInLogs(tally: Tally, member: string): Found[] {
+function tcpBlockedInLogs(tally: Tally, member: string): NamedDetection[] {
   const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
   if (peers.length < 2 || PRODUCTS[tally.pool.kind].isTcpOnly) return [];
 
@@ -279,7 +279,7 @@ function tcpBlockedInLogs(tally: Tally, member: string): Found[] {
   ];
 }
 
-function noTcp(tally: Tally, member: string, evidence: Message, doubt?: Message): Found {
+function noTcp(tally: Tally, member: string, evidence: Message, doubt?: Message): NamedDetection {
   const test = msg`Try to connect to ${tally.address(member)} from another member's host.`;
   return {
     kind: "tcpBlocked",
@@ -291,7 +291,7 @@ function noTcp(tally: Tally, member: string, evidence: Message, doubt?: Message)
   };
 }
 
-export function largePacketsDropped(tally: Tally): Found[] {
+export function largePacketsDropped(tally: Tally): NamedDetection[] {
   const members = answeringOnly(tally, "udp", "paddedUdp", 2);
   const evidence = msg`Small pings are answered, and pings of the size of a full gossip packet aren't.`;
   if (isMostOfPool(tally, members, "paddedUdp")) {
@@ -312,7 +312,7 @@ export function largePacketsDropped(tally: Tally): Found[] {
 /** After this many requests, the pool would have suspected a member that is down. */
 const UNNOTICED_MISSES = 12;
 
-export function unreachableFromHere(tally: Tally): Found[] {
+export function unreachableFromHere(tally: Tally): NamedDetection[] {
   const evidence = msg`No request from here was answered, over TCP or UDP.`;
   const silent = tally.probed.filter((member) => isSilentHere(tally, member));
   const reached = silent.filter((member) => reachedBy(tally, member).length > 0 && !tally.wasStopped(member));

@@ -5,13 +5,13 @@ import { isWave, NEWS_MS } from "../../view/report/background.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import { clusterName, isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { hasSettled } from "./down.ts";
 import { emptyNetworks } from "./failedNetworks.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
 import { replacedClients, wasSeenToGo } from "./replacedClients.ts";
 
-export function clientsDown(tally: Tally): Found[] {
+export function clientsDown(tally: Tally): NamedDetection[] {
   if (!hasWanPool(tally.pool.kind) || tally.pool.poolType !== "lan") return [];
 
   return tally.all("states").flatMap(({ members, isComplete }) => {
@@ -28,7 +28,7 @@ export function clientsDown(tally: Tally): Found[] {
     // Gossip may have lost the tags of all that have failed.
     const datacenters = distinctDatacenters(members.filter(isPresent).map(clusterName));
     const groups = [...[undated].filter(isLarge), ...wavesAmong(lost, running)];
-    return groups.map((group, at): Found => {
+    return groups.map((group, at): NamedDetection => {
       const names = sortedNames(group.failed);
       const count = msg`${names.length} of ${names.length + group.running} clients have failed.`;
       return {

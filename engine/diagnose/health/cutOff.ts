@@ -4,13 +4,13 @@ import { hasWanPool } from "../../base/products.ts";
 import { clusterName, isPresent } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutSides } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { missingServers } from "./servers.ts";
 import { placeOf } from "./serverWords.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
 
 /** web-1 lists all others as failed. It more likely lost its network than that all others stopped. */
-export function aloneInList(tally: Tally): Found[] {
+export function aloneInList(tally: Tally): NamedDetection[] {
   return tally.all("states").flatMap((states) => {
     const [alone, other] = states.members.filter(isPresent);
     if (alone === undefined || other !== undefined || !states.isComplete) return [];
@@ -45,7 +45,7 @@ export function aloneInList(tally: Tally): Found[] {
  * web-1 answers this machine, but the others list it as gone. Its own list may look perfect: a member that
  * can't even send suspects no other.
  */
-export function excluded(tally: Tally): Found[] {
+export function excluded(tally: Tally): NamedDetection[] {
   const members = tally.all("excluded").flatMap(({ member }) => (tally.wasStopped(member) ? [] : [member]));
   const [first] = members;
   if (first === undefined) return [];
@@ -79,7 +79,7 @@ export function excluded(tally: Tally): Found[] {
   ];
 }
 
-export function cutOff(tally: Tally, member: string, evidence: Message): Found {
+export function cutOff(tally: Tally, member: string, evidence: Message): NamedDetection {
   const hasOwnListCounted = tally
     .all("states")
     .some(({ members }) => members.some((each) => each.name === member && isPresent(each)));

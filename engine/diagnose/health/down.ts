@@ -7,7 +7,7 @@ import { isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { cutOff } from "./cutOff.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { isOver } from "./outages.ts";
@@ -28,7 +28,7 @@ export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | und
 }
 
 /** kv-1 runs, and kv-2 and kv-3 have failed. Reported at once, even if another finding explains why they failed. */
-export function quorumLost(tally: Tally, servers: Servers): Found[] {
+export function quorumLost(tally: Tally, servers: Servers): NamedDetection[] {
   const { states, down } = servers;
   const arePeersRead = peersOf(servers) !== undefined;
 
@@ -65,7 +65,7 @@ export function quorumLost(tally: Tally, servers: Servers): Found[] {
 }
 
 /** kv-2 gossips again after a lost quorum, but no leader has been seen since. The outage keeps its finding. */
-export function outageGoesOn(tally: Tally, servers: Servers): Found[] {
+export function outageGoesOn(tally: Tally, servers: Servers): NamedDetection[] {
   const { cluster, running, size, states } = servers;
   const outage = states.outages?.find((each) => each.cluster === cluster);
   if (outage === undefined || isOver(outage, summaryOf(servers))) return [];
@@ -92,12 +92,12 @@ export function rpcPort({ pool }: Tally, { running: [server] }: Servers): number
 }
 
 /** All members in 10.1.3.0/24 have failed, and those in 10.1.1.0/24 are alive. */
-export function networkDown(tally: Tally): Found[] {
+export function networkDown(tally: Tally): NamedDetection[] {
   return tally.all("states").flatMap((states) => {
     const members = states.members.filter((member) => isPresent(member) || !tally.explained.has(member.name));
     return failedNetworks({ members })
       .filter((network) => network.members.some(hasSettled))
-      .map((network): Found => {
+      .map((network): NamedDetection => {
         const servers = missingServers(tally.pool, states).find((each) => holdsAny(network, each));
         return {
           kind: "networkDown",
@@ -113,7 +113,7 @@ export function networkDown(tally: Tally): Found[] {
   });
 }
 
-export function serversDown(tally: Tally): Found[] {
+export function serversDown(tally: Tally): NamedDetection[] {
   return missingServers(tally.pool).flatMap((servers) => {
     const { raft, tolerance, down, size, running } = servers;
     // Of another datacenter, a LAN pool knows the peers, but not which of them run.
@@ -147,7 +147,7 @@ function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): bo
 }
 
 /** A follower names a dead leader for a few more seconds, so the cut is in doubt until a request reaches the leader. */
-function minorityCutOff(tally: Tally, { running, down, attempts }: Servers): Found {
+function minorityCutOff(tally: Tally, { running, down, attempts }: Servers): NamedDetection {
   const names = sortedNames(running);
   const isReached = attempts.some(({ proof }) => proof?.outcome === "reached");
   const evidence = msg`${names.length}{It lists|They list} the other servers as failed, but one of those is the leader.`;
@@ -172,7 +172,7 @@ function isPlannedRestart({ pool }: Tally, { down, running, size, raft, attempts
 }
 
 /** A finding that is only possible is a warning, and pages nobody. */
-function restarting(tally: Tally, servers: Servers): Found {
+function restarting(tally: Tally, servers: Servers): NamedDetection {
   const server = tally.described(sortedNames(servers.down));
   return {
     ...tooFew(tally, servers),
@@ -183,7 +183,7 @@ function restarting(tally: Tally, servers: Servers): Found {
   };
 }
 
-function tooFew(tally: Tally, servers: Servers): Found {
+function tooFew(tally: Tally, servers: Servers): NamedDetection {
   // It may still run and vote in its datacenter.
   const isOneOffWan = isWanPool(tally.pool.kind, tally.pool.poolType) && servers.down.length === 1;
   return {
@@ -205,7 +205,7 @@ function areOutsideWan(servers: Servers): boolean {
   return servers.running.some(isWanSelf) && mayBeNew(servers);
 }
 
-function outsideWan(tally: Tally, servers: Servers): Found {
+function outsideWan(tally: Tally, servers: Servers): NamedDetection {
   const { running, size } = servers;
   return {
     ...aboutServers(tally, servers),
@@ -239,7 +239,7 @@ function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
 }
 
 /** What all findings about missing servers have in common. */
-function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sentence"> {
+function aboutServers(tally: Tally, servers: Servers): Omit<NamedDetection, "kind" | "sentence"> {
   const { cluster, down } = servers;
   const areVotersKnown = knownVoters(servers) !== undefined;
   const certainty = areVotersKnown ? "certain" : "likely";
@@ -264,13 +264,13 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
 }
 
 /** None if the list can't be trusted: a server that the WAN pool misses may still vote, and a leader isn't down. */
-function peerToRemove({ pool }: Tally, { raft, down }: Servers): Found["deadPeer"] {
+function peerToRemove({ pool }: Tally, { raft, down }: Servers): NamedDetection["deadPeer"] {
   if (!raft?.leader || isWanPool(pool.kind, pool.poolType)) return undefined;
   return down.some(({ name }) => name === raft.leader) ? undefined : raft.missing[0];
 }
 
 /** What Raft makes of the missing servers. The advice depends on it: only a peer's return brings its vote back. */
-function standingOfMissing(servers: Servers): Found["missing"] {
+function standingOfMissing(servers: Servers): NamedDetection["missing"] {
   const { down, running, size, tolerance } = servers;
   const peers = peersOf(servers);
 

@@ -4,7 +4,7 @@ import { listed, msg, technical, type Message } from "../../base/message.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import type { PathFault } from "../../view/kinds/kindRow.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { rpcPort } from "./down.ts";
 import { serverOf } from "./raftCluster.ts";
 import { signsOfNotFollowing } from "./raftTroubles.ts";
@@ -22,7 +22,7 @@ interface Path {
 const TOGETHER_MS = 120_000;
 
 /** An agent answers for itself, but not what it must pass on. If that fails at home, other datacenters add nothing. */
-export function brokenPaths(tally: Tally): Found[] {
+export function brokenPaths(tally: Tally): NamedDetection[] {
   const paths = allServers(tally.pool).flatMap((servers) => {
     const answer = servers.attempts.find(isBroken) ?? servers.attempts[0];
     return answer === undefined ? [] : { servers, answer };
@@ -52,7 +52,7 @@ function isToBlame({ servers, answer }: Path): boolean {
   return isBroken(answer) && whyNoLeader(servers) === undefined;
 }
 
-function toLeader(tally: Tally, path: Path): Found {
+function toLeader(tally: Tally, path: Path): NamedDetection {
   const { servers, answer } = path;
   const who = answer.proof?.through ?? (answer.member || answer.apiHost || msg`the agent`);
   const leader = answer.leader && servers.raft?.leader;
@@ -64,7 +64,7 @@ function toLeader(tally: Tally, path: Path): Found {
   };
 }
 
-function toOthers(tally: Tally, home: Servers, first: Path, all: readonly Path[]): Found {
+function toOthers(tally: Tally, home: Servers, first: Path, all: readonly Path[]): NamedDetection {
   const names = all.map(({ servers }) => servers.cluster);
   return {
     ...about(home),
@@ -98,7 +98,7 @@ function between(tally: Tally, { servers, answer }: Path, who: Message, others: 
 }
 
 /** Followers with full disks still answer heartbeats, so the leader stays, and even consistent reads pass. */
-export function commitsStalled(tally: Tally): Found[] {
+export function commitsStalled(tally: Tally): NamedDetection[] {
   return allServers(tally.pool).flatMap((servers) => {
     const { raft, running } = servers;
     if (!raft?.leader) return [];
@@ -124,7 +124,7 @@ export function commitsStalled(tally: Tally): Found[] {
   });
 }
 
-export function repeatedElections(tally: Tally): Found[] {
+export function repeatedElections(tally: Tally): NamedDetection[] {
   return allServers(tally.pool).flatMap((servers) => {
     const count = Math.max(0, ...(servers.raft?.answers ?? []).map(({ elections = 0 }) => elections));
     if (count === 0) return [];

@@ -7,7 +7,7 @@ import { gossipPortOf, hasRaft } from "../../base/products.ts";
 import { isRandomName } from "../../view/pool/peerName.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { failedWith } from "../evidence/failure.ts";
-import type { AgentLog, Symptom } from "../evidence/logFact.ts";
+import type { AgentLog, LoggedSymptom } from "../evidence/logFact.ts";
 import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import { distinctRafts, wrongEntryOf } from "../evidence/raft.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
@@ -35,7 +35,7 @@ export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSi
     const named = new Set((log.symptoms ?? []).map(({ member }) => member));
     // A sender of another pool has another key for a good reason.
     const isPeer = (name: string): boolean => named.has(name) || areListedTogether(lists, writer, name);
-    const nameOf = ({ kind, member, ip }: Symptom): string => {
+    const nameOf = ({ kind, member, ip }: LoggedSymptom): string => {
       const [only, other] = byIp.get(ip) ?? [];
       const name = member || (only !== undefined && other === undefined && ip !== "" ? only.name : "");
       return kind === "undecryptable" && !isPeer(name) ? "" : name;
@@ -96,7 +96,7 @@ export function statesInLogs({ logs, failures, raft }: Evidence): Signal[] {
 export function listingInLog({ reporter, symptoms = [] }: AgentLog): Listing {
   const events = symptoms.filter(({ kind }) => kind === "joined" || kind === "failed" || kind === "left");
   const last = [...new Map(events.map(({ member, kind }) => [member, kind]))];
-  const named = (wanted: Symptom["kind"]): string[] =>
+  const named = (wanted: LoggedSymptom["kind"]): string[] =>
     last.flatMap(([name, kind]) => (kind === wanted ? [name] : []));
   return { kind: "list", reporter, alive: named("joined"), failed: named("failed") };
 }
@@ -157,7 +157,7 @@ function areListedTogether(lists: PoolEvidence["lists"], writer: HealthMember, n
   return lists.some((list) => has(list, name) && has(list, writer.name));
 }
 
-function busiestStretch(symptoms: readonly Symptom[]): readonly Symptom[] {
+function busiestStretch(symptoms: readonly LoggedSymptom[]): readonly LoggedSymptom[] {
   let start = 0;
   let count = 0;
   let bestCount = 0;
@@ -179,8 +179,8 @@ function busiestStretch(symptoms: readonly Symptom[]): readonly Symptom[] {
 
 function signalsInLog(
   from: string,
-  symptoms: readonly Symptom[],
-  nameOf: (symptom: Symptom) => string,
+  symptoms: readonly LoggedSymptom[],
+  nameOf: (symptom: LoggedSymptom) => string,
 ): Signal[] {
   const failed = new Set<string>();
   return symptoms.flatMap((symptom): Signal[] => {

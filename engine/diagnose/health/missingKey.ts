@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { assignBlame } from "./blame.ts";
 import { isUnanswered, type Tally } from "../model/tally.ts";
 
@@ -11,7 +11,7 @@ interface Suspect {
   readonly evidence: Message;
 }
 
-export function missingKey(tally: Tally): Found[] {
+export function missingKey(tally: Tally): NamedDetection[] {
   // Only the most direct sign counts: a weaker one may point at the other end of the same trouble.
   const signs = [failsToDecrypt(tally), refusesOurKey(tally), usesOtherKey(tally)];
   const suspects = signs.find(({ length }) => length > 0) ?? [];

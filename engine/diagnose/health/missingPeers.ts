@@ -6,10 +6,10 @@ import { peerName } from "../../view/pool/peerName.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
 import { isPresent } from "../evidence/member.ts";
 import { aboutSides } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
 
-export function vanished(tally: Tally): Found[] {
+export function vanished(tally: Tally): NamedDetection[] {
   const apart = tally.all("runsApart").map(({ ip }) => ip);
   const missing = tally.all("missing").filter(({ ip }) => !apart.includes(ip));
 
@@ -32,7 +32,7 @@ export function vanished(tally: Tally): Found[] {
 }
 
 /** A name has 10.1.0.3 beside the addresses of peers, but we have never seen a peer there. */
-export function silentAddress(tally: Tally): Found[] {
+export function silentAddress(tally: Tally): NamedDetection[] {
   const known = [...tally.pool.signals.filter((each) => each.kind === "missing"), ...tally.pool.members];
   return tally
     .all("silentAddress")
@@ -47,7 +47,7 @@ export function silentAddress(tally: Tally): Found[] {
     }));
 }
 
-export function refusingPeers(tally: Tally): Found[] {
+export function refusingPeers(tally: Tally): NamedDetection[] {
   return tally.all("refusingPeer").map(({ member, refuses }) => ({
     kind: "cutOff",
     certainty: "likely",
@@ -60,7 +60,7 @@ export function refusingPeers(tally: Tally): Found[] {
 }
 
 /** The peer at one address of a name answers, but the others don't list it. */
-export function runsApart(tally: Tally): Found[] {
+export function runsApart(tally: Tally): NamedDetection[] {
   const apart = tally.all("runsApart");
   if (apart[0] === undefined) return [];
 

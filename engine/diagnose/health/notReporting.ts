@@ -4,10 +4,10 @@ import { rpcPortOf } from "../../base/products.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
 
-export function notReporting(tally: Tally): Found[] {
+export function notReporting(tally: Tally): NamedDetection[] {
   const members = tally
     .all("stillCoordinate")
     .map(({ member }) => member)
@@ -36,7 +36,7 @@ export function notReporting(tally: Tally): Found[] {
 }
 
 /** No path explains that the leader's own updates are missing. */
-function nothingStored(datacenter: string): Found {
+function nothingStored(datacenter: string): NamedDetection {
   return {
     kind: "notReporting",
     certainty: "possible",

@@ -4,7 +4,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import type { Listing } from "../evidence/signals.ts";
 import { aboutSides } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { cutOff } from "./cutOff.ts";
 import type { Tally } from "../model/tally.ts";
 
@@ -37,7 +37,7 @@ function findSides(tally: Tally, fits: (a: Listing, b: Listing) => boolean): rea
 }
 
 /** a-1 lists b-1 and b-2 as failed, and b-1 lists a-1 and a-2 as failed. */
-export function split(tally: Tally): Found[] {
+export function split(tally: Tally): NamedDetection[] {
   const [a, b] = findSides(tally, (a, b) => overlaps(a.failed, b.alive) && overlaps(b.failed, a.alive));
   if (a === undefined || b === undefined) return [];
 
@@ -68,7 +68,7 @@ export function split(tally: Tally): Found[] {
 }
 
 /** web-1 and web-2 should be one pool with web-3 and web-4, but one side has never heard of the other. */
-export function notJoined(tally: Tally): Found[] {
+export function notJoined(tally: Tally): NamedDetection[] {
   const [expected] = tally.all("onePool");
   if (expected === undefined) return [];
   const [a, b] = findSides(tally, (a, b) => !overlaps(a.failed, b.alive) || !overlaps(b.failed, a.alive));
@@ -96,7 +96,7 @@ export function notJoined(tally: Tally): Found[] {
 }
 
 /** Asked at one moment, web-1 lists five members and web-2 only four. */
-export function viewsDiffer(tally: Tally): Found[] {
+export function viewsDiffer(tally: Tally): NamedDetection[] {
   const [differing] = tally.all("differing");
   const groups = groupsOf(tally);
   if (differing === undefined || groups.length < 2) return [];

@@ -16,20 +16,20 @@ import {
 } from "../evidence/linkTrial.ts";
 import { clusterName } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
 import { otherClusters } from "./sharedWords.ts";
 
 /** One finding for each cut, from pings or from the `lists`, which say more once a whole datacenter is missed. */
-export function withPingedCuts(tally: Tally, lists: readonly Found[]): readonly Found[] {
+export function withPingedCuts(tally: Tally, lists: readonly NamedDetection[]): readonly NamedDetection[] {
   const pinged = pingedCuts(tally);
   if (pinged.length === 0) return lists;
 
   // Suspicions spread to all lists, so one cut link can look like more.
   const passing = tally.all("linkTrial").filter(passes).map(datacentersAt);
-  const isRefuted = ({ subject }: Found): boolean =>
+  const isRefuted = ({ subject }: NamedDetection): boolean =>
     passing.some((between) => areOneCut(subject, { kind: "link", between }));
-  const saysMore = ({ certainty, subject }: Found, other: Found): boolean =>
+  const saysMore = ({ certainty, subject }: NamedDetection, other: NamedDetection): boolean =>
     certainty !== "possible" || (subject?.kind === "datacenter" && other.subject?.kind === "link");
 
   const kept = lists.filter(
@@ -38,11 +38,11 @@ export function withPingedCuts(tally: Tally, lists: readonly Found[]): readonly 
   return [...kept, ...pinged.filter((found) => sameCuts(found, kept).length === 0)];
 }
 
-function sameCuts(found: Found, others: readonly Found[]): Found[] {
+function sameCuts(found: NamedDetection, others: readonly NamedDetection[]): NamedDetection[] {
   return others.filter(({ subject }) => areOneCut(subject, found.subject));
 }
 
-function pingedCuts(tally: Tally): Found[] {
+function pingedCuts(tally: Tally): NamedDetection[] {
   const all = tally
     .all("linkTrial")
     .filter((trial) => datacentersAt(trial).every((name) => serversIn(tally, name).length > 0));
@@ -100,7 +100,7 @@ function mayHaveStopped(tally: Tally, end: LinkEnd | undefined): boolean {
 }
 
 /** Without `near`, `far` is at one end of all `trials`. */
-function toFound(tally: Tally, trials: readonly LinkTrial[], far: string, near?: string): Found {
+function toFound(tally: Tally, trials: readonly LinkTrial[], far: string, near?: string): NamedDetection {
   const ends = trials.flatMap(datacentersAt).filter((name) => name !== far);
   const areAll = tally
     .all("linkTrial")

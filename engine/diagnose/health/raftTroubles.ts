@@ -6,7 +6,7 @@ import { noLeaderSentence } from "../../view/pool/raft.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { namesOf } from "../model/words.ts";
 import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
 import type { RaftCluster } from "./raftCluster.ts";
@@ -15,7 +15,7 @@ import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
 
 /** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
-export function noLeader(tally: Tally): Found[] {
+export function noLeader(tally: Tally): NamedDetection[] {
   return allServers(tally.pool).flatMap((servers) => {
     const [found] = [...noLeaderNow(tally, servers), ...outageGoesOn(tally, servers)];
     return found === undefined ? [] : { ...found, isReadFromAfar: isReadFromAfar(tally, servers) };
@@ -26,7 +26,7 @@ function isReadFromAfar({ pool }: Tally, { raft }: Servers): boolean {
   return isWanPool(pool.kind, pool.poolType) || raft?.answers[0]?.forwardedTo !== undefined;
 }
 
-function noLeaderNow(tally: Tally, servers: Servers): Found[] {
+function noLeaderNow(tally: Tally, servers: Servers): NamedDetection[] {
   const { raft, running, down } = servers;
   const cause = whyNoLeader(servers);
   if (cause === "majorityGone") return quorumLost(tally, servers);
@@ -72,7 +72,7 @@ function aboutPeers({ raft, cluster }: Servers): string {
 }
 
 /** kv-1 knows no leader, and kv-2 and kv-3 run. It may be cut off from them on the RPC port alone. */
-function ofOneServer(tally: Tally, servers: Servers, { unheard, answers }: RaftCluster): Found {
+function ofOneServer(tally: Tally, servers: Servers, { unheard, answers }: RaftCluster): NamedDetection {
   const asked = servers.running.filter((server) => !unheard.includes(server));
   const who = namesOf(asked);
   const [other = ""] = sortedNames(unheard);
@@ -141,7 +141,7 @@ const SENTENCES = {
 };
 
 /** kv-3 gossips, but knows no leader, or its Raft log stands still behind the leader's. */
-export function notFollowing(tally: Tally): Found[] {
+export function notFollowing(tally: Tally): NamedDetection[] {
   return allServers(tally.pool).flatMap((servers) => {
     const { raft } = servers;
     const names = (raft?.notFollowing ?? [])
@@ -150,7 +150,7 @@ export function notFollowing(tally: Tally): Found[] {
     if (!raft?.leader || names.length === 0) return [];
 
     const behind = msg`${names.length}{Server|Servers} ${tally.described(names)} ${names.length}{gossips, but doesn't|gossip, but don't} follow the leader, ${raft.leader}.`;
-    const found: Found = {
+    const found: NamedDetection = {
       kind: "notFollowing",
       certainty: "likely",
       members: names,
@@ -197,7 +197,7 @@ export function signsOfNotFollowing({ answers }: RaftCluster, count: number): Me
 }
 
 /** A peer that isn't in the pool costs Raft a vote. Only a leader can remove it. */
-export function deadPeers(tally: Tally): Found[] {
+export function deadPeers(tally: Tally): NamedDetection[] {
   return allServers(tally.pool).flatMap(({ cluster, raft, down }) => {
     if (raft === undefined || raft.leader === "" || raft.isRecent) return [];
 

@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { doubtsAbout } from "./sharedWords.ts";
 import { sendersOf, type Tally } from "../model/tally.ts";
 
@@ -14,7 +14,7 @@ const REFUTATIONS_MIN = 5;
 const STARTS_MIN = 4;
 const STARTS_WITHIN_MS = 300_000;
 
-export function crashLoop(tally: Tally): Found[] {
+export function crashLoop(tally: Tally): NamedDetection[] {
   const stopping = tally.subjects.filter((member) => keepsStopping(tally, member));
   const refused = msg`In between, its host refused connections, so the agent wasn't running.`;
   return [
@@ -25,14 +25,14 @@ export function crashLoop(tally: Tally): Found[] {
   ];
 }
 
-function restarting(members: readonly string[], who: Message, evidence: readonly Message[]): Found {
+function restarting(members: readonly string[], who: Message, evidence: readonly Message[]): NamedDetection {
   const sentence = msg`${who} keeps restarting.`;
   const toBeCertain = msg`Its uptime shows whether it does.`;
   return { kind: "crashLoop", certainty: "likely", members, sentence, evidence, toBeCertain };
 }
 
 /** Four agents joined at 10.1.0.3:7946 in five minutes. Alertmanager and the rings take a new name at each start. */
-function* startsAtOneAddress(tally: Tally): Generator<Found> {
+function* startsAtOneAddress(tally: Tally): Generator<NamedDetection> {
   for (const [address, all] of groupBy(tally.all("started"), (start) => start.address)) {
     const lastMs = all.at(-1)?.atMs ?? 0;
     const starts = all.filter(({ atMs = 0 }) => lastMs - atMs <= STARTS_WITHIN_MS);
@@ -77,7 +77,7 @@ function keepsRefuting(tally: Tally, member: string): boolean {
   return accusers.length === 0 ? tally.explained.size === 0 : accusers.length >= 2;
 }
 
-export function flapping(tally: Tally): Found[] {
+export function flapping(tally: Tally): NamedDetection[] {
   const returning = tally.subjects.filter((member) => keepsReturning(tally, member));
   const refuting = tally.subjects.filter((member) => keepsRefuting(tally, member));
 

@@ -7,14 +7,17 @@ import { isSameServer, peerName } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { serverOf } from "./raftCluster.ts";
 import { isStillVoter, knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
-import type { Situation } from "../model/finding.ts";
+import type { StepSituation } from "../model/finding.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
 
 export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;
 }
 
-export function whomToStart(tally: Tally, servers: Servers): Pick<Situation, "who" | "whoCount" | "stray"> {
+export function whomToStart(
+  tally: Tally,
+  servers: Servers,
+): Pick<StepSituation, "who" | "whoCount" | "stray"> {
   return { ...neededServers(tally, servers), stray: possibleStray(servers) };
 }
 
@@ -25,7 +28,7 @@ function possibleStray({ down, running, expected }: Servers): string | undefined
 }
 
 /** Those that a survivor lists as voters come first. Without Raft's word, those that have left have probably lost their votes. */
-function neededServers(tally: Tally, servers: Servers): Pick<Situation, "who" | "whoCount"> {
+function neededServers(tally: Tally, servers: Servers): Pick<StepSituation, "who" | "whoCount"> {
   const { down, raft, tolerance, size, running } = servers;
 
   // Autopilot removed kv-1, and then kv-2 failed. Only kv-2 can end the outage.

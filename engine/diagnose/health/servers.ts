@@ -3,7 +3,7 @@ import { nameStem } from "../../base/names.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";
 import { hasRaft, rpcPortOf } from "../../base/products.ts";
-import type { Facts } from "../../view/kinds/findingKinds.ts";
+import type { StepFacts } from "../../view/kinds/findingKinds.ts";
 import { isGone } from "../../view/members/memberStates.ts";
 import {
   isAnswered,
@@ -120,7 +120,7 @@ function proofOf({
 }
 
 /** Undefined unless a leader is missing. Without an answer of a server, only a lost majority can be detected. */
-export function whyNoLeader({ raft, tolerance, running, down, states }: Servers): Facts["cause"] {
+export function whyNoLeader({ raft, tolerance, running, down, states }: Servers): StepFacts["cause"] {
   if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
 
   // kv-1's own log has it among its peers at another address or ID, or not at all.

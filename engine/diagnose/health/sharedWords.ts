@@ -1,7 +1,7 @@
 /** The evidence and the finding that several detectors of this folder report in the same words. */
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
 
 /** The evidence that the pool itself has doubts about a member; none if it has no doubts. */
@@ -18,7 +18,11 @@ export function doubtsAbout(tally: Tally, member: string): Message[] {
 }
 
 /** The pool may be well: the trouble is between it and the machine that Lanekeeper runs on. */
-export function thisMachine(affected: readonly string[], sentence: Message, evidence: Message): Found {
+export function thisMachine(
+  affected: readonly string[],
+  sentence: Message,
+  evidence: Message,
+): NamedDetection {
   return {
     kind: "thisMachine",
     subject: { kind: "source", address: "" },

@@ -4,7 +4,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { isDown } from "../../view/members/memberStates.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { doubtsAbout, otherClusters } from "./sharedWords.ts";
 import { withPingedCuts } from "./pingedCuts.ts";
 import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
@@ -19,7 +19,7 @@ const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
   [/^(0\.0\.0\.0|::)$/, () => msg`no network`],
 ];
 
-export function unreachableAddress(tally: Tally): Found[] {
+export function unreachableAddress(tally: Tally): NamedDetection[] {
   // web-3 advertises 172.17.0.2, and the others miss it.
   const troubled = tally.pool.members.filter(
     ({ name, state }) => isDown(state) || tally.about(name).length > 0,
@@ -59,7 +59,7 @@ function unreachedIn(tally: Tally, troubled: readonly HealthMember[], network: R
   return 2 * healthy.filter(({ ip }) => !network.test(ip)).length > healthy.length ? unreached : [];
 }
 
-function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
+function hostLocalAddress(tally: Tally, members: readonly string[]): NamedDetection {
   return {
     kind: "unreachableAddress",
     certainty: members.some((member) => tally.count("returned", member) > 0) ? "likely" : "possible",
@@ -77,7 +77,7 @@ function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
   };
 }
 
-function deadAddress(tally: Tally, member: string): Found {
+function deadAddress(tally: Tally, member: string): NamedDetection {
   const name = tally.names([member]);
   const address = tally.address(member);
   const probes = tally.ownProbes(member).filter(isUnanswered).length;
@@ -102,7 +102,7 @@ function deadAddress(tally: Tally, member: string): Found {
   };
 }
 
-export function alwaysSuspected(tally: Tally): Found[] {
+export function alwaysSuspected(tally: Tally): NamedDetection[] {
   return tally.all("alwaysSuspected").map(({ member, times }) => ({
     kind: "unreachableAddress",
     certainty: "possible",
@@ -113,11 +113,11 @@ export function alwaysSuspected(tally: Tally): Found[] {
   }));
 }
 
-export function datacenterUnreachable(tally: Tally): readonly Found[] {
+export function datacenterUnreachable(tally: Tally): readonly NamedDetection[] {
   return withPingedCuts(tally, listedCuts(tally));
 }
 
-function listedCuts(tally: Tally): Found[] {
+function listedCuts(tally: Tally): NamedDetection[] {
   return wanCuts(tally).map((cut) => {
     const { near, far, accused, isComplete } = cut;
     const members = namesIn(far);
@@ -160,7 +160,7 @@ function cutSentence(tally: Tally, { near, far, isComplete }: WanCut, isRunning:
     : msg`${far.name} may be down, or cut off from ${others}.`;
 }
 
-export function silentWanServer(tally: Tally): Found[] {
+export function silentWanServer(tally: Tally): NamedDetection[] {
   // Where only servers gossip, this pool is their only one, and a silent server is simply down.
   if (tally.pool.poolType !== "wan" || PRODUCTS[tally.pool.kind].onlyServersGossip) return [];
   const lost = behindCuts(tally);

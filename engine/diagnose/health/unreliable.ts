@@ -3,7 +3,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { isGone } from "../../view/members/memberStates.ts";
 import { timingsOf } from "../../view/members/timings.ts";
 import { CLI } from "../../view/text/commandWords.ts";
-import type { Found } from "../model/detector.ts";
+import type { NamedDetection } from "../model/detector.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { pathsWithoutUdp } from "./blockedPorts.ts";
 import { doubtsAbout, thisMachine } from "./sharedWords.ts";
@@ -30,7 +30,7 @@ function standingOut(
 }
 
 /** What this machine measured may be due to its own path, unless the pool has doubts too. */
-function certaintyFromHere(tally: Tally, member: string): Pick<Found, "certainty" | "toBeCertain"> {
+function certaintyFromHere(tally: Tally, member: string): Pick<NamedDetection, "certainty" | "toBeCertain"> {
   const isConfirmed = tally.isDoubted(member) || tally.peerProbes(member, "udp").some(isUnanswered);
   return isConfirmed
     ? { certainty: "likely" }
@@ -44,7 +44,7 @@ function certaintyFromHere(tally: Tally, member: string): Pick<Found, "certainty
 const SLOW_PINGS_MIN = 8;
 
 /** Finds members whose answers are all slow. A process that only pauses would answer quickly between pauses. */
-export function highLatency(tally: Tally): Found[] {
+export function highLatency(tally: Tally): NamedDetection[] {
   const { probeTimeoutMs } = timingsOf(tally.pool, 1);
   const slowness = (pings: readonly Probe[]): Message | undefined => {
     const times = pings.flatMap(({ rttMs }) => (rttMs === undefined ? [] : [Math.round(rttMs)]));
@@ -82,8 +82,8 @@ export function highLatency(tally: Tally): Found[] {
   ];
 }
 
-export function slowMember(tally: Tally): Found[] {
-  const slow = (member: string, evidence: Message): Found => ({
+export function slowMember(tally: Tally): NamedDetection[] {
+  const slow = (member: string, evidence: Message): NamedDetection => ({
     kind: "slowMember",
     certainty: "likely",
     members: [member],
@@ -120,7 +120,7 @@ export function slowMember(tally: Tally): Found[] {
   return [...fromHere, ...fromPeers];
 }
 
-function losing(tally: Tally, member: string, evidence: readonly Message[]): Found {
+function losing(tally: Tally, member: string, evidence: readonly Message[]): NamedDetection {
   return {
     kind: "packetLoss",
     certainty: "likely",
@@ -130,7 +130,7 @@ function losing(tally: Tally, member: string, evidence: readonly Message[]): Fou
   };
 }
 
-export function lossSeenFromHere(tally: Tally): Found[] {
+export function lossSeenFromHere(tally: Tally): NamedDetection[] {
   // A member that crashes again and again misses pings too.
   const isUp = (member: string): boolean =>
     tally.count("returned", member) < 2 &&
@@ -148,7 +148,7 @@ export function lossSeenFromHere(tally: Tally): Found[] {
     });
 }
 
-export function lossSeenByPeers(tally: Tally): Found[] {
+export function lossSeenByPeers(tally: Tally): NamedDetection[] {
   // A member that is down misses pings too. Only logs count: indirect pings have their own cause, `linkCut`.
   const isUp = (member: string): boolean =>
     tally.ownProbes(member).length === 0 &&

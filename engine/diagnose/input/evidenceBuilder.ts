@@ -2,7 +2,7 @@
 import type { RaftPeer } from "../../view/pool/poolView.ts";
 import {
   NO_EVIDENCE,
-  type Coverage,
+  type InputCoverage,
   type Evidence,
   type MemberCount,
   type MemberList,
@@ -14,9 +14,15 @@ import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
 import { savedPods, type Pod } from "../evidence/pods.ts";
 import { AgentLogs } from "./logs/agentLogs.ts";
-import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./text/block.ts";
+import {
+  NO_COMMAND,
+  type ParsedBlock,
+  type TypedCommand,
+  type ParsedRows,
+  type TableHead,
+} from "./text/block.ts";
 import { hasColumns, isOtherHead, mayBeRow } from "./text/cells.ts";
-import type { Cursor, LogLine } from "./text/line.ts";
+import type { PartCursor, LogLine } from "./text/line.ts";
 import { timeIn } from "./logs/logLine.ts";
 import type { ParsedMessage } from "./logs/logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./lists/openTable.ts";
@@ -27,7 +33,7 @@ import { deployedPeers } from "./lists/podTable.ts";
 const LISTS_MAX = 128;
 
 export class EvidenceBuilder {
-  command: Command = NO_COMMAND;
+  command: TypedCommand = NO_COMMAND;
   hasMoreLists = false;
   private agent = "";
   private hasListOfCommand = false;
@@ -59,7 +65,7 @@ export class EvidenceBuilder {
     return (this.heading ?? "") + this.agent;
   }
 
-  addBlock(block: Block, cursor: Cursor): void {
+  addBlock(block: ParsedBlock, cursor: PartCursor): void {
     switch (block.kind) {
       case "members":
         this.addMembers(block.table, cursor);
@@ -112,12 +118,12 @@ export class EvidenceBuilder {
     }
   }
 
-  addMessage(message: LogLine, parsed: ParsedMessage, cursor: Cursor): void {
+  addMessage(message: LogLine, parsed: ParsedMessage, cursor: PartCursor): void {
     this.logs.add(message, parsed, cursor, this.agent, this.command.isPartial);
   }
 
   /** A line that no reader knows: it may be a row of the open table, or the first row of a list. */
-  addUnread(cursor: Cursor, text: string): void {
+  addUnread(cursor: PartCursor, text: string): void {
     const table = this.members ?? this.peers;
     const isEnd = isOtherHead(text) || (/:$/.test(text) && !hasColumns(text));
     if (table !== undefined && isEnd) this.closeTable();
@@ -145,7 +151,7 @@ export class EvidenceBuilder {
   }
 
   /** A heading in the middle of a table or log is only a remark, unless the lines above had a heading too. */
-  private addHeading({ name, isInside }: Block & { kind: "heading" }, cursor: Cursor): void {
+  private addHeading({ name, isInside }: ParsedBlock & { kind: "heading" }, cursor: PartCursor): void {
     if (isInside && this.heading === undefined) {
       this.members?.addEmpty(cursor);
       if (this.members?.form === "tags") this.members.mayBeSeveral = true;
@@ -161,8 +167,8 @@ export class EvidenceBuilder {
   }
 
   private addFound(
-    { lists, raft, counts, stores, hasNoLeader, next, unreadAt }: Block & { kind: "found" },
-    cursor: Cursor,
+    { lists, raft, counts, stores, hasNoLeader, next, unreadAt }: ParsedBlock & { kind: "found" },
+    cursor: PartCursor,
   ): void {
     const from = this.placeOfBlock(cursor, next);
     if (hasNoLeader === true) {
@@ -183,7 +189,7 @@ export class EvidenceBuilder {
     for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });
 
     const between = unreadAt.map((at) => cursor.moveTo(at).quote());
-    const coverageOf = (values: readonly string[]): Coverage => ({
+    const coverageOf = (values: readonly string[]): InputCoverage => ({
       unread: [...values.map((text) => cursor.quote(text)), ...between],
       truncated: [],
     });
@@ -209,13 +215,16 @@ export class EvidenceBuilder {
   }
 
   /** Reads each embedded output as a separate text. Its lines get the line number at which the value begins. */
-  private addNestedOutputs({ texts, next, unreadAt }: Block & { kind: "outputs" }, cursor: Cursor): void {
+  private addNestedOutputs(
+    { texts, next, unreadAt }: ParsedBlock & { kind: "outputs" },
+    cursor: PartCursor,
+  ): void {
     const from = this.placeOfBlock(cursor, next);
     const placed = (lines: readonly TextLine[]): TextLine[] =>
       lines.map((line) => ({ ...line, from: this.from, line: cursor.line.number }));
     for (const text of texts) {
       const { lists, raft } = this.readOutput(text, from);
-      const coverageOf = ({ unread, truncated }: Coverage): Coverage => ({
+      const coverageOf = ({ unread, truncated }: InputCoverage): InputCoverage => ({
         unread: [...placed(unread), ...unreadAt.map((at) => cursor.moveTo(at).quote())],
         truncated: placed(truncated),
       });
@@ -225,7 +234,7 @@ export class EvidenceBuilder {
     }
   }
 
-  private addMembers(table: Rows<Member>, cursor: Cursor): void {
+  private addMembers(table: ParsedRows<Member>, cursor: PartCursor): void {
     if (this.members?.continuesWith(table, cursor) === true) this.members.adopt(table, cursor);
     else this.begin(table, cursor);
     for (const each of table.rows) {
@@ -238,12 +247,12 @@ export class EvidenceBuilder {
     }
   }
 
-  private begin(head: TableStart, cursor: Cursor): void {
+  private begin(head: TableStart, cursor: PartCursor): void {
     this.closeTable();
     this.members = new OpenTable(MEMBERS, head, cursor);
   }
 
-  private addPeers(table: Rows<RaftPeer>, cursor: Cursor): void {
+  private addPeers(table: ParsedRows<RaftPeer>, cursor: PartCursor): void {
     if (!(this.peers?.continuesWith(table, cursor) ?? false)) {
       this.closeTable();
       this.peers = new OpenTable(PEERS, table, cursor);
@@ -314,7 +323,7 @@ export class EvidenceBuilder {
     kept.push(one);
   }
 
-  private placeOfBlock(first: Cursor, next: number): string {
+  private placeOfBlock(first: PartCursor, next: number): string {
     return this.place(first.line.number, first.moveTo(next - 1).line.lastNumber);
   }
 

@@ -1,13 +1,13 @@
 /** The last stage of reading a text: gives each line to the first reader that knows it, and collects the results. */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import { leaderOf } from "../evidence/raft.ts";
-import type { Block, BlockReader } from "./text/block.ts";
+import type { ParsedBlock, BlockReader } from "./text/block.ts";
 import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./text/commandLine.ts";
 import { configReader } from "./text/configs.ts";
 import { isEnvelopeOnly, openEnvelope } from "./logs/envelope.ts";
 import { EvidenceBuilder } from "./evidenceBuilder.ts";
 import { isJsonPart } from "./logs/logExports.ts";
-import { Cursor, type Line, type LogLine } from "./text/line.ts";
+import { PartCursor, type Line, type LogLine } from "./text/line.ts";
 import { readBareLine } from "./logs/logLine.ts";
 import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logs/logMessage.ts";
 import { MessageCounter, type MessageSummary } from "./logs/messageGroups.ts";
@@ -83,7 +83,7 @@ export class Parser {
     const readers = createReaders();
 
     for (let at = 0; at < lines.length;) {
-      const cursor = new Cursor(part, at);
+      const cursor = new PartCursor(part, at);
       if (cursor.line.messages.length > 0) at = this.parseLogLine(cursor);
       else if (isEnvelopeOnly(cursor.line.text)) {
         this.builder.addBlock({ kind: "ignorable", next: at + 1 }, cursor);
@@ -129,7 +129,7 @@ export class Parser {
   }
 
   /** It completes the answer to `/v1/status/peers`. curl ends it without a line break, so a prompt may follow. */
-  private readLeader(texts: readonly string[], at: number): Block | undefined {
+  private readLeader(texts: readonly string[], at: number): ParsedBlock | undefined {
     if (texts[at - 1]?.includes("/v1/status/leader") !== true) return undefined;
     const [, leader] = /^"([^"\s]+:\d+|)"/.exec(texts[at] ?? "") ?? [];
     if (leader === undefined) return undefined;
@@ -142,7 +142,7 @@ export class Parser {
     readers: readonly BlockReader[],
     texts: readonly string[],
     at: number,
-  ): Block | undefined {
+  ): ParsedBlock | undefined {
     for (const read of readers) {
       const block = read(texts, at, this.builder.command, this.builder.open);
       if (block !== undefined) return block;
@@ -151,7 +151,7 @@ export class Parser {
   }
 
   /** Returns where the next message begins. */
-  private parseLogLine(cursor: Cursor): number {
+  private parseLogLine(cursor: PartCursor): number {
     const below = readContinuation(cursor.part.lines, cursor.at);
     for (const first of cursor.line.messages) {
       const message = withContinuation(first, below);
@@ -162,7 +162,7 @@ export class Parser {
     return cursor.at + 1 + below.length;
   }
 
-  private parseUnknownLine(cursor: Cursor, text: string): void {
+  private parseUnknownLine(cursor: PartCursor, text: string): void {
     const read = readUnknownLine(text);
     if (read !== undefined) return this.builder.addMessage(read.message, read.parsed, cursor);
     this.unreadCount += 1;
@@ -171,7 +171,7 @@ export class Parser {
   }
 
   /** People paste messages without time and level. Tables, prompts and headings are no messages. */
-  private countBareLine(cursor: Cursor, block: Block | undefined): void {
+  private countBareLine(cursor: PartCursor, block: ParsedBlock | undefined): void {
     const { line, part, at, index } = cursor;
     const isMultiLineBlock = block !== undefined && block.next !== at + 1;
     if (index < this.uncounted || line.text === "" || isMultiLineBlock) return;

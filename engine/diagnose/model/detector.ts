@@ -15,13 +15,16 @@ export interface Detector {
   /** Called for each agent's log. */
   readonly inLog?: (log: AgentLog, all: Pools) => Iterable<Detection>;
   /** Called for each pool's probes, suspicions and states, and again without the members that another finding blames. */
-  readonly inSignals?: (tally: Tally) => readonly Found[];
+  readonly inSignals?: (tally: Tally) => readonly NamedDetection[];
   /** Called once, with all the evidence. */
   readonly inAll?: (all: Pools) => Iterable<Detection>;
 }
 
 /** A detection with its members by name, as signals have them. */
-export interface Found extends Omit<Detection, "id" | "members" | "affected" | "checks" | "subject"> {
+export interface NamedDetection extends Omit<
+  Detection,
+  "id" | "members" | "affected" | "checks" | "subject"
+> {
   /** Its `members`, unless it is stated. A finding without members must state it. */
   readonly subject?: Detection["subject"];
   /** The sick members, or both ends of a link. Empty if none is at fault, or the signals don't show which. */

@@ -7,7 +7,7 @@ import {
   CERTAINTIES,
   isMerge,
   type Certainty,
-  type Facts,
+  type StepFacts,
   type FindingKind,
   type FirstStep,
   type MergeKind,
@@ -25,7 +25,7 @@ import type { PodList, RingPage } from "../evidence/pods.ts";
 import { aboutDatacenter, aboutNames } from "../evidence/subjects.ts";
 import { checksText, type Confirmation } from "./checks.ts";
 
-export interface Finding extends Pick<Situation, "isEffect" | "affected"> {
+export interface Finding extends Pick<StepSituation, "isEffect" | "affected"> {
   /** The same finding always gets the same id, even from other evidence. */
   readonly id: string;
   readonly kind: FindingKind;
@@ -53,7 +53,7 @@ export interface Finding extends Pick<Situation, "isEffect" | "affected"> {
 }
 
 /** The facts used to choose and word a first step. */
-export interface Situation extends Facts {
+export interface StepSituation extends StepFacts {
   readonly kind: FindingKind;
   readonly subject?: Subject;
   readonly members?: readonly Member[];
@@ -96,7 +96,7 @@ export interface Situation extends Facts {
 }
 
 /** A finding before its step is chosen. */
-export type Candidate = Omit<Finding, "step" | "firstStep" | "brief"> & Situation;
+export type Candidate = Omit<Finding, "step" | "firstStep" | "brief"> & StepSituation;
 
 type Optional = "checks" | "members" | "sinceMs" | "program";
 
@@ -199,6 +199,6 @@ export function isWanCut({ kind, subject }: Finding): boolean {
   return kind === "wanUnreachable" && subject.kind !== "members";
 }
 
-export function isRaftAtRisk({ raft = "apart" }: Pick<Facts, "raft">): boolean {
+export function isRaftAtRisk({ raft = "apart" }: Pick<StepFacts, "raft">): boolean {
   return raft !== "apart" && raft !== "otherNames";
 }

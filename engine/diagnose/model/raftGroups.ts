@@ -3,7 +3,7 @@ import { ipOf } from "../../base/hostPort.ts";
 import { nameStem } from "../../base/names.ts";
 import { memoize } from "../../base/collections.ts";
 import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
-import type { Facts } from "../../view/kinds/findingKinds.ts";
+import type { StepFacts } from "../../view/kinds/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { isInLane } from "../census/sides.ts";
@@ -95,6 +95,6 @@ export function raftBetween(
   a: readonly Member[],
   b: readonly Member[],
   raft: readonly RaftConfiguration[],
-): Facts["raft"] {
+): StepFacts["raft"] {
   return mayShareRaft({ kind, poolType }, { a, b }) ? stateBetween({ a, b }, raft) : "otherNames";
 }

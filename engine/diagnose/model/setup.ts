@@ -1,7 +1,7 @@
 /** Which program the evidence is about, and where it runs. */
 import { memoize } from "../../base/collections.ts";
 import { familyOf, hasRaft, productNamed, type ProductId } from "../../base/products.ts";
-import type { Facts } from "../../view/kinds/findingKinds.ts";
+import type { StepFacts } from "../../view/kinds/findingKinds.ts";
 import { isAlertmanager, RING_SYSTEMS, startOfPeer, systemOfName } from "../../view/members/ringRoles.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
@@ -10,7 +10,7 @@ import { isOfNomad } from "../evidence/raft.ts";
 export interface Setup {
   /** `memberlist` if unknown. `ring` stands for Loki, Mimir and Tempo. */
   readonly program: ProductId;
-  readonly platform: Facts["platform"];
+  readonly platform: StepFacts["platform"];
   readonly namespace: string | undefined;
 }
 

@@ -125,14 +125,14 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
     };
 
   const others = warningsBeside(failure, failure.error, all);
-  const inLists = shownByLists(effect, all);
+  const { isListed, remark = "" } = checkAgainstLists(effect, all);
   const described: Detection = {
     ...aboutFailure(kind, failure),
     isEffect: true,
-    isListed: inLists !== undefined,
-    sentence: joinMessages([sentence, inLists ?? ""]),
+    isListed,
+    sentence: joinMessages([sentence, remark]),
     evidence: [...others, failure].map(quoted),
-    usually: withNextClue(usuallyOfError(failure.error, all.program), others),
+    usually: withCauseOfNextLine(usuallyOfError(failure.error, all.program), others),
     liveCheck: checkOfRequests(all),
   };
   if (kind !== "noLeader" || !others.some(refusesNonVoter)) return described;
@@ -161,7 +161,7 @@ export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
     sentence: warning.id === "" ? inOwnWords(warning, warning.means) : warning.means,
     evidence: [warning, ...others].sort(effectsLast).map(quoted),
     // Beside a line with its own fix, the usual causes of other lines would only distract.
-    usually: warning.todo === "" ? withNextClue(usually, others) : [usually],
+    usually: warning.todo === "" ? withCauseOfNextLine(usually, others) : [usually],
     liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
   };
 }
@@ -171,34 +171,46 @@ export function inOwnWords(line: Pick<RepeatedLine, "first">, reason: Message = 
   return msg`The agent reports "${wordsOf(line)}". ${reason || msg`Lanekeeper doesn't know this message.`}`;
 }
 
-/** What the list that an effect's step asks for says about it; undefined if that list wasn't given. */
-function shownByLists({ kind, failure }: Effect, { pools, program, evidence }: Pools): Message | undefined {
-  if (kind === "joinFailed") return pools.length > 0 ? "" : undefined;
+/**
+ * An effect's step asks for a list: "couldn't find a cluster leader" asks for Raft's peers, for example. If the user has
+ * pasted that list too, the step is needless, and the list may add a `remark`: "In peers.txt, srv-2 leads."
+ */
+function checkAgainstLists(
+  { kind, failure }: Effect,
+  { pools, program, evidence }: Pools,
+): { readonly isListed: boolean; readonly remark?: Message } {
+  if (kind === "joinFailed") return { isListed: pools.length > 0 };
 
   if (kind === "noLeader") {
     for (const { from, peers } of evidence.raft)
-      for (const peer of peers) if (peer.leader) return msg`In ${from}, ${peerName(peer)} leads.`;
-    return evidence.raft.length > 0 ? "" : undefined;
+      for (const peer of peers)
+        if (peer.leader) return { isListed: true, remark: msg`In ${from}, ${peerName(peer)} leads.` };
+    return { isListed: evidence.raft.length > 0 };
   }
 
   if (kind === "ringUnusable") {
     const page = pools.find(({ ring }) => ring === "instances");
-    return page && msg`The given ring has ${page.members.length}{one instance|# instances}.`;
+    if (page === undefined) return { isListed: false };
+    return {
+      isListed: true,
+      remark: msg`The given ring has ${page.members.length}{one instance|# instances}.`,
+    };
   }
 
   if (kind === "noPath") {
     const wan = pools.find(({ poolType }) => poolType === "wan" || !hasWanPool(poolKindOf(program)));
     const names = wan === undefined ? [] : [...byCluster(wan).keys()];
-    return names.length === 0 ? undefined : msg`Gossip lists live servers of ${listed(names)}.`;
+    if (names.length === 0) return { isListed: false };
+    return { isListed: true, remark: msg`Gossip lists live servers of ${listed(names)}.` };
   }
 
-  if (evidence.pods.length === 0) return undefined;
   const pod = evidence.pods.flatMap(({ pods }) => pods).find(({ ips }) => ips.includes(failure.to));
-  return pod === undefined ? "" : msg`${failure.to} is the pod ${pod.name}.`;
+  if (pod === undefined) return { isListed: evidence.pods.length > 0 };
+  return { isListed: true, remark: msg`${failure.to} is the pod ${pod.name}.` };
 }
 
 /** Adds the explanation of one more quoted line, unless it has the same causes. */
-function withNextClue(own: Message, others: readonly LoggedWarning[]): Message[] {
+function withCauseOfNextLine(own: Message, others: readonly LoggedWarning[]): Message[] {
   const next = others.find(
     ({ shows, isFailure, usually }) =>
       (shows === "cause" && !isFailure) || !["", textOf(own)].includes(textOf(usually)),

@@ -5,7 +5,7 @@ import type { CatalogEntry, Cause, Match } from "../catalog/entry.ts";
 import { isEffect } from "../evidence/failure.ts";
 import { membersPath } from "../evidence/pods.ts";
 import { ownReasonOf } from "../input/logs/failures.ts";
-import type { MessageGroup } from "../input/logs/messageGroups.ts";
+import type { LogMessageGroup } from "../input/logs/messageGroups.ts";
 import { inWordsOf, OF_PRODUCT, sentenceOf, usuallyOfError } from "./placeholders.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
@@ -15,7 +15,7 @@ export interface Filled<Of extends CatalogEntry | Cause> {
 }
 
 /** Explains a message group. A named cause's advice replaces the entry's, unless that says to copy Raft's folder. */
-export function adviceFor(group: MessageGroup): {
+export function adviceFor(group: LogMessageGroup): {
   readonly entry: Filled<CatalogEntry> | undefined;
   readonly causes: readonly Filled<Cause>[];
 } {
@@ -26,7 +26,7 @@ export function adviceFor(group: MessageGroup): {
 }
 
 /** What usually leads to these messages. The reason inside a line says more than its entry. */
-export function usuallyOf(group: MessageGroup): Message {
+export function usuallyOf(group: LogMessageGroup): Message {
   const { match, causes, failure, first } = group;
   const kind = writerOf(group);
   const reason = causes[0]?.of;
@@ -43,7 +43,7 @@ export function usuallyOf(group: MessageGroup): Message {
 }
 
 /** Rings and Alertmanager write alike, and any program may write the lines of Serf's library. */
-function writerOf({ first: { product, logger }, match, program = "memberlist" }: MessageGroup): ProductId {
+function writerOf({ first: { product, logger }, match, program = "memberlist" }: LogMessageGroup): ProductId {
   if (match?.of.saidBy === "Nomad") return "nomad";
   // Before they named their loggers, both wrote Raft's lines alike.
   if (match?.of.saidBy === "Raft" && logger === "" && hasRaft(program)) return program;
@@ -56,7 +56,10 @@ function findSender(kind: ProductId): Message {
   return msg`Look for that address on the page ${membersPath(kind)}. If it is there, the sender may be a member of this ring: older versions of Tempo and Cortex write bursts of such lines during a rollout. If it isn't, find out what runs there, and remove this ring's names from its join addresses.`;
 }
 
-function fillIn<Of extends CatalogEntry | Cause>({ of, names }: Match<Of>, group: MessageGroup): Filled<Of> {
+function fillIn<Of extends CatalogEntry | Cause>(
+  { of, names }: Match<Of>,
+  group: LogMessageGroup,
+): Filled<Of> {
   const kind = writerOf(group);
   const valueOf = (name: string): Message => {
     const found = names[name]?.trim() ?? "";

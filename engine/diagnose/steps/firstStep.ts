@@ -21,7 +21,7 @@ import {
   isRaftAtRisk,
   type Candidate,
   type Finding,
-  type Situation,
+  type StepSituation,
 } from "../model/finding.ts";
 import { ifStray } from "./healthSteps.ts";
 import { pathToOpen } from "./pathToOpen.ts";
@@ -108,7 +108,7 @@ function briefOf(candidate: Candidate, step: FirstStep, parts: Parts): Brief {
   };
 }
 
-export function chooseStep(situation: Situation): { readonly step: FirstStep; readonly parts: Parts } {
+export function chooseStep(situation: StepSituation): { readonly step: FirstStep; readonly parts: Parts } {
   const row = ROWS[situation.kind];
   const facts = new Map(Object.entries({ ...situation, program: familyOf(situation.program) }));
   const rule = row.when?.find((each) =>

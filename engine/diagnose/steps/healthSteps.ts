@@ -21,10 +21,18 @@ import {
 import { asAlternative } from "../../view/kinds/reportParts.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
-import type { Situation } from "../model/finding.ts";
+import type { StepSituation } from "../model/finding.ts";
 import { isRing } from "../model/pools.ts";
 import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
-import { caution, detail, say, withTarget, type Part, type Parts, type StepWords } from "./stepParts.ts";
+import {
+  caution,
+  detail,
+  say,
+  withTarget,
+  type ScopedStepPart,
+  type Parts,
+  type StepWords,
+} from "./stepParts.ts";
 import { namesOf } from "../model/words.ts";
 
 /** How to replace an agent's gossip key. Restarting with another `encrypt` isn't enough. */
@@ -39,7 +47,7 @@ export function replaceKey(kind: ProductId): Message {
 const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
 
 /** Adds what must not be done while servers are missing. */
-function whileMissing(situation: Situation, ...step: Parts): Parts {
+function whileMissing(situation: StepSituation, ...step: Parts): Parts {
   const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
     return [
@@ -50,7 +58,7 @@ function whileMissing(situation: Situation, ...step: Parts): Parts {
 }
 
 /** Comes before any step about missing servers, because most of them say to start those. */
-export function ifStray({ stray }: Situation): Parts {
+export function ifStray({ stray }: StepSituation): Parts {
   if (stray === undefined) return [];
   return [
     caution(
@@ -60,15 +68,15 @@ export function ifStray({ stray }: Situation): Parts {
 }
 
 /** For a cluster that may have been recovered without these servers. `recover` has that warning already. */
-function ifRecovered({ kind }: Situation): Parts {
+function ifRecovered({ kind }: StepSituation): Parts {
   return kind === "quorumLost" ? [] : [detail(NEVER_RETURN)];
 }
 
-function start({ who = "", members = [], whoCount = members.length }: Situation): Part {
+function start({ who = "", members = [], whoCount = members.length }: StepSituation): ScopedStepPart {
   return say(msg`Start ${who} with ${whoCount}{its|their} data, or check ${whoCount}{its|their} network.`);
 }
 
-function startUnlessRecovered(situation: Situation): Part {
+function startUnlessRecovered(situation: StepSituation): ScopedStepPart {
   const { kind, who = "", members = [], whoCount = members.length } = situation;
   // One old server can't form a quorum of its own.
   if (kind === "serversDown" && members.length === 1) return start(situation);
@@ -78,7 +86,7 @@ function startUnlessRecovered(situation: Situation): Part {
 }
 
 /** Nomad removes a peer only by its ID. */
-export function removePeer(condition: Message, situation: Situation): Parts {
+export function removePeer(condition: Message, situation: StepSituation): Parts {
   const { program, deadPeer } = situation;
   const command = raftProductOf(program).raft.removePeer;
   return deadPeer !== undefined && isNodeId(deadPeer.id)
@@ -90,7 +98,7 @@ export function removePeer(condition: Message, situation: Situation): Parts {
 }
 
 /** `where` says which rules may be in the way. */
-export function openUdp({ scope, who = "", others, port }: Situation, where: Message): Parts {
+export function openUdp({ scope, who = "", others, port }: StepSituation, where: Message): Parts {
   if (scope !== "paths")
     return [
       say(msg`Open ${gossipPort(port)} for UDP to and from ${who}: ${where}.`),
@@ -300,7 +308,7 @@ export const HEALTH_STEPS = {
 } as const satisfies Readonly<Record<string, StepWords>>;
 
 /** With only gossip open again, a link between two other datacenters would look healthy from here. */
-function wanPorts({ port, program, members = [] }: Situation): Message {
+function wanPorts({ port, program, members = [] }: StepSituation): Message {
   const own = new Set(members.flatMap(({ agent }) => agent.rpcPort || []));
   const rpcPort = [...own].join(", ") || String(raftProductOf(poolKindOf(program)).raft.port);
   return msg`${gossipPort(port)} for TCP and UDP, and the RPC port (${rpcPort})`;

@@ -12,7 +12,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { urlPlaceholder } from "../../view/kinds/subject.ts";
 import { isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "../model/checks.ts";
-import type { Situation } from "../model/finding.ts";
+import type { StepSituation } from "../model/finding.ts";
 import {
   caution,
   detail,
@@ -20,7 +20,7 @@ import {
   targetOf,
   whereToRun,
   withTarget,
-  type Part,
+  type ScopedStepPart,
   type Parts,
   type StepWords,
 } from "./stepParts.ts";
@@ -38,7 +38,7 @@ const UNNAMED_SETTINGS = {
 export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its data.`);
 
 /** The last resort, under its condition. */
-export function recover(condition: Message, situation: Situation): Parts {
+export function recover(condition: Message, situation: StepSituation): Parts {
   const target = situation.isReadFromAfar ? targetOf(situation) : undefined;
   return [
     KEEP_SERVERS,
@@ -82,7 +82,7 @@ export function ownAddress(program: ProductId, port = 0): Message {
 /** `POD.SERVICE.NAMESPACE.svc…`, `POD-0.SERVICE`, or `SERVICE`. */
 const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?([\w-]+)$/;
 
-function checkName({ program, host = "" }: Situation): Parts {
+function checkName({ program, host = "" }: StepSituation): Parts {
   // Stays English: it is a command.
   return [
     say(msg`Run this where the agent runs:`, `getent hosts ${quoteIfNeeded(host || "NAME")}`),
@@ -90,7 +90,7 @@ function checkName({ program, host = "" }: Situation): Parts {
   ];
 }
 
-function checkService(situation: Situation): Parts {
+function checkService(situation: StepSituation): Parts {
   const [, long, namespace = situation.namespace ?? "NAMESPACE", service = long] =
     SERVICE.exec(situation.host ?? "") ?? [];
   if (service === undefined) return checkName(situation);
@@ -103,7 +103,7 @@ function checkService(situation: Situation): Parts {
   ];
 }
 
-function checkJoinAddress({ program, purpose, host = "", port }: Situation): Parts {
+function checkJoinAddress({ program, purpose, host = "", port }: StepSituation): Parts {
   if (purpose !== "join") return [];
 
   const list = port === PRODUCTS[program].wanPort ? term("`retry_join_wan`") : setting(program, "join");
@@ -126,7 +126,7 @@ function readPage(text: Message, ...commands: readonly string[]): Parts {
   return [say(text, ...commands), ...(note === "" ? [] : [say(note)])];
 }
 
-function readPeers(situation: Situation): Part {
+function readPeers(situation: StepSituation): ScopedStepPart {
   const { program } = situation;
   return hasRaft(program)
     ? say(msg`Run this on each server:`, withTarget(listPeers(program), situation))

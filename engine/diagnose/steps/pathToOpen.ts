@@ -1,13 +1,13 @@
 /** Which traffic a step asks to let through, and between whom. */
 import { hasRaft, hasWanPool, poolKindOf } from "../../base/products.ts";
-import { HERE, type ClosedPath, type Traffic } from "../../view/kinds/closedPath.ts";
+import { HERE, type ClosedPath, type PathTraffic } from "../../view/kinds/closedPath.ts";
 import type { FirstStep } from "../../view/kinds/findingKinds.ts";
 import { fullName } from "../../view/kinds/subject.ts";
 import { clusterName } from "../evidence/member.ts";
 import type { Candidate } from "../model/finding.ts";
 
 /** The steps for a split have no entry, because it may be intended. */
-const TRAFFIC_OF: Partial<Record<FirstStep, Traffic>> = {
+const TRAFFIC_OF: Partial<Record<FirstStep, PathTraffic>> = {
   openUdp: "udp",
   checkUdpAtBothEnds: "udp",
   openTcp: "tcp",
@@ -44,7 +44,7 @@ export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | 
   return { traffic, at: names.length > NAMES_MAX ? [] : names, to: kind === "thisMachine" ? [HERE] : [] };
 }
 
-function trafficOf({ kind, program, scope, poolType }: Candidate, step: FirstStep): Traffic | undefined {
+function trafficOf({ kind, program, scope, poolType }: Candidate, step: FirstStep): PathTraffic | undefined {
   const usual = TRAFFIC_OF[step];
   if (usual === "rpc") return kind === "forwardingFails" ? "wan" : usual;
   if (usual !== undefined && hasWanPool(poolKindOf(program)) && poolType === "wan") return "wan";

@@ -3,10 +3,10 @@ import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg } from "../../base/message.ts";
 import { isServer } from "../evidence/member.ts";
 import { installationOf, kubectlLine } from "../evidence/pods.ts";
-import type { Situation } from "../model/finding.ts";
+import type { StepSituation } from "../model/finding.ts";
 import { say, type Parts } from "./stepParts.ts";
 
-export function podsOfMissing({ podList, members = [] }: Situation): Parts {
+export function podsOfMissing({ podList, members = [] }: StepSituation): Parts {
   if (podList?.kube === undefined) return [];
   const { kube, from } = podList;
 

@@ -2,7 +2,7 @@
 import { msg, term } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { Situation } from "../model/finding.ts";
+import type { StepSituation } from "../model/finding.ts";
 import { caution, say, type Parts } from "./stepParts.ts";
 
 /** Agents check their config before they set anything up. Later errors may still name it. */
@@ -13,7 +13,7 @@ const CONFIG_FILE = /(?<![^\s"'=])[\w./-]+\.(?:hcl|json|ya?ml)\b/;
 const START_AGAIN = say(msg`Correct that, and start the agent again.`);
 const COPY_FIRST = caution(msg`Copy a server's data directory before you change anything in it.`);
 
-export function correctStart({ program, todo = "", usually = [], start }: Situation): Parts {
+export function correctStart({ program, todo = "", usually = [], start }: StepSituation): Parts {
   const error = start?.first.text ?? "";
   if (start?.isOfSystemd === true)
     return [

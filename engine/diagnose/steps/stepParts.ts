@@ -8,44 +8,44 @@ import { joinMessages, listed, msg, type Message, type Sentence } from "../../ba
 import { raftProductOf } from "../../base/products.ts";
 import type { Step, StepPart } from "../../view/kinds/reportParts.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
-import type { Situation } from "../model/finding.ts";
+import type { StepSituation } from "../model/finding.ts";
 
-export interface Part extends StepPart {
+export interface ScopedStepPart extends StepPart {
   readonly only?: "inFull" | "inReport";
 }
 
-export type Parts = readonly Part[];
+export type Parts = readonly ScopedStepPart[];
 
 /** A sentence stands for a step of one part. */
-export type StepWords = Sentence | Parts | ((situation: Situation) => Message | Parts);
+export type StepWords = Sentence | Parts | ((situation: StepSituation) => Message | Parts);
 
 /** A text with commands ends in a colon. The commands stay English. */
-export function say(text: Message, ...commands: readonly Message[]): Part {
+export function say(text: Message, ...commands: readonly Message[]): ScopedStepPart {
   return { text, commands };
 }
 
-export function caution(text: Message): Part {
+export function caution(text: Message): ScopedStepPart {
   return { text, caution: "always" };
 }
 
-export function detail(text: Message, ...commands: readonly Message[]): Part {
+export function detail(text: Message, ...commands: readonly Message[]): ScopedStepPart {
   return { text, commands, only: "inFull" };
 }
 
 /** Stands in for details that can't be done without, and says where they are. */
-export function pointer(text: Message): Part {
+export function pointer(text: Message): ScopedStepPart {
   return { text, only: "inReport" };
 }
 
 /** The one datacenter or region that a step is about. The name comes from the network, so an odd one isn't printed. */
-export function targetOf({ subject }: Situation): string | undefined {
+export function targetOf({ subject }: StepSituation): string | undefined {
   const [name, another] = subject === undefined ? [] : datacentersIn(subject);
   if (name === undefined || another !== undefined) return undefined;
   return /^\w[\w.-]*$/.test(name) ? name : "NAME";
 }
 
 /** For a command that agents forward. Without a target, it acts wherever the user's shell points. */
-export function withTarget(command: string, situation: Situation): string {
+export function withTarget(command: string, situation: StepSituation): string {
   const target = targetOf(situation);
   return target === undefined
     ? command
@@ -53,11 +53,11 @@ export function withTarget(command: string, situation: Situation): string {
 }
 
 /** For a command that isn't forwarded. */
-export function whereToRun(situation: Situation): Message {
+export function whereToRun(situation: StepSituation): Message {
   return targetOf(situation) ?? msg`this cluster`;
 }
 
-export function partsOf(words: StepWords, situation: Situation): Parts {
+export function partsOf(words: StepWords, situation: StepSituation): Parts {
   const worded = typeof words === "function" ? words(situation) : words;
   return typeof worded === "string" || "pattern" in worded ? [say(worded)] : worded;
 }
@@ -70,6 +70,6 @@ export function inFull(parts: Parts): Message {
   return joinMessages(parts.filter(({ only }) => only !== "inReport").map(withCommands));
 }
 
-function withCommands({ text, commands = [] }: Part): Message {
+function withCommands({ text, commands = [] }: ScopedStepPart): Message {
   return commands.length === 0 ? text : msg`${text} ${listed(commands.map((line) => msg`\`${line}\``))}.`;
 }

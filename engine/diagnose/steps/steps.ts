@@ -12,7 +12,7 @@ import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { kubectlLine, membersPath, type RingPage } from "../evidence/pods.ts";
 import { listPeers } from "../model/checks.ts";
-import { isRaftAtRisk, type Situation } from "../model/finding.ts";
+import { isRaftAtRisk, type StepSituation } from "../model/finding.ts";
 import { raftBetween } from "../model/raftGroups.ts";
 import { namesOf } from "../model/words.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
@@ -26,7 +26,7 @@ import {
   pointer,
   say,
   whereToRun,
-  type Part,
+  type ScopedStepPart,
   type Parts,
   type StepWords,
 } from "./stepParts.ts";
@@ -55,7 +55,7 @@ function copy(kind: ProductId, order = msg`Copy Raft's folder on every server, n
   }));
 }
 
-function copyIfAtRisk(situation: Situation): Parts {
+function copyIfAtRisk(situation: StepSituation): Parts {
   return isRaftAtRisk(situation) ? copy(situation.program) : [];
 }
 
@@ -101,7 +101,7 @@ function keepOneRaft(kind: ProductId, without: Message): Parts {
   ];
 }
 
-function removeJoins(program: ProductId): Part {
+function removeJoins(program: ProductId): ScopedStepPart {
   return say(msg`Remove the other side's addresses from ${setting(program, "join")} and from scripts.`);
 }
 
@@ -405,7 +405,7 @@ function curlToForget(instance: string): string {
   return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)}`;
 }
 
-function ifTwoPools(situation: Situation): Parts {
+function ifTwoPools(situation: StepSituation): Parts {
   const { program, source = "" } = situation;
   if (isRing(situation))
     return [

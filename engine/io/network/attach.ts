@@ -14,7 +14,7 @@ import { readKeysAgain } from "../files/secretFiles.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./transport/addresses.ts";
 import { NodeAead } from "./gossip/aead.ts";
 import { ApiPool, type ApiAgent } from "./api/apiPool.ts";
-import { chooseSecret, type Choice, type HttpAccess } from "./chooseSecret.ts";
+import { chooseSecret, type SecretChoice, type HttpAccess } from "./chooseSecret.ts";
 import { ConsulAgent } from "./api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import type { GuestPool } from "./gossip/guestPool.ts";
@@ -222,7 +222,7 @@ async function attachHttp(
 
 /** If a secret was withheld, that is why the agent refuses. */
 function withReasonOf(
-  { withheld }: Choice,
+  { withheld }: SecretChoice,
   attached: Result<ApiPool, PoolProblem>,
 ): Result<ApiPool, PoolProblem> {
   if (!attached.ok) return withheld !== undefined && isRefusal(attached.error) ? fail(withheld) : attached;

@@ -12,7 +12,11 @@ import { formatAddress, type Address } from "../../base/address.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { isRefusal } from "../../observe/client/connection/apiProblems.ts";
-import { hasSecret, loginOfOwner, type Destination } from "../../observe/client/connection/secretOwners.ts";
+import {
+  hasSecret,
+  loginOfOwner,
+  type SecretDestination,
+} from "../../observe/client/connection/secretOwners.ts";
 import type { ApiAccess, HttpLogin } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
@@ -30,7 +34,7 @@ export interface Route {
   readonly tunnel: Tunnel | undefined;
 }
 
-export interface Choice {
+export interface SecretChoice {
   /** For Serf's RPC, its token is the auth key. */
   readonly login: HttpLogin;
   /** Why the address gets none of the owners' secrets. It is asked without one then. */
@@ -38,7 +42,7 @@ export interface Choice {
 }
 
 /** Fails if the address is another program's, or has to show whose it is and doesn't answer. */
-export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): Promise<Answer<Choice>> {
+export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): Promise<Answer<SecretChoice>> {
   if (api.kind === "consulHttp" && api.logins !== undefined) return chooseByProduct(api, route);
 
   const own: HttpLogin = api.kind === "consulHttp" ? api : { ...(api.authKey && { token: api.authKey }) };
@@ -56,7 +60,7 @@ export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): P
 }
 
 /** Consul never gets Nomad's credentials, nor the reverse. */
-async function chooseByProduct(api: HttpAccess, route: Route): Promise<Answer<Choice>> {
+async function chooseByProduct(api: HttpAccess, route: Route): Promise<Answer<SecretChoice>> {
   const { logins, likelyProduct = "consul", basicAuth } = api;
   const hasAny = hasSecret({ ...logins?.consul, ...logins?.nomad });
   const product = hasAny ? await withoutToken(api, route, (http) => http.product()) : ok(undefined);
@@ -66,7 +70,7 @@ async function chooseByProduct(api: HttpAccess, route: Route): Promise<Answer<Ch
 }
 
 /** Consul and Nomad name their Raft peers to anybody. */
-function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<Destination, "ips">>> {
+function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDestination, "ips">>> {
   const { owners, mayBeGateway = false } = api.askFirst ?? {};
 
   return withoutToken(api, route, async (http) => {
@@ -96,7 +100,7 @@ async function askRpc({
   ips,
   port,
   tunnel,
-}: Route): Promise<Answer<Omit<Destination, "ips"> | "needsNoKey">> {
+}: Route): Promise<Answer<Omit<SecretDestination, "ips"> | "needsNoKey">> {
   const { SerfAgent } = await import("./api/serfAgent.ts");
   const address: Address = { ip: (await ips())[0] ?? "", port };
   const agent = new SerfAgent(address, undefined, tunnel);

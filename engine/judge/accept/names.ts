@@ -9,7 +9,7 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { homeOf, type Gathered } from "../reason.ts";
 import { isSignOfCut } from "./acceptable.ts";
 
-export interface Listed {
+export interface MemberInList {
   readonly name: string;
   readonly datacenter: string;
   /** `name.datacenter` */
@@ -18,15 +18,18 @@ export interface Listed {
 }
 
 /** A product may forget its dead, so those that only a reason names count too. */
-export function listedMembers({ reasons, seen }: Gathered, cluster: WholeCluster | undefined): Listed[] {
+export function listedMembers(
+  { reasons, survey }: Gathered,
+  cluster: WholeCluster | undefined,
+): MemberInList[] {
   const named = reasons.flatMap(({ names = [], subject }) => {
-    const [datacenter = homeOf(seen), other] = subject === undefined ? [] : whereIs(subject);
+    const [datacenter = homeOf(survey), other] = subject === undefined ? [] : whereIs(subject);
     return other === undefined ? names.map((name) => ({ name, datacenter, isAlive: false })) : [];
   });
   const rows = (cluster === undefined ? [] : [cluster.view]).flatMap((view) =>
     Array.from({ length: view.count }, (_, row) => ({
       name: shownName(view, row),
-      datacenter: shownDatacenter(view, row) || homeOf(seen),
+      datacenter: shownDatacenter(view, row) || homeOf(survey),
       isAlive: stateOf(view.columns.state[row]) === "alive",
     })),
   );
@@ -34,7 +37,7 @@ export function listedMembers({ reasons, seen }: Gathered, cluster: WholeCluster
   // A missing peer goes by the address that the user gave, or by its name in the ring.
   const peers = (cluster?.pools ?? [])
     .flatMap(({ view, isStale }) => (isStale ? [] : otherNamesIn(view)))
-    .map((name) => ({ name, datacenter: homeOf(seen), isAlive: true }));
+    .map((name) => ({ name, datacenter: homeOf(survey), isAlive: true }));
 
   const all = [...named, ...rows, ...peers].map((each) => ({
     ...each,
@@ -50,7 +53,7 @@ function otherNamesIn(view: PoolView): string[] {
 }
 
 /** `srv-1` never stands for several members. It means `srv-1.ams` only if no other datacenter has that name. */
-export function memberCalled(name: string, listed: readonly Listed[]): Listed | undefined {
+export function memberCalled(name: string, listed: readonly MemberInList[]): MemberInList | undefined {
   const [only, namesake] = listed.filter((each) => withoutDatacenter(each.name, [each.datacenter]) === name);
   return (
     listed.find((each) => each.key === name || each.name === name) ??
@@ -58,9 +61,9 @@ export function memberCalled(name: string, listed: readonly Listed[]): Listed | 
   );
 }
 
-export function datacentersOf({ reasons, seen }: Gathered): string[] {
+export function datacentersOf({ reasons, survey }: Gathered): string[] {
   const cutOff = reasons.flatMap((reason) =>
     isSignOfCut(reason) && reason.subject ? whereIs(reason.subject) : [],
   );
-  return [...seen.clusters, ...seen.remote, ...cutOff];
+  return [...survey.clusters, ...survey.remote, ...cutOff];
 }

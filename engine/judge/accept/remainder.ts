@@ -1,13 +1,13 @@
 /** What is left to report once the accepted conditions are set aside. */
 import { compareNames } from "../../view/members/nameOrder.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import { fullName } from "../../view/kinds/subject.ts";
 import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../reason.ts";
 import { isSignOfCut } from "./acceptable.ts";
 import type { SetAside } from "./setAside.ts";
 
 /** The reasons that weren't set aside. A check's note about failed members goes with the last of them. */
-export function stillOpen({ reasons, seen }: Gathered, accepted: readonly SetAside[]): Reason[] {
+export function stillOpen({ reasons, survey }: Gathered, accepted: readonly SetAside[]): Reason[] {
   const aside = new Set(accepted.flatMap((each) => each.reasons));
   const members = new Set([...aside].flatMap(({ member }) => member?.name ?? []));
   const open = reasons.filter(
@@ -17,16 +17,16 @@ export function stillOpen({ reasons, seen }: Gathered, accepted: readonly SetAsi
   // An accepted cut must not take trouble with the leader at home along as its effect.
   return open.map((reason) => {
     const { explainedBy, ...unexplained } = reason;
-    const isOfHomeLeader = reason.effect?.check === "leader" && isAbout(reason, homeOf(seen));
+    const isOfHomeLeader = reason.effect?.check === "leader" && isAbout(reason, homeOf(survey));
     return isOfHomeLeader && explainedBy !== undefined && aside.has(explainedBy) ? unexplained : reason;
   });
 }
 
 /** What was seen, without the accepted members, datacenters and links, so that they mark no row. */
-export function withoutAccepted(seen: Seen, accepted: readonly SetAside[], isOneLook = false): Seen {
-  if (accepted.length === 0) return seen;
+export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], isOneLook = false): Survey {
+  if (accepted.length === 0) return survey;
 
-  const home = homeOf(seen);
+  const home = homeOf(survey);
   const reasons = [...new Set(accepted.flatMap((each) => each.reasons))];
   const members = new Set(
     reasons.filter(({ member }) => member !== undefined).flatMap((reason) => fullNamesIn(reason, home)),
@@ -36,7 +36,7 @@ export function withoutAccepted(seen: Seen, accepted: readonly SetAside[], isOne
   const cuts = reasons.filter(isSignOfCut);
   const isBehindCut = (name: string): boolean =>
     name !== home && cuts.some(({ route }) => route?.at(-1) === name);
-  const servers = seen.servers
+  const servers = survey.servers
     .filter(({ cluster }) => isShown(cluster))
     .map(({ proof, failure, ...rest }) =>
       isBehindCut(rest.cluster)
@@ -51,13 +51,13 @@ export function withoutAccepted(seen: Seen, accepted: readonly SetAside[], isOne
     condition.kind === "leftovers" ? reasons : [],
   );
   return {
-    ...seen,
+    ...survey,
     acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
     isWaveAccepted: isOneLook && leftovers.some(({ kind }) => kind === "manyLeftovers"),
-    clusters: seen.clusters.filter(isShown),
-    remote: seen.remote.filter(isShown),
-    withoutClients: seen.withoutClients?.filter(isShown),
-    down: seen.down.filter(
+    clusters: survey.clusters.filter(isShown),
+    remote: survey.remote.filter(isShown),
+    withoutClients: survey.withoutClients?.filter(isShown),
+    down: survey.down.filter(
       ({ name, cluster }) => isShown(cluster) && !members.has(fullName(name, cluster || home)),
     ),
     servers,
@@ -65,15 +65,15 @@ export function withoutAccepted(seen: Seen, accepted: readonly SetAside[], isOne
       reasons.length > 0 ? (gone.get(member) ?? []) : [],
     ),
     acceptedDatacenters: accepted.flatMap(({ datacenter }) => datacenter ?? []),
-    links: withoutCutLinks(seen, cuts),
+    links: withoutCutLinks(survey, cuts),
   };
 }
 
-function withoutCutLinks({ links, clusters, remote }: Seen, cuts: readonly Reason[]): Seen["links"] {
+function withoutCutLinks({ links, clusters, remote }: Survey, cuts: readonly Reason[]): Survey["links"] {
   if (links === undefined) return undefined;
 
   const count = cuts
-    .filter(({ kind, whollyFailed }) => kind === "datacenterCut" && whollyFailed === undefined)
+    .filter(({ kind, allMembersFailed }) => kind === "datacenterCut" && allMembersFailed === undefined)
     .reduce(
       (sum, { subject }) => sum + (subject?.kind === "link" ? 1 : clusters.length + remote.length - 1),
       0,

@@ -9,7 +9,7 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { peeringsIn } from "../gather/peerings.ts";
 import { fullNamesIn, homeOf, type Gathered, type Reason } from "../reason.ts";
 import { isSignOfCut, isAbsence } from "./acceptable.ts";
-import { datacentersOf, listedMembers, memberCalled, type Listed } from "./names.ts";
+import { datacentersOf, listedMembers, memberCalled, type MemberInList } from "./names.ts";
 
 export interface SetAside extends Pick<Accepted, "condition" | "state" | "datacenter"> {
   readonly reasons: readonly Reason[];
@@ -22,7 +22,7 @@ export function setAside(
   gathered: Gathered,
   cluster: WholeCluster | undefined,
 ): SetAside[] {
-  const { seen } = gathered;
+  const { survey } = gathered;
   const names = conditions.flatMap((condition) => (condition.kind === "name" ? condition.name : []));
   const listed = names.length === 0 ? [] : listedMembers(gathered, cluster);
   const members = new Set(names.flatMap((name) => memberCalled(name, listed)?.key ?? []));
@@ -31,10 +31,10 @@ export function setAside(
     if (condition.kind === "leftovers")
       return { condition, ...ofLeftovers(condition.max, members, gathered) };
     if (condition.kind === "link") return { condition, ...ofLink(condition.between, gathered) };
-    if (condition.name === homeOf(seen)) return { condition, state: "home", reasons: [] };
+    if (condition.name === homeOf(survey)) return { condition, state: "home", reasons: [] };
     if (datacentersOf(gathered).includes(condition.name))
       return { condition, ...ofDatacenter(condition.name, names, gathered) };
-    if (peeringsIn(seen).some(({ name }) => name === condition.name))
+    if (peeringsIn(survey).some(({ name }) => name === condition.name))
       return { condition, ...ofPeering(condition.name, gathered) };
     return { condition, ...ofMember(memberCalled(condition.name, listed), members, gathered) };
   });
@@ -43,11 +43,12 @@ export function setAside(
 type Outcome = Omit<SetAside, "condition">;
 
 /** More leftovers than accepted are a warning again. They are an error only if those of unknown age are too many. */
-function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, seen }: Gathered): Outcome {
+function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, survey }: Gathered): Outcome {
   const all = reasons.filter(isLeftovers);
   const countIn = (some: readonly Reason[]): number =>
-    new Set(some.flatMap((reason) => fullNamesIn(reason, homeOf(seen))).filter((name) => !members.has(name)))
-      .size;
+    new Set(
+      some.flatMap((reason) => fullNamesIn(reason, homeOf(survey))).filter((name) => !members.has(name)),
+    ).size;
   if (countIn(all) <= max) return { state: "applies", reasons: all };
 
   const errors = all.filter(({ finding }) => finding !== undefined);
@@ -55,27 +56,29 @@ function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, seen 
 }
 
 function ofLink(between: readonly string[], gathered: Gathered): Outcome {
-  const { seen } = gathered;
+  const { survey } = gathered;
   const reasons = gathered.reasons.filter((reason) => {
     const ends = reason.subject?.kind === "link" ? reason.subject.between : (reason.route ?? []);
     return isSignOfCut(reason) && between.every((end) => ends.includes(end));
   });
 
   // A datacenter that is known only through this link is out of sight.
-  const far = between.includes(homeOf(seen)) ? between.find((end) => seen.remote.includes(end)) : undefined;
+  const far = between.includes(homeOf(survey))
+    ? between.find((end) => survey.remote.includes(end))
+    : undefined;
   if (reasons.length > 0) return { state: "applies", reasons, ...(far !== undefined && { datacenter: far }) };
   if (!between.every((end) => datacentersOf(gathered).includes(end))) return { state: "unknown", reasons };
 
-  const { all = 0, passing = 0 } = seen.links ?? {};
+  const { all = 0, passing = 0 } = survey.links ?? {};
   const isProved =
-    (all > 0 && passing === all) || (far !== undefined && leadershipOf(far, seen).proof === "reached");
+    (all > 0 && passing === all) || (far !== undefined && leadershipOf(far, survey).proof === "reached");
   return { state: isProved ? "back" : "applies", reasons };
 }
 
 /** `accepted` are all accepted names. What the datacenter's own pool still shows is no part of its absence. */
 function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathered): Outcome {
-  const { reasons, seen } = gathered;
-  const home = homeOf(seen);
+  const { reasons, survey } = gathered;
+  const home = homeOf(survey);
   const isAt = (place: string, { subject }: Reason): boolean =>
     subject !== undefined && whereIs(subject).join() === place;
 
@@ -85,8 +88,8 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
     isSignOfCut(reason) &&
     (isAt(name, reason) || (isHomeAlone && reason.finding !== undefined && isAt(home, reason)));
 
-  const isRead = seen.lists?.some((list) => list.poolType === "lan" && list.datacenter === name) === true;
-  const { running = 0, leader } = leadershipOf(name, seen);
+  const isRead = survey.lists?.some((list) => list.poolType === "lan" && list.datacenter === name) === true;
+  const { running = 0, leader } = leadershipOf(name, survey);
   const isUnreachable = reasons.some(
     (reason) => isCut(reason) && reason.kind === "datacenterCut" && !isDoubt(reason),
   );
@@ -114,15 +117,17 @@ function ofPeering(name: string, gathered: Gathered): Outcome {
 
 /** A reason is set aside only if all its members are accepted, so a second dead server brings back the first. */
 function ofMember(
-  member: Listed | undefined,
+  member: MemberInList | undefined,
   accepted: ReadonlySet<string>,
-  { reasons, seen }: Gathered,
+  { reasons, survey }: Gathered,
 ): Outcome {
   if (member === undefined) return { state: "unknown", reasons: [] };
 
   const covered = reasons.filter((reason) => {
-    const names = fullNamesIn(reason, homeOf(seen));
-    return names.includes(member.key) && names.every((name) => accepted.has(name)) && isAbsence(reason, seen);
+    const names = fullNamesIn(reason, homeOf(survey));
+    return (
+      names.includes(member.key) && names.every((name) => accepted.has(name)) && isAbsence(reason, survey)
+    );
   });
   return {
     state: member.isAlive && covered.length === 0 ? "back" : "applies",

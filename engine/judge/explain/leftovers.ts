@@ -12,13 +12,13 @@ import { roleOf } from "../../view/members/role.ts";
 import { isKnownClient } from "../../view/cluster/survey.ts";
 import { fullName } from "../../view/kinds/subject.ts";
 import { idsWith, stateCode } from "../../view/pool/poolView.ts";
-import { fullNamesIn, homeOf, type Gathered, type Named, type Reason } from "../reason.ts";
+import { fullNamesIn, homeOf, type Gathered, type MentionedMember, type Reason } from "../reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
 
 export function withLeftovers(gathered: Gathered, background: Background): Gathered {
-  const { reasons, seen } = gathered;
-  const home = homeOf(seen);
-  const keyOf = ({ name, cluster }: Named): string => fullName(name, cluster || home);
+  const { reasons, survey } = gathered;
+  const home = homeOf(survey);
+  const keyOf = ({ name, cluster }: MentionedMember): string => fullName(name, cluster || home);
   const old = oldFailedClients(gathered);
   if (old.length === 0) return gathered;
 
@@ -45,14 +45,14 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
     ),
   );
   const leftovers = new Set(old.map(keyOf).filter((name) => !named.has(name)));
-  const isLeftover = (member: Named | undefined): boolean =>
+  const isLeftover = (member: MentionedMember | undefined): boolean =>
     member !== undefined && leftovers.has(keyOf(member));
 
   return {
     reasons: sorted.map((reason) =>
       reason.kind === "failed" && isLeftover(reason.member) ? { ...reason, kind: "leftovers" } : reason,
     ),
-    seen: { ...seen, down: seen.down.map((member) => ({ ...member, isLeftover: isLeftover(member) })) },
+    survey: { ...survey, down: survey.down.map((member) => ({ ...member, isLeftover: isLeftover(member) })) },
   };
 }
 
@@ -63,8 +63,8 @@ function asLeftovers(count: Reason): Reason {
 }
 
 /** Leaves out the datacenters that are merged or split, where failed members may be running on the other side. */
-function oldFailedClients({ reasons, seen }: Gathered): Named[] {
-  if (!hasWanPool(seen.kind)) return [];
+function oldFailedClients({ reasons, survey }: Gathered): MentionedMember[] {
+  if (!hasWanPool(survey.kind)) return [];
   const divisions = reasons.filter((reason) => isOrWasMerge(reason) || hasNature(reason, "split"));
 
   return reasons
@@ -73,7 +73,7 @@ function oldFailedClients({ reasons, seen }: Gathered): Named[] {
     )
     .flatMap(({ member }) => member ?? [])
     .filter((member) => (member.seenForMs ?? Infinity) >= NEWS_MS)
-    .filter((member) => isKnownClient({ ...member, cluster: member.cluster || homeOf(seen) }, seen));
+    .filter((member) => isKnownClient({ ...member, cluster: member.cluster || homeOf(survey) }, survey));
 }
 
 /** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */

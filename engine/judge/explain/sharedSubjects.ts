@@ -97,7 +97,7 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
 
   // A datacenter that has long been gone accuses nobody.
   if (member === undefined || !isBehind(member.cluster))
-    return cut.whollyFailed !== "earlier" && accusers.every(isBehind);
+    return cut.allMembersFailed !== "earlier" && accusers.every(isBehind);
 
   // A link that may be cut doesn't explain why a third datacenter has lost the server too.
   const { subject } = cut;

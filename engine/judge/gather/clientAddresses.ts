@@ -10,7 +10,7 @@ import type { PoolView } from "../../view/pool/poolView.ts";
 
 /** Names such addresses in a headline that would otherwise say "healthy". */
 export function withUntriedAddresses(report: Report, view: PoolView): Report {
-  if (report.status !== "ok" || report.seen.kind !== "nomad") return report;
+  if (report.status !== "ok" || report.survey.kind !== "nomad") return report;
 
   const addresses = serversOf(view)
     .filter(({ state }) => state === "alive")
@@ -20,6 +20,6 @@ export function withUntriedAddresses(report: Report, view: PoolView): Report {
   const untried = listed([...new Set(addresses)].sort());
   return {
     ...report,
-    headline: msg`No problem found in ${placeOf(report.seen)}; not checked: whether clients reach the servers at ${untried}`,
+    headline: msg`No problem found in ${placeOf(report.survey)}; not checked: whether clients reach the servers at ${untried}`,
   };
 }

@@ -1,16 +1,16 @@
 /** Gathers what one look has shown, and joins pings with what the watched pools show. */
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
 import type { Examined } from "../../view/report/inputs.ts";
-import { namesIn, type Seen } from "../../view/cluster/survey.ts";
+import { namesIn, type Survey } from "../../view/cluster/survey.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { statesInList } from "./memberStates.ts";
 import { ofFinding, type Gathered, type Reason } from "../reason.ts";
 
-export function gatherExamined({ findings, seen, gaps }: Examined): Gathered {
+export function gatherExamined({ findings, survey, gaps }: Examined): Gathered {
   return {
-    reasons: [...findings.map((finding) => ofFinding(finding)), ...statesInList(seen), ...gaps],
-    seen,
+    reasons: [...findings.map((finding) => ofFinding(finding)), ...statesInList(survey), ...gaps],
+    survey,
   };
 }
 
@@ -26,19 +26,19 @@ export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: W
       ...pinged.reasons.map((reason): Reason => ({ ...reason, pool: own, isPinged: true })),
       ...watched.reasons.filter((reason) => !isReplaced(reason)),
     ],
-    seen: pools.length === 1 ? pinged.seen : withOtherSources(pinged.seen, watched.seen),
+    survey: pools.length === 1 ? pinged.survey : withOtherSources(pinged.survey, watched.survey),
   };
 }
 
 /** Adds the pings between datacenters. */
-export function withLinks({ reasons, seen }: Gathered, links: Examined | undefined): Gathered {
-  if (links === undefined) return { reasons, seen };
+export function withLinks({ reasons, survey }: Gathered, links: Examined | undefined): Gathered {
+  if (links === undefined) return { reasons, survey };
 
-  const failed = namesIn(links.seen.down, "failed");
+  const failed = namesIn(links.survey.down, "failed");
   const cuts = links.findings.map((finding): Reason => {
     const { members } = finding;
     const hasAllFailed = members.length > 0 && members.every((name) => failed.includes(name));
-    return { ...ofFinding(finding), isPinged: true, whollyFailed: hasAllFailed ? "earlier" : undefined };
+    return { ...ofFinding(finding), isPinged: true, allMembersFailed: hasAllFailed ? "earlier" : undefined };
   });
 
   // Of two accounts that are equally sure, the first is kept. Pings know a possible cut better, and lists a complete one.
@@ -46,12 +46,12 @@ export function withLinks({ reasons, seen }: Gathered, links: Examined | undefin
   const complete = cuts.filter((cut) => !isDoubt(cut));
   return {
     reasons: [...possible, ...reasons, ...complete, ...links.gaps],
-    seen: { ...seen, links: links.seen.links },
+    survey: { ...survey, links: links.survey.links },
   };
 }
 
 /** What the pings saw of their own pool, and the other sources of all else. */
-function withOtherSources(own: Seen, all: Seen): Seen {
+function withOtherSources(own: Survey, all: Survey): Survey {
   const { poolTypes, clusters, remote, withoutClients, federated } = all;
   const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];
   const isElsewhere = ({ cluster }: { readonly cluster: string }): boolean => others.includes(cluster);

@@ -14,7 +14,7 @@ import {
 } from "../../view/members/poolFacts.ts";
 import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { roleOf, rpcAddressOf } from "../../view/members/role.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import {
   idsWith,
@@ -24,8 +24,13 @@ import {
   type MemberId,
   type MemberState,
 } from "../../view/pool/poolView.ts";
-import { stateAt, type ClusterPool, type Place, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
-import type { Named, Reason } from "../reason.ts";
+import {
+  stateAt,
+  type ClusterPool,
+  type MemberRef,
+  type WholeCluster,
+} from "../../view/cluster/wholeCluster.ts";
+import type { MentionedMember, Reason } from "../reason.ts";
 
 const STATES = {
   failed: (who, count) => msg`${who} ${count}{has|have} failed.`,
@@ -42,7 +47,7 @@ const STATES = {
 type StateKind = keyof typeof STATES;
 
 /** From a pasted list, or the lists that a check has read. */
-export function statesInList({ down }: Seen): Reason[] {
+export function statesInList({ down }: Survey): Reason[] {
   return down.map((member) => ({ ...aboutMembers(member.state, [member]), member }));
 }
 
@@ -77,7 +82,7 @@ export function statesInCluster(cluster: WholeCluster): Reason[] {
 }
 
 /** The reason for a member's state in one pool. Empty if the member is no longer listed. */
-export function stateReason(kind: StateKind, place: Place, cluster: WholeCluster): Reason[] {
+export function stateReason(kind: StateKind, place: MemberRef, cluster: WholeCluster): Reason[] {
   const { view: pool, id } = place;
   const accusers = pool.reporters.flatMap(({ member, states }) =>
     member !== undefined && isGone(stateOf(states[id])) ? shownDatacenter(pool, member) : [],
@@ -120,7 +125,7 @@ function isStateKind(kind: ProblemKind): kind is StateKind {
   return kind in STATES;
 }
 
-function aboutMembers(kind: StateKind, members: readonly Named[]): Reason {
+function aboutMembers(kind: StateKind, members: readonly MentionedMember[]): Reason {
   const names = [...new Set(members.map(({ name }) => name))].sort(compareNames);
   const datacenters = distinctDatacenters(members.map(({ cluster }) => cluster));
   const sentence = STATES[kind](listed(names), names.length);
@@ -137,7 +142,7 @@ function aboutMembers(kind: StateKind, members: readonly Named[]): Reason {
 }
 
 /** The members as the cluster's combined list has them. */
-function membersAt(places: readonly Place[], cluster: WholeCluster): Named[] {
+function membersAt(places: readonly MemberRef[], cluster: WholeCluster): MentionedMember[] {
   const { view } = cluster;
   return places
     .flatMap((place) => cluster.rowOf(place) ?? [])
@@ -176,7 +181,7 @@ function unsteadyIn({ view, nowMs }: ClusterPool, cluster: WholeCluster): Reason
 }
 
 /** Whether Raft has dropped this server. Autopilot does that long before the WAN pool misses a dead one. */
-function isOutOfRaft({ view, id }: Place): boolean {
+function isOutOfRaft({ view, id }: MemberRef): boolean {
   const answer = view.raftAnswers?.find(({ forwardedTo }) => forwardedTo === shownDatacenter(view, id));
   return (
     isServer(view, id) && answer?.peers.every(({ address }) => address !== rpcAddressOf(view, id)) === true

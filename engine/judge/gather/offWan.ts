@@ -6,7 +6,7 @@ import { hasCrashed, hasServerJustLeft } from "../../view/members/poolFacts.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import type { MemberId } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
-import { stateAt, type Place, type PoolFinding } from "../../view/cluster/wholeCluster.ts";
+import { stateAt, type MemberRef, type PoolFinding } from "../../view/cluster/wholeCluster.ts";
 import { stateReason } from "./memberStates.ts";
 import { homePoolOf } from "./poolFindings.ts";
 import type { Reason } from "../reason.ts";
@@ -34,7 +34,7 @@ export function offWan(cluster: WholeCluster): Reason[] {
 }
 
 /** Whether the server is only suspected, or is shutting down: `consul leave` leaves the WAN pool first. */
-function mayPass({ view, id }: Place, { pools }: WholeCluster): boolean {
+function mayPass({ view, id }: MemberRef, { pools }: WholeCluster): boolean {
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const state = stateAt({ view, id });
   return (

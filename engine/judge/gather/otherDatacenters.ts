@@ -8,7 +8,7 @@ import {
   UNREAD_WORDS,
   type FederatedDatacenter,
 } from "../../view/pool/otherDatacenters.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import { findMember, type PoolView } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { stateReason } from "./memberStates.ts";
@@ -91,7 +91,7 @@ function tooFew(datacenter: FederatedDatacenter): Reason {
 }
 
 /** Whether the servers of all other datacenters were read, or it was read that there are none. */
-export function isFederationRead({ federated, remote }: Seen): boolean {
+export function isFederationRead({ federated, remote }: Survey): boolean {
   const isRead = (name: string): boolean =>
     federated?.datacenters.some((each) => each.name === name && each.unread === undefined) === true;
   return federated !== undefined && remote.every(isRead);
@@ -100,7 +100,7 @@ export function isFederationRead({ federated, remote }: Seen): boolean {
 const CLIENTS_NAMED_MAX = 5;
 
 /** The line below the rows, about the other datacenters that miss a member. The WAN row has room for only one problem. */
-export function federatedNews({ federated, remote }: Seen): Message {
+export function federatedNews({ federated, remote }: Survey): Message {
   const short = (federated?.datacenters ?? [])
     .filter(({ name, unread }) => remote.includes(name) && unread === undefined)
     .filter((each) => each.failedClients.length > 0 || runningVoters(each).length < each.size);
@@ -112,7 +112,7 @@ export function federatedNews({ federated, remote }: Seen): Message {
 }
 
 /** The clauses for the WAN row about what wasn't read. */
-export function federatedFacts({ federated, remote, poolTypes }: Seen): Message[] {
+export function federatedFacts({ federated, remote, poolTypes }: Survey): Message[] {
   const all = (federated?.datacenters ?? []).filter(({ name }) => remote.includes(name));
   const hidden = all.filter(({ unread, areClientsRead }) => unread === undefined && !areClientsRead);
 

@@ -1,11 +1,11 @@
 /** What Consul's peerings add to a report: a problem for each that isn't connected, and a clause in the WAN row. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import type { Peering } from "../../view/pool/raft.ts";
 import type { Reason } from "../reason.ts";
 
-export function peeringProblems(seen: Seen): Reason[] {
-  return [...peeringsByDatacenter(seen)].flatMap(([datacenter, peerings]) =>
+export function peeringProblems(survey: Survey): Reason[] {
+  return [...peeringsByDatacenter(survey)].flatMap(([datacenter, peerings]) =>
     peerings
       .filter(({ state }) => state === "failing" || state === "connecting")
       .map((peering) => notConnected(datacenter, peering)),
@@ -13,8 +13,8 @@ export function peeringProblems(seen: Seen): Reason[] {
 }
 
 /** `peered with oslo; the peering with riga is pending`. "" if no peering is in such a state, or none was read. */
-export function peeringFacts(seen: Seen): Message {
-  const all = peeringsIn(seen);
+export function peeringFacts(survey: Survey): Message {
+  const all = peeringsIn(survey);
   const clause = (wanted: Peering["state"], words: (names: Message, count: number) => Message): Message => {
     const names = all.filter(({ state }) => state === wanted).map(({ name }) => name);
     return names.length === 0 ? "" : words(listed(names), names.length);
@@ -33,16 +33,16 @@ export function peeringFacts(seen: Seen): Message {
   );
 }
 
-export function peeringsIn(seen: Seen): Peering[] {
-  return [...peeringsByDatacenter(seen).values()].flat();
+export function peeringsIn(survey: Survey): Peering[] {
+  return [...peeringsByDatacenter(survey).values()].flat();
 }
 
-export function arePeeringsRead(seen: Seen): boolean {
-  return peeringsByDatacenter(seen).size > 0;
+export function arePeeringsRead(survey: Survey): boolean {
+  return peeringsByDatacenter(survey).size > 0;
 }
 
 /** Several sources may have read the same datacenter. */
-function peeringsByDatacenter({ servers }: Seen): Map<string, readonly Peering[]> {
+function peeringsByDatacenter({ servers }: Survey): Map<string, readonly Peering[]> {
   return new Map(servers.flatMap(({ cluster, peerings }) => (peerings ? [[cluster, peerings]] : [])));
 }
 

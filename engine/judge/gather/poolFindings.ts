@@ -33,14 +33,14 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   const isElsewhere = readsOwnRaft && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
   const source = urlPlaceholder(datacenter);
   const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
-  const whollyFailed = reason.kind === "datacenterCut" ? whenWhollyFailed(live, cluster) : undefined;
-  return { ...reason, step, subject, names, live, pool: view, whollyFailed };
+  const allMembersFailed = reason.kind === "datacenterCut" ? whenAllMembersFailed(live, cluster) : undefined;
+  return { ...reason, step, subject, names, live, pool: view, allMembersFailed };
 }
 
-function whenWhollyFailed(
+function whenAllMembersFailed(
   { view, finding: { members } }: PoolFinding,
   { pools }: WholeCluster,
-): Reason["whollyFailed"] {
+): Reason["allMembersFailed"] {
   const isAnyHeard = view.reporters.some(
     ({ member = -1, problem }) => members.includes(member) && problem === undefined,
   );

@@ -13,7 +13,7 @@ import { shownName, stateOf, tagRecord, type PoolProblem, type PoolView } from "
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
 import type { Reason } from "../reason.ts";
-import { isSilent, seenIn } from "./surveyPools.ts";
+import { isSilent, surveyPool } from "./surveyPools.ts";
 
 const WAN_UNREAD: Effect = { check: "wan", status: "unchecked" };
 
@@ -68,7 +68,7 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
       };
   }
 
-  const { alive, down } = seenIn(view);
+  const { alive, down } = surveyPool(view);
   if (!isRaftOnly(view) && alive + down.length === 0)
     yield { kind: "gap", sentence: msg`No member is alive.` };
 }
@@ -165,7 +165,7 @@ function unheardSentence({ info, reporters: [asked] }: PoolView): Message {
 
 /** With the whole list read, what an API withholds is about Raft, or about the rings. */
 function effectOfGap(view: PoolView): Effect {
-  const { kind, rings, servers, clusters } = seenIn(view);
+  const { kind, rings, servers, clusters } = surveyPool(view);
   const status = "unchecked";
   if (!hasRaft(kind)) return { check: rings === "none" ? "members" : "rings", status };
 
@@ -192,7 +192,7 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
   if (stray !== undefined) return [stillInWan(stray)];
 
   const { sentence, step } = question;
-  const datacenters = view.info.poolType === "lan" ? seenIn(view).clusters : [];
+  const datacenters = view.info.poolType === "lan" ? surveyPool(view).clusters : [];
   return [{ kind: "question", sentence, step, subject: { kind: "sides", datacenters } }];
 }
 

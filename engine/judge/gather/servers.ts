@@ -8,9 +8,9 @@ import type { Mark } from "../../base/document.ts";
 
 /** `home` are the datacenters through which requests are sent. */
 export function withServers(gathered: Gathered, home: readonly string[]): Gathered {
-  const { reasons, seen } = gathered;
-  const added = [...new Set(seen.servers.map(({ cluster }) => cluster))]
-    .map((name) => leadershipOf(name, seen))
+  const { reasons, survey } = gathered;
+  const added = [...new Set(survey.servers.map(({ cluster }) => cluster))]
+    .map((name) => leadershipOf(name, survey))
     .flatMap((servers) =>
       servers.leader === ""
         ? noLeader(servers, reasons)
@@ -20,7 +20,7 @@ export function withServers(gathered: Gathered, home: readonly string[]): Gather
             ...failedRequest(servers, reasons, home),
           ],
     );
-  return { reasons: [...reasons, ...added], seen };
+  return { reasons: [...reasons, ...added], survey };
 }
 
 function noLeader(servers: Leadership, reasons: readonly Reason[]): Reason {
@@ -36,9 +36,9 @@ function noLeader(servers: Leadership, reasons: readonly Reason[]): Reason {
 }
 
 /** Servers that a list has as down have a reason of their own. So has one that is back, but not yet counted. */
-function tooFewServers(servers: Leadership, { seen, reasons }: Gathered): Reason[] {
+function tooFewServers(servers: Leadership, { survey, reasons }: Gathered): Reason[] {
   const { cluster, size = 0, running = 0, gone = [] } = servers;
-  const down = seen.down.filter((member) => member.isServer && ["", cluster].includes(member.cluster));
+  const down = survey.down.filter((member) => member.isServer && ["", cluster].includes(member.cluster));
   const returned = reasons.flatMap(({ kind, member }) =>
     kind === "returned" && member?.cluster === cluster ? member.name : [],
   );

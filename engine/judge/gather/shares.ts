@@ -7,13 +7,13 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
 import { silence } from "./poolGaps.ts";
 import { isAbout, type Gathered, type Reason } from "../reason.ts";
-import { isSilent, seenIn } from "./surveyPools.ts";
+import { isSilent, surveyPool } from "./surveyPools.ts";
 
 export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
   const own = reasons.filter((reason) => concerns(reason, pool.view, cluster));
   return {
     reasons: isSilent(pool) ? [silence(pool), ...own.filter((reason) => hasNature(reason, "merge"))] : own,
-    seen: seenIn(pool.view),
+    survey: surveyPool(pool.view),
   };
 }
 
@@ -29,10 +29,10 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
 
   const isWan = view.info.poolType === "wan";
   if (isKind(reason, "offWan", "wanUnreachable", "datacenterCut")) return isWan;
-  if (isPeering(reason)) return seenIn(view).servers.some(({ peerings }) => peerings !== undefined);
+  if (isPeering(reason)) return surveyPool(view).servers.some(({ peerings }) => peerings !== undefined);
 
   // A pool has what an API says about the leaders of all datacenters, and a LAN pool all about its own.
-  const { clusters, servers } = seenIn(view);
+  const { clusters, servers } = surveyPool(view);
   const troubled = servers
     .filter(({ leader, failure }) => leader === "" || failure !== undefined)
     .map(({ cluster }) => cluster);

@@ -14,7 +14,7 @@ import {
 } from "../../view/members/poolFacts.ts";
 import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../../view/members/ringRoles.ts";
 import { rpcAddressOf } from "../../view/members/role.ts";
-import { peerCount, placesOf, type DownMember, type Seen } from "../../view/cluster/survey.ts";
+import { peerCount, placesOf, type DownMember, type Survey } from "../../view/cluster/survey.ts";
 import type { Leadership } from "../../view/pool/raft.ts";
 import {
   countStates,
@@ -30,7 +30,7 @@ import {
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
 
-export const seenIn = memoize((view: PoolView): Seen => {
+export const surveyPool = memoize((view: PoolView): Survey => {
   const { info, columns } = view;
   const alive = stateCode("alive");
   const states = columns.state.subarray(0, view.count);
@@ -85,7 +85,7 @@ function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
   }));
 }
 
-function ringsIn(view: PoolView): Seen["rings"] {
+function ringsIn(view: PoolView): Survey["rings"] {
   if (productIn(view) === ALERTMANAGER) return "none";
   // Through Kubernetes, a ring's page that can't be read is a problem of the view.
   const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
@@ -96,12 +96,12 @@ function ringsIn(view: PoolView): Seen["rings"] {
 }
 
 /** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */
-export function seenInCluster(cluster: WholeCluster): Seen {
+export function surveyCluster(cluster: WholeCluster): Survey {
   const { pools, view, federated, forwarded } = cluster;
   const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
   const links = pools.find((pool) => !pool.isStale && pool.view.links !== undefined)?.view.links;
   const joined = {
-    ...seenIn(view),
+    ...surveyPool(view),
     ...(forwarded.length > 0 && withoutUncounted(cluster)),
     federated,
     links,
@@ -128,7 +128,7 @@ export function seenInCluster(cluster: WholeCluster): Seen {
   return {
     ...joined,
     ...placesOf(
-      lans.flatMap((pool) => seenIn(pool.view).clusters),
+      lans.flatMap((pool) => surveyPool(pool.view).clusters),
       servers,
     ),
     withoutClients: remote,
@@ -139,9 +139,9 @@ export function seenInCluster(cluster: WholeCluster): Seen {
 }
 
 /** Another datacenter's failed clients are only named, unless the user wants them counted. */
-function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Seen, "down"> {
+function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Survey, "down"> {
   const names = federated?.areClientsCounted ? [] : forwarded.map(({ info }) => info.name);
-  return { down: seenIn(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
+  return { down: surveyPool(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
 }
 
 /** Adds another datacenter's votes, and a name for its leader. The WAN pool's name says where that is, so it comes first. */
@@ -157,9 +157,9 @@ function withAutopilot(
 }
 
 /** All sources read the same pool here, so any that answers stands in for the first. */
-function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
+function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Survey {
   const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
-  const current = views.map((view) => seenIn(view));
+  const current = views.map((view) => surveyPool(view));
   const { rings, hasLoneIngester } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
   const isNamed = views.some((view) => view.named !== undefined);
   if (!isNamed) return { ...joined, rings, hasLoneIngester, servers: current[0]?.servers ?? joined.servers };
@@ -173,7 +173,7 @@ function withCurrentSources(joined: Seen, pools: readonly ClusterPool[]): Seen {
   };
 }
 
-function currentWan(pools: readonly ClusterPool[]): Seen["wan"] {
+function currentWan(pools: readonly ClusterPool[]): Survey["wan"] {
   const views = pools.flatMap(({ view, isStale }) => (view.info.poolType === "wan" && !isStale ? view : []));
   const [view] = views;
   if (view === undefined) return undefined;
@@ -182,7 +182,7 @@ function currentWan(pools: readonly ClusterPool[]): Seen["wan"] {
   return { alive: [...new Set(alive)], passing: views.flatMap(({ passingLinks = [] }) => passingLinks) };
 }
 
-function currentLists(pools: readonly ClusterPool[]): NonNullable<Seen["lists"]> {
+function currentLists(pools: readonly ClusterPool[]): NonNullable<Survey["lists"]> {
   return pools
     .filter(({ isStale }) => !isStale)
     .map(({ view }) => ({

@@ -17,7 +17,7 @@ import { refusingPeers } from "./refusingPeers.ts";
 import { findingsOfPools } from "./poolFindings.ts";
 import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "../reason.ts";
-import { seenInCluster } from "./surveyPools.ts";
+import { surveyCluster } from "./surveyPools.ts";
 
 export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gathered {
   return {
@@ -32,7 +32,7 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
       ...offWan(cluster),
       ...federatedProblems(cluster),
     ],
-    seen: seenInCluster(cluster),
+    survey: surveyCluster(cluster),
   };
 }
 

@@ -13,7 +13,7 @@ import { gatherExamined } from "../gather/examined.ts";
  * it is only a warning.
  */
 export function withEarlierPings(
-  { reasons, seen }: Gathered,
+  { reasons, survey }: Gathered,
   { atMs, pools, skipped }: EarlierPings,
 ): Gathered {
   const dated = (text: Message): Message => msg`Checked at ${clockText(atMs)}: ${text}`;
@@ -32,12 +32,12 @@ export function withEarlierPings(
     step: [{ text: msg`See the result of the check, below the picture.` }],
   }));
 
-  const proofs = pools.flatMap(({ name, seen: { pinged } }) =>
+  const proofs = pools.flatMap(({ name, survey: { pinged } }) =>
     pinged === undefined ? [] : msg`${name}: ${pinged}`,
   );
   const isProved = skipped.length === 0 && proofs.length === pools.length;
   return {
     reasons: [...reasons, ...doubts],
-    seen: { ...seen, pinged: isProved ? dated(joinMessages(proofs, "; ")) : undefined },
+    survey: { ...survey, pinged: isProved ? dated(joinMessages(proofs, "; ")) : undefined },
   };
 }

@@ -3,7 +3,7 @@ import { MARKS } from "../../base/document.ts";
 import { CERTAINTIES } from "../../view/kinds/kindRow.ts";
 import { hasNature, isDoubt, isLeftovers, PROBLEMS } from "../../view/kinds/problemKinds.ts";
 import { isOrWasMerge, type Problem } from "../../view/report/report.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { homeOf, isAbout, isMergeInDoubt, type Reason } from "../reason.ts";
 
@@ -25,11 +25,11 @@ const TIERS = [
   "leftovers",
 ] as const;
 
-export function inOrder(rated: readonly Rated[], seen: Seen): Problem[] {
+export function inOrder(rated: readonly Rated[], survey: Survey): Problem[] {
   const problems = rated.map(({ problem }) => problem);
   const ranked = rated.map(({ reason, problem: plain }, at) => {
-    const problem = rankedWithItsOutage(plain, at, problems);
-    return { problem, tier: TIERS.indexOf(tierOf({ reason, problem }, seen)) };
+    const problem = aheadOfOutageItCauses(plain, at, problems);
+    return { problem, tier: TIERS.indexOf(tierOf({ reason, problem }, survey)) };
   });
 
   return ranked
@@ -55,18 +55,18 @@ function rankOfStatus(problem: Problem): number {
   return isLeftovers(problem) && problem.status !== "error" ? MARKS.length : MARKS.indexOf(problem.status);
 }
 
-function tierOf({ reason, problem }: Rated, seen: Seen): (typeof TIERS)[number] {
+function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[number] {
   const { tone, check, status, subject } = problem;
   if (hasNature(problem, "merge") || isMergeInDoubt(problem)) return "merge";
   if (isLeftovers(problem)) return "leftovers";
 
-  const isAtHome = datacentersIn(subject).length === 0 || isAbout(problem, homeOf(seen));
-  if (reason.whollyFailed !== undefined && !datacentersIn(subject).includes(homeOf(seen)))
-    return reason.whollyFailed === "lately" ? "newlyGone" : "longGone";
+  const isAtHome = datacentersIn(subject).length === 0 || isAbout(problem, homeOf(survey));
+  if (reason.allMembersFailed !== undefined && !datacentersIn(subject).includes(homeOf(survey)))
+    return reason.allMembersFailed === "lately" ? "newlyGone" : "longGone";
   if (tone === "outage") return "outage";
 
   if (check === "wan") return "wan";
-  if (reason.isOfClients === true && status !== "error" && !seen.hasLogs) return "clients";
+  if (reason.isOfClients === true && status !== "error" && !survey.hasLogs) return "clients";
   return isAtHome || status !== "error" ? "home" : "elsewhere";
 }
 
@@ -74,7 +74,7 @@ function tierOf({ reason, problem }: Rated, seen: Seen): (typeof TIERS)[number] 
  * Gives a finding the tone of an outage that follows it in the same place, so that it stays ahead of that outage.
  * Findings come in the order in which to act on them: first correct the servers' address, then look at the quorum.
  */
-function rankedWithItsOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
+function aheadOfOutageItCauses(problem: Problem, at: number, all: readonly Problem[]): Problem {
   const places = datacentersIn(problem.subject);
   const isItsOutage = ({ tone, live, subject, kind }: Problem): boolean =>
     tone === "outage" &&

@@ -11,22 +11,22 @@ import {
   leadershipOf,
   namesIn,
   ownServers,
-  type Seen,
+  type Survey,
 } from "../../view/cluster/survey.ts";
 import { isLeaderRead, type Leadership } from "../../view/pool/raft.ts";
 import { federatedFacts, isFederationRead } from "../gather/otherDatacenters.ts";
 import { arePeeringsRead, peeringFacts } from "../gather/peerings.ts";
 import { leaderStatus } from "../gather/servers.ts";
 
-export interface Facts {
+export interface RowFacts {
   readonly status: Mark;
   readonly facts: Message;
 }
 
-export const FACTS: Readonly<Record<Check, (seen: Seen, how: Hints) => Facts>> = {
+export const FACTS: Readonly<Record<Check, (survey: Survey, how: Hints) => RowFacts>> = {
   members,
-  servers: (seen) => ofEach(ownServers(seen), (each) => servers(each, seen)),
-  leader: (seen, how) => ofEach(ownServers(seen), (each) => leader(each, seen, how)),
+  servers: (survey) => ofEach(ownServers(survey), (each) => servers(each, survey)),
+  leader: (survey, how) => ofEach(ownServers(survey), (each) => leader(each, survey, how)),
   wan,
   rings,
   merges,
@@ -36,7 +36,7 @@ export const FACTS: Readonly<Record<Check, (seen: Seen, how: Hints) => Facts>> =
       : { status: "ok", facts: clauses(pinged, msg`only gossip was tested`) },
 };
 
-export function notChecked(how: Message): Facts {
+export function notChecked(how: Message): RowFacts {
   return { status: "unchecked", facts: msg`not checked: ${how}` };
 }
 
@@ -48,9 +48,9 @@ function clauses(...parts: readonly Message[]): Message {
 const LEFTOVERS_NAMED_MAX = 10;
 
 /** `40 alive; web-7 and web-9 failed` */
-function members(seen: Seen): Facts {
-  const { kind, alive, remote, rings, acceptedLeftovers = [] } = seen;
-  const down = seen.down.filter(({ cluster }) => !remote.includes(cluster));
+function members(survey: Survey): RowFacts {
+  const { kind, alive, remote, rings, acceptedLeftovers = [] } = survey;
+  const down = survey.down.filter(({ cluster }) => !remote.includes(cluster));
   // Beside a new failure, leftovers are only counted.
   const news = down.filter(({ isLeftover }) => isLeftover !== true);
   const named = news.length > 0 ? news : down;
@@ -65,16 +65,16 @@ function members(seen: Seen): Facts {
       ? ""
       : msg`${listed(acceptedLeftovers, LEFTOVERS_NAMED_MAX)} accepted as failed`,
     PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
-    seen.isOnePartition === true ? msg`other admin partitions weren't read` : "",
+    survey.isOnePartition === true ? msg`other admin partitions weren't read` : "",
   );
 
   if (down.length > 0) return { status: "warning", facts };
-  if (hasWanPool(kind) && !seen.poolTypes.includes("lan"))
+  if (hasWanPool(kind) && !survey.poolTypes.includes("lan"))
     return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
   if (
     hasForceLeave(kind) ||
-    areAllNamed(seen) ||
-    (rings === "read" && (alive > 1 || seen.peers === undefined))
+    areAllNamed(survey) ||
+    (rings === "read" && (alive > 1 || survey.peers === undefined))
   )
     return { status: "ok", facts };
   return {
@@ -84,7 +84,11 @@ function members(seen: Seen): Facts {
 }
 
 /** One row for several datacenters. It has room for a few, so those that aren't ok come first. */
-function ofEach(all: readonly Leadership[], factsOf: (each: Leadership) => Facts, isRemote = false): Facts {
+function ofEach(
+  all: readonly Leadership[],
+  factsOf: (each: Leadership) => RowFacts,
+  isRemote = false,
+): RowFacts {
   const rows = all.map((each) => ({ cluster: each.cluster, ...factsOf(each) }));
   const status = worstMark(rows.map((row) => row.status));
   const [same, ...others] = distinct(rows.map(({ facts }) => facts));
@@ -101,13 +105,13 @@ function ofEach(all: readonly Leadership[], factsOf: (each: Leadership) => Facts
 const VOTES_UNREAD = msg`which of them vote wasn't checked`;
 
 /** `3 of 3 run; none is behind; one may fail` */
-function servers(each: Leadership, seen: Seen): Facts {
+function servers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
   if (size === 0) return notChecked(msg`this needs a list that shows the servers`);
 
   const count = msg`${running} of ${size} ${running}{runs|run}`;
   const spare = mayFail === undefined ? "" : mayFailText(mayFail);
-  if (isAnyDown(each, seen) || leader === "") return { status: "warning", facts: clauses(count, spare) };
+  if (isAnyDown(each, survey) || leader === "") return { status: "warning", facts: clauses(count, spare) };
   if (leader === undefined) return { status: "unchecked", facts: clauses(count, VOTES_UNREAD) };
 
   const votes = mayFail === undefined ? VOTES_UNREAD : spare;
@@ -120,14 +124,14 @@ function servers(each: Leadership, seen: Seen): Facts {
   };
 }
 
-function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, seen: Seen): boolean {
+function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, survey: Survey): boolean {
   return (
-    running + acceptedIn(cluster, seen) < size ||
-    seen.down.some((member) => member.isServer && member.cluster === cluster)
+    running + acceptedIn(cluster, survey) < size ||
+    survey.down.some((member) => member.isServer && member.cluster === cluster)
   );
 }
 
-function acceptedIn(datacenter: string, { acceptedServers = [] }: Seen): number {
+function acceptedIn(datacenter: string, { acceptedServers = [] }: Survey): number {
   return acceptedServers.filter((each) => each === datacenter).length;
 }
 
@@ -135,10 +139,10 @@ function mayFailText(count: number): Message {
   return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
 }
 
-function leader(each: Leadership, seen: Seen, how: Hints): Facts {
+function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   const { leader, mayHaveLeader, proof, isAutopilotRead } = each;
   if (leader === undefined)
-    return notChecked(how.leader ?? msg`run \`${raftProductOf(seen.kind).raft.listPeers}\``);
+    return notChecked(how.leader ?? msg`run \`${raftProductOf(survey.kind).raft.listPeers}\``);
   if (leader !== "" && isOnlyNamed(each))
     return { status: "unchecked", facts: msg`${leader} is named; not checked: whether requests reach it` };
   if (leader !== "")
@@ -149,7 +153,7 @@ function leader(each: Leadership, seen: Seen, how: Hints): Facts {
         proof === "reached" && !isAutopilotRead
           ? msg`without Autopilot's API, its commits weren't checked`
           : "",
-        each.isProofOwn && isLeaderOwnWitness(seen)
+        each.isProofOwn && isLeaderOwnWitness(survey)
           ? msg`to test whether others reach it, ask another agent`
           : "",
       ),
@@ -164,19 +168,19 @@ function isOnlyNamed({ proof }: Leadership): boolean {
   return proof !== undefined && proof !== "reached";
 }
 
-function wan(seen: Seen, how: Hints): Facts {
-  const { status, facts: ofServers } = wanServers(seen, how);
-  const facts = clauses(ofServers, ...federatedFacts(seen), peeringFacts(seen));
-  const { all = 0, passing = 0, failing = 0 } = seen.links ?? {};
+function wan(survey: Survey, how: Hints): RowFacts {
+  const { status, facts: ofServers } = wanServers(survey, how);
+  const facts = clauses(ofServers, ...federatedFacts(survey), peeringFacts(survey));
+  const { all = 0, passing = 0, failing = 0 } = survey.links ?? {};
 
   if (passing + failing === 0) {
     // One datacenter's lists and calls say nothing about the link between two others.
-    const others = seen.clusters.length + seen.remote.length - 1;
-    const isGossipUnread = others > 0 && hasWanPool(seen.kind) && !seen.poolTypes.includes("wan");
+    const others = survey.clusters.length + survey.remote.length - 1;
+    const isGossipUnread = others > 0 && hasWanPool(survey.kind) && !survey.poolTypes.includes("wan");
     if (status === "ok" && isGossipUnread)
       return { status, facts: clauses(facts, msg`WAN gossip wasn't checked`) };
 
-    const hasOtherLinks = status === "ok" && others > 1 && hasWanPool(seen.kind);
+    const hasOtherLinks = status === "ok" && others > 1 && hasWanPool(survey.kind);
     return {
       status,
       facts: hasOtherLinks ? clauses(facts, msg`the links between them weren't pinged`) : facts,
@@ -193,19 +197,22 @@ function wan(seen: Seen, how: Hints): Facts {
 }
 
 /** `ams (3 of 3 servers, led by ams-server-1)` */
-function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: Hints): Facts {
-  const { kind, poolTypes, clusters, remote, acceptedDatacenters = [] } = seen;
+function wanServers(
+  survey: Survey,
+  { wan: how = msg`run \`consul members -wan\` on a server` }: Hints,
+): RowFacts {
+  const { kind, poolTypes, clusters, remote, acceptedDatacenters = [] } = survey;
   const others = ofEach(
-    remote.map((cluster) => leadershipOf(cluster, seen)),
-    (each) => remoteServers(each, seen),
+    remote.map((cluster) => leadershipOf(cluster, survey)),
+    (each) => remoteServers(each, survey),
     true,
   );
 
-  if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(seen)) {
-    const advice = seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts;
+  if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(survey)) {
+    const advice = survey.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts;
     return {
       status: worstMark([others.status, "unchecked"]),
-      facts: clauses(others.facts, seen.federated === undefined ? advice : ""),
+      facts: clauses(others.facts, survey.federated === undefined ? advice : ""),
     };
   }
   if (remote.length === 0 && clusters.length <= 1 && acceptedDatacenters.length > 0)
@@ -216,13 +223,13 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
   if (remote.length === 0 && clusters.length <= 1)
     return {
       status: "ok",
-      facts: clauses(msg`no other datacenter`, arePeeringsRead(seen) ? "" : msg`peerings aren't checked`),
+      facts: clauses(msg`no other datacenter`, arePeeringsRead(survey) ? "" : msg`peerings aren't checked`),
     };
 
   const facts = remote.length > 0 ? others.facts : msg`${listed(clusters)} are federated`;
   // A server that is down here is missing from the WAN pool too.
-  const short = ownServers(seen)
-    .filter((each) => isAnyDown(each, seen))
+  const short = ownServers(survey)
+    .filter((each) => isAnyDown(each, survey))
     .map(({ cluster }) => cluster);
   if (short.length === 0) return { status: others.status, facts };
   return {
@@ -231,17 +238,17 @@ function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on 
   };
 }
 
-function remoteServers(each: Leadership, seen: Seen): Facts {
+function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail } = each;
   // Scripts look for "may fail" before they stop a server at home, so these words must differ.
-  const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(seen.kind);
+  const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(survey.kind);
   const spare = mayFail === 0 ? msg`none to spare` : msg`${mayFail ?? 0} to spare`;
   const count = series([
     size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`,
     isSpareShown ? spare : "",
   ]);
-  const withCount = (status: Mark, text: Message): Facts => ({
-    status: worstMark([status, running + acceptedIn(each.cluster, seen) < size ? "warning" : "ok"]),
+  const withCount = (status: Mark, text: Message): RowFacts => ({
+    status: worstMark([status, running + acceptedIn(each.cluster, survey) < size ? "warning" : "ok"]),
     facts: series([count, text]),
   });
 
@@ -250,7 +257,7 @@ function remoteServers(each: Leadership, seen: Seen): Facts {
   return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
 }
 
-function rings({ rings, mayHavePartitions, hasLoneIngester }: Seen): Facts {
+function rings({ rings, mayHavePartitions, hasLoneIngester }: Survey): RowFacts {
   const partitions = mayHavePartitions
     ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
     : "";
@@ -270,9 +277,9 @@ function rings({ rings, mayHavePartitions, hasLoneIngester }: Seen): Facts {
   };
 }
 
-function merges(seen: Seen): Facts {
-  const { kind, isAnonymous, lacksTags, servers } = seen;
-  if (isAnonymous && !areAllNamed(seen))
+function merges(survey: Survey): RowFacts {
+  const { kind, isAnonymous, lacksTags, servers } = survey;
+  if (isAnonymous && !areAllNamed(survey))
     return notChecked(msg`peers have random names, so compare their addresses with yours`);
   if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
     return {

@@ -7,9 +7,9 @@ import { hasNature, isListedDown } from "../../view/kinds/problemKinds.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { CHECKS, type Check, type Effect } from "../../view/kinds/reportParts.ts";
 import { hasMerge, hasProblem, type CheckRow, type Problem } from "../../view/report/report.ts";
-import { ownServers, type Seen } from "../../view/cluster/survey.ts";
+import { ownServers, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
-import { FACTS, notChecked, type Facts } from "./rowFacts.ts";
+import { FACTS, notChecked, type RowFacts } from "./rowFacts.ts";
 
 /** With the rows and the step, this many fill a terminal. */
 const ERROR_LINES_MAX = 8;
@@ -17,7 +17,7 @@ const ERROR_LINES_MAX = 8;
 /** `without` are the checks of what the cluster lacks. They get a row only for a problem. */
 export function rowsOf(
   problems: readonly Problem[],
-  seen: Seen,
+  survey: Survey,
   hints: Hints,
   without: readonly Check[],
 ): CheckRow[] {
@@ -26,11 +26,11 @@ export function rowsOf(
 
   return CHECKS.flatMap((check) => {
     const own = problems.filter((problem) => problem.check === check);
-    if (own.length === 0 && (!appliesTo(check, seen) || without.includes(check))) return [];
+    if (own.length === 0 && (!appliesTo(check, survey) || without.includes(check))) return [];
 
-    const isKnown = !isSilent && (seen.alive > 0 || check === "leader");
-    const facts = isKnown ? FACTS[check](seen, hints) : notChecked(msg`this needs a member list`);
-    if (check === "leader" && facts.status === "warning" && cannotElect(problems, seen))
+    const isKnown = !isSilent && (survey.alive > 0 || check === "leader");
+    const facts = isKnown ? FACTS[check](survey, hints) : notChecked(msg`this needs a member list`);
+    if (check === "leader" && facts.status === "warning" && cannotElect(problems, survey))
       return rowOf(check, { ...facts, status: "error" }, own, withLine);
 
     return rowOf(
@@ -42,18 +42,18 @@ export function rowsOf(
   });
 }
 
-function appliesTo(check: Check, { kind, remote, rings }: Seen): boolean {
+function appliesTo(check: Check, { kind, remote, rings }: Survey): boolean {
   if (check === "servers" || check === "leader") return hasRaft(kind);
   if (check === "wan") return hasWanPool(kind) || remote.length > 0;
   return check !== "rings" || rings !== "none";
 }
 
 /** A missing leader is only a warning while an election may be under way. Without a quorum, none can succeed. */
-function cannotElect(problems: readonly Problem[], seen: Seen): boolean {
+function cannotElect(problems: readonly Problem[], survey: Survey): boolean {
   const withoutQuorum = problems
     .filter(({ kind, status }) => kind === "quorumLost" && status === "error")
     .flatMap(({ subject }) => datacentersIn(subject));
-  return ownServers(seen).some(({ leader, cluster }) => leader === "" && withoutQuorum.includes(cluster));
+  return ownServers(survey).some(({ leader, cluster }) => leader === "" && withoutQuorum.includes(cluster));
 }
 
 export function hidesMembers({ check, status }: Effect): boolean {
@@ -61,7 +61,7 @@ export function hidesMembers({ check, status }: Effect): boolean {
 }
 
 /** Lowers a row that looks fine, if a merge or an incomplete list makes its facts unreliable. */
-function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]): Facts | undefined {
+function doubtAbout(check: Check, { facts }: RowFacts, problems: readonly Problem[]): RowFacts | undefined {
   const isOfRaft = check === "servers" || check === "leader";
   const isMerged = hasMerge({ problems });
 
@@ -75,7 +75,7 @@ function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]
 
 function rowOf(
   check: Check,
-  own: Facts,
+  own: RowFacts,
   problems: readonly Problem[],
   withLine: readonly Problem[],
 ): CheckRow {

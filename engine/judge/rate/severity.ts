@@ -5,19 +5,19 @@ import { hasNature, isDoubt, PROBLEMS } from "../../view/kinds/problemKinds.ts";
 import { isUrgent } from "../../view/kinds/reportParts.ts";
 import { rowFor } from "../../view/report/places.ts";
 import type { Problem, Report, Tone } from "../../view/report/report.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import { labelOf } from "./labels.ts";
 import { inOrder } from "./order.ts";
 import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "../reason.ts";
 import { leaderStatus } from "../gather/servers.ts";
 
-export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "notes" | "explained"> {
+export function rate({ reasons, survey }: Gathered): Pick<Report, "problems" | "notes" | "explained"> {
   const isShown = ({ explainedBy, keepsRow }: Reason): boolean =>
     explainedBy === undefined || keepsRow === true;
-  const rateAll = (some: readonly Reason[]): Problem[] => some.map((reason) => toProblem(reason, seen));
+  const rateAll = (some: readonly Reason[]): Problem[] => some.map((reason) => toProblem(reason, survey));
   const shown = inOrder(
-    reasons.filter(isShown).map((reason) => ({ reason, problem: toProblem(reason, seen) })),
-    seen,
+    reasons.filter(isShown).map((reason) => ({ reason, problem: toProblem(reason, survey) })),
+    survey,
   );
 
   // Once no member answers, only a merge is known to last.
@@ -31,14 +31,14 @@ export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "no
   };
 }
 
-function toProblem(reason: Reason, seen: Seen): Problem {
+function toProblem(reason: Reason, survey: Survey): Problem {
   const { kind, sentence, step, cause, finding, live, explainedBy, toAccept = [] } = reason;
-  const status = statusOf(reason, seen);
+  const status = statusOf(reason, survey);
   const problem = {
     kind,
     subject: reason.subject ?? ({ kind: "source", address: "" } as const),
     names: reason.names ?? [],
-    check: rowFor((reason.effect ?? PROBLEMS[kind]).check, reason.subject, seen),
+    check: rowFor((reason.effect ?? PROBLEMS[kind]).check, reason.subject, survey),
     status,
     tone: reason.tone ?? toneFor(reason, status),
     sentence,
@@ -48,12 +48,12 @@ function toProblem(reason: Reason, seen: Seen): Problem {
     ...(live && { live }),
     ...(reason.failedForMs !== undefined && { failedForMs: reason.failedForMs }),
     ...(toAccept.length > 0 && { toAccept }),
-    ...(explainedBy && { explainedBy: toProblem(explainedBy, seen) }),
+    ...(explainedBy && { explainedBy: toProblem(explainedBy, survey) }),
   };
   return { ...problem, label: reason.label ?? labelOf(problem) };
 }
 
-function statusOf(reason: Reason, seen: Seen): Mark {
+function statusOf(reason: Reason, survey: Survey): Mark {
   const { kind, finding, step = [], effect } = reason;
   if (effect !== undefined) return effect.status;
 
@@ -64,14 +64,14 @@ function statusOf(reason: Reason, seen: Seen): Mark {
   if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
 
   // The cause may be in doubt, but the servers say themselves that nobody leads.
-  const isLeaderless = seen.servers.some(
+  const isLeaderless = survey.servers.some(
     (each) => leaderStatus(each) === "error" && isAbout(reason, each.cluster),
   );
   if (hasNature(reason, "outage", "cut") && isLeaderless) return "error";
   if (isDoubt(reason)) return "warning";
 
   // For Consul and Nomad, and for rings, a finding says when too many are down.
-  const areManyDown = seen.kind === "serf" && seen.down.length > 0 && !areFewClientsDown(seen);
+  const areManyDown = survey.kind === "serf" && survey.down.length > 0 && !areFewClientsDown(survey);
   return kind === "failed" && areManyDown ? "error" : (PROBLEMS[kind].status ?? "error");
 }
 
@@ -88,7 +88,7 @@ function toneFor(reason: Reason, status: Mark): Tone {
 }
 
 /** Whether those that are down are what autoscaling leaves behind: no server, and less than a third of the pool. */
-export function areFewClientsDown({ kind, alive, down }: Seen): boolean {
+export function areFewClientsDown({ kind, alive, down }: Survey): boolean {
   const areFew = down.length === 1 ? alive > 0 : 2 * down.length < alive;
   return areFew && hasForceLeave(kind) && !down.some(({ isServer }) => isServer);
 }

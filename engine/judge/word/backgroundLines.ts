@@ -4,7 +4,7 @@ import { conditionText } from "../../view/report/background.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import type { Accepted, Problem } from "../../view/report/report.ts";
-import { leadershipOf, type Seen } from "../../view/cluster/survey.ts";
+import { leadershipOf, type Survey } from "../../view/cluster/survey.ts";
 import { afterRemoval, removalOf } from "../../view/pool/raft.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { PLAIN_NAME } from "./retireDatacenter.ts";
@@ -14,7 +14,7 @@ import type { Retired } from "../explain/retired.ts";
 export function retiredLine(
   [first, ...others]: readonly Retired[],
   problems: readonly Problem[],
-  seen: Seen,
+  survey: Survey,
 ): Message {
   if (first === undefined) return "";
   const more =
@@ -24,14 +24,14 @@ export function retiredLine(
   const isBusy = problems.some(
     ({ check }) => check === "merges" || check === "servers" || check === "leader",
   );
-  if (isBusy || !leadershipOf(first.cluster, seen).mayFail) return what;
-  return msg`${what} To remove the old name, run \`${removalOf(first, seen.kind)}\` in ${first.cluster}. ${afterRemoval(first, seen.kind)}`;
+  if (isBusy || !leadershipOf(first.cluster, survey).mayFail) return what;
+  return msg`${what} To remove the old name, run \`${removalOf(first, survey.kind)}\` in ${first.cluster}. ${afterRemoval(first, survey.kind)}`;
 }
 
 /** `isListRead`: no member is hidden, so the failed ones can't be one side of an unseen merge. */
 export function leftoversLine(
   problems: readonly Problem[],
-  { remote }: Seen,
+  { remote }: Survey,
   isListRead: boolean,
   { leaveAll, isOneLook }: Hints,
 ): Message {

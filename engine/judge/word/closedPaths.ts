@@ -22,7 +22,7 @@ import {
   type Problem,
   type Report,
 } from "../../view/report/report.ts";
-import type { Seen } from "../../view/cluster/survey.ts";
+import type { Survey } from "../../view/cluster/survey.ts";
 import { fullName } from "../../view/kinds/subject.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { homeOf } from "../reason.ts";
@@ -32,11 +32,11 @@ type Rated = Pick<Report, "problems" | "notes" | "explained">;
 /** More members than these rarely fail for their own firewalls. */
 const FAILED_MAX = 3;
 
-export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, seen: Seen): Rated {
+export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, survey: Survey): Rated {
   if (forbidsOpening(rated) !== undefined) return rated;
 
   const withPath = (problem: Problem): Problem => {
-    const closed = pathOf(problem, cluster, seen);
+    const closed = pathOf(problem, cluster, survey);
     return closed === undefined ? problem : { ...problem, closed };
   };
   return {
@@ -46,15 +46,15 @@ export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined,
   };
 }
 
-function pathOf(problem: Problem, cluster: WholeCluster | undefined, seen: Seen): ClosedPath | undefined {
+function pathOf(problem: Problem, cluster: WholeCluster | undefined, survey: Survey): ClosedPath | undefined {
   const { kind, finding, step, names, failedForMs } = problem;
   if (finding?.brief?.closed !== undefined) return finding.brief.closed;
 
   // A member behind a closed port looks like one that has died. A leftover is no news, unless its host has just been silent.
   const areFewFailed = isListedFailed(problem) && names.length <= FAILED_MAX;
-  const silent = areFewFailed ? names.filter((name) => seen.silent?.includes(name)) : [];
+  const silent = areFewFailed ? names.filter((name) => survey.silent?.includes(name)) : [];
   if (silent.length > 0)
-    return { traffic: "gossip", at: silent.map((name) => fullName(name, homeOf(seen))), to: [] };
+    return { traffic: "gossip", at: silent.map((name) => fullName(name, homeOf(survey))), to: [] };
 
   const hasJustFailed = areFewFailed && kind === "failed" && failedForMs !== undefined;
   if (cluster === undefined || !(hasJustFailed || (kind === "offWan" && step !== undefined)))

@@ -11,7 +11,7 @@ import {
   isLeaderOwnWitness,
   leadershipOf,
   placeOf,
-  type Seen,
+  type Survey,
 } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { isAbout, isMergeInDoubt } from "../reason.ts";
@@ -24,40 +24,42 @@ type Headline = Pick<Report, "status" | "headline">;
 export function headlineOf(
   problems: readonly Problem[],
   rows: readonly CheckRow[],
-  seen: Seen,
+  survey: Survey,
   sides: readonly string[] = [],
 ): Headline {
-  const place = placeOf(seen);
+  const place = placeOf(survey);
   const status = worstMark(rows.map((row) => row.status));
   const [first] = problems;
 
   const meanwhile =
     first &&
     first.status !== "error" &&
-    (stoppedServer(problems, seen) ?? unanswered(first, problems, seen) ?? unsteady(first, problems, seen));
+    (stoppedServer(problems, survey) ??
+      unanswered(first, problems, survey) ??
+      unsteady(first, problems, survey));
   if (meanwhile) return { status, headline: meanwhile };
 
   if (first !== undefined && first.status !== "unchecked") {
-    const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
-    const isAboutFewClients = isListedDown(first) && areFewClientsDown(seen);
+    const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, survey, sides);
+    const isAboutFewClients = isListedDown(first) && areFewClientsDown(survey);
     return {
       status,
-      headline: isAboutFewClients && problems.length === 1 ? withAllElse(headline, rows, seen) : headline,
+      headline: isAboutFewClients && problems.length === 1 ? withAllElse(headline, rows, survey) : headline,
     };
   }
 
   // Leftovers mark the Members row, but what couldn't be read comes first.
-  if (problems.some(isLeftovers)) return { ...withoutTrouble(problems, rows, seen), status };
+  if (problems.some(isLeftovers)) return { ...withoutTrouble(problems, rows, survey), status };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
-    return { status, headline: msg`${checkTitle(worst.check, seen)} of ${place}: ${worst.facts}` };
-  return withoutTrouble(problems, rows, seen);
+    return { status, headline: msg`${checkTitle(worst.check, survey)} of ${place}: ${worst.facts}` };
+  return withoutTrouble(problems, rows, survey);
 }
 
 /** One headline for a server that has stopped, while it is suspected, fails, is replaced as the leader, and is marked as left. */
-function stoppedServer(problems: readonly Problem[], seen: Seen): Message | undefined {
-  const servers = seen.down.filter(({ isServer }) => isServer);
+function stoppedServer(problems: readonly Problem[], survey: Survey): Message | undefined {
+  const servers = survey.down.filter(({ isServer }) => isServer);
   const crashed = problems.flatMap(({ kind, names }) => (kind === "serverCrashed" ? names : []));
   const [name, another] = [...servers.map((server) => server.name), ...crashed];
   const state = problems.find(
@@ -76,7 +78,7 @@ function stoppedServer(problems: readonly Problem[], seen: Seen): Message | unde
     return undefined;
 
   const places = servers[0]?.cluster ? [servers[0].cluster] : datacentersIn(state.subject);
-  const place = places.length > 0 ? listed(places) : placeOf(seen);
+  const place = places.length > 0 ? listed(places) : placeOf(survey);
   const what =
     state.kind === "suspect"
       ? msg`Server ${name} of ${place} is suspected`
@@ -86,9 +88,9 @@ function stoppedServer(problems: readonly Problem[], seen: Seen): Message | unde
 }
 
 /** One headline for a datacenter that has stopped answering us, while its servers are suspected and fail one by one. */
-function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
-  const [name, other] = new Set([...withFailedRequest(seen), ...problems.flatMap(unheardDatacenter)]);
-  if (name === undefined || other !== undefined || seen.clusters.length + seen.remote.length < 2)
+function unanswered(first: Problem, problems: readonly Problem[], survey: Survey): Message | undefined {
+  const [name, other] = new Set([...withFailedRequest(survey), ...problems.flatMap(unheardDatacenter)]);
+  if (name === undefined || other !== undefined || survey.clusters.length + survey.remote.length < 2)
     return undefined;
 
   const { subject, status } = first;
@@ -102,10 +104,10 @@ function unanswered(first: Problem, problems: readonly Problem[], seen: Seen): M
 }
 
 /** If only one datacenter is read, a failed request to its own leader is another matter. */
-function withFailedRequest(seen: Seen): string[] {
-  const names = [...seen.remote, ...(seen.clusters.length > 1 ? seen.clusters : [])];
+function withFailedRequest(survey: Survey): string[] {
+  const names = [...survey.remote, ...(survey.clusters.length > 1 ? survey.clusters : [])];
   return names.filter((name) => {
-    const { proof, leader } = leadershipOf(name, seen);
+    const { proof, leader } = leadershipOf(name, survey);
     return leader !== "" && (proof === "failed" || proof === "broken");
   });
 }
@@ -117,7 +119,7 @@ function unheardDatacenter({ kind, subject, check }: Problem): string[] {
 }
 
 /** While members accuse each other, the names change every few seconds, and any may be at fault. The rows have them. */
-function unsteady(first: Problem, problems: readonly Problem[], seen: Seen): Message | undefined {
+function unsteady(first: Problem, problems: readonly Problem[], survey: Survey): Message | undefined {
   const { kind, names, check, subject } = first;
   const running = problems.flatMap((each) =>
     each.kind === "unsteady" && each.check === check ? each.names : [],
@@ -130,9 +132,9 @@ function unsteady(first: Problem, problems: readonly Problem[], seen: Seen): Mes
   if (!isUnsteady) return undefined;
 
   const places = datacentersIn(subject);
-  return check === "wan" && hasWanPool(seen.kind)
+  return check === "wan" && hasWanPool(survey.kind)
     ? msg`Gossip over the WAN is unsteady`
-    : msg`Gossip in ${places.length > 0 ? listed(places) : placeOf(seen)} is unsteady`;
+    : msg`Gossip in ${places.length > 0 ? listed(places) : placeOf(survey)} is unsteady`;
 }
 
 function isTrouble(status: Mark): boolean {
@@ -143,13 +145,13 @@ function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): bo
   return rows.some(({ check, status }) => checks.includes(check) && status === "unchecked");
 }
 
-function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[], seen: Seen): Headline {
-  const place = placeOf(seen);
-  const count = Math.max(1, seen.clusters.length);
+function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[], survey: Survey): Headline {
+  const place = placeOf(survey);
+  const count = Math.max(1, survey.clusters.length);
   const open = (headline: Message) => ({ status: "unchecked", headline }) as const;
 
-  const hasFailed = seen.servers.some(({ failure }) => failure !== undefined);
-  if (seen.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader"))
+  const hasFailed = survey.servers.some(({ failure }) => failure !== undefined);
+  if (survey.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader"))
     return open(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
   if (isUnchecked(rows, "leader")) return open(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
   if (isUnchecked(rows, "servers"))
@@ -158,70 +160,73 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     );
 
   const isPartlyRead = isUnchecked(rows, "members", "merges", "rings");
-  if (seen.peers !== undefined && !areAllNamed(seen))
-    return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(seen.peers.named, seen) };
-  if (isPartlyRead) return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+  if (survey.peers !== undefined && !areAllNamed(survey))
+    return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(survey.peers.named, survey) };
+  if (isPartlyRead)
+    return open(msg`No problem found in the ${survey.alive}{one member|# members} of ${place}`);
 
-  if (areAllNamed(seen)) return { status: "ok", headline: allNamed(seen) };
+  if (areAllNamed(survey)) return { status: "ok", headline: allNamed(survey) };
 
   // Nomad's links can't be pinged, so there is nothing to wait for.
-  if (hasUntriedLinks(rows, seen))
+  if (hasUntriedLinks(rows, survey))
     return {
-      status: hasWanPool(seen.kind) ? "unchecked" : "ok",
+      status: hasWanPool(survey.kind) ? "unchecked" : "ok",
       headline: msg`No problem found in ${place}, but not all links between them were pinged`,
     };
 
-  if (hasUntriedLeader(seen))
+  if (hasUntriedLeader(survey))
     return {
       status: "ok",
       headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
     };
-  if (seen.isWaveAccepted === true)
+  if (survey.isWaveAccepted === true)
     return {
       status: "ok",
       headline: msg`No problem found in ${place}, but many of its clients are accepted as failed`,
     };
-  if (seen.isOnePartition === true)
+  if (survey.isOnePartition === true)
     return { status: "ok", headline: msg`This partition of ${place} is healthy` };
-  if (isLeaderOwnWitness(seen))
+  if (isLeaderOwnWitness(survey))
     return {
       status: "ok",
       headline: msg`${place} ${count}{is|are} healthy, as far as the leader itself can tell`,
     };
 
   const headline =
-    seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
+    survey.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
   return { status: "ok", headline };
 }
 
 /** It gives their number, since DNS may have dropped a dead peer. Peers without UDP still list each other. */
-function allNamed(seen: Seen): Message {
-  return seen.hasProbes || seen.rings === "read"
-    ? msg`All ${seen.alive} peers of ${placeOf(seen)} are healthy`
-    : msg`All ${seen.alive} peers of ${placeOf(seen)} list each other; their gossip wasn't tested`;
+function allNamed(survey: Survey): Message {
+  return survey.hasProbes || survey.rings === "read"
+    ? msg`All ${survey.alive} peers of ${placeOf(survey)} are healthy`
+    : msg`All ${survey.alive} peers of ${placeOf(survey)} list each other; their gossip wasn't tested`;
 }
 
 /** The survivors' list looks like a whole cluster. */
-function onlyListed(named: number, seen: Seen): Message {
-  const found = msg`No problem found in the ${seen.alive}{one peer|# peers} that ${placeOf(seen)} lists`;
+function onlyListed(named: number, survey: Survey): Message {
+  const found = msg`No problem found in the ${survey.alive}{one peer|# peers} that ${placeOf(survey)} lists`;
   return named > 1
     ? msg`${found}, but you named only ${named}`
     : msg`${found}; to notice a missing one, give the addresses of all`;
 }
 
 /** A cut between two of three datacenters shows in no list, because the third passes their gossip on. */
-function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Seen): boolean {
+function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Survey): boolean {
   if (clusters.length < 3 || !rows.some(({ check }) => check === "wan")) return false;
   return links === undefined || links.passing < links.all;
 }
 
-function withAllElse(headline: Message, rows: readonly CheckRow[], seen: Seen): Message {
+function withAllElse(headline: Message, rows: readonly CheckRow[], survey: Survey): Message {
   if (rows.some(({ check, status }) => check !== "members" && isTrouble(status))) return headline;
   if (isUnchecked(rows, "leader")) return msg`${headline}; the leader wasn't checked`;
 
   const isPartlyRead =
-    isUnchecked(rows, "servers", "wan", "merges") || seen.remote.length > 0 || hasUntriedLinks(rows, seen);
-  return isPartlyRead || hasUntriedLeader(seen) || isLeaderOwnWitness(seen)
+    isUnchecked(rows, "servers", "wan", "merges") ||
+    survey.remote.length > 0 ||
+    hasUntriedLinks(rows, survey);
+  return isPartlyRead || hasUntriedLeader(survey) || isLeaderOwnWitness(survey)
     ? msg`${headline}; no other problem found`
     : msg`${headline}; all else is healthy`;
 }

@@ -6,7 +6,7 @@ import { isKind, isListedDown, isListedFailed } from "../../view/kinds/problemKi
 import type { Hints } from "../../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
 import { checkTitle, type Problem } from "../../view/report/report.ts";
-import { placeOf, type Seen } from "../../view/cluster/survey.ts";
+import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { toOpenPorts } from "./closedPaths.ts";
 import { isMergeInDoubt } from "../reason.ts";
@@ -15,7 +15,7 @@ import { PLAIN_NAME, remediesFor } from "./retireDatacenter.ts";
 /** `problems` has the most urgent first. */
 export function nextStep(
   problems: readonly Problem[],
-  { seen, isListRead, cluster }: { seen: Seen; isListRead: boolean; cluster: WholeCluster | undefined },
+  { survey, isListRead, cluster }: { survey: Survey; isListRead: boolean; cluster: WholeCluster | undefined },
   commands: Hints,
 ): Step {
   const [first] = problems;
@@ -23,7 +23,7 @@ export function nextStep(
 
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
-  const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, seen)];
+  const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, survey)];
   const step = [...urgent, ...own].map((part) => withSource(part, commands));
 
   if (isMergeInDoubt(first))
@@ -41,8 +41,8 @@ export function nextStep(
   return [
     ...step,
     ...(isListedFailed(first)
-      ? aboutFailed(first, seen, isCleanUp, commands)
-      : withoutFinding(first, seen, commands)),
+      ? aboutFailed(first, survey, isCleanUp, commands)
+      : withoutFinding(first, survey, commands)),
     ...remedies,
   ];
 }
@@ -81,18 +81,18 @@ function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
-function withoutFinding({ check, status, step }: Problem, seen: Seen, { toSettle, toWait }: Hints): Step {
+function withoutFinding({ check, status, step }: Problem, survey: Survey, { toSettle, toWait }: Hints): Step {
   if (step !== undefined) return [];
   if (status === "unchecked")
-    return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, seen)} row names, and check again.` }];
+    return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, survey)} row names, and check again.` }];
   return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those members.` }];
 }
 
 const COMMANDS_MAX = 3;
 
 /** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
-function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leaveAll }: Hints): Step {
-  const { kind, down, clusters } = seen;
+function aboutFailed({ names }: Problem, survey: Survey, isCleanUp: boolean, { leaveAll }: Hints): Step {
+  const { kind, down, clusters } = survey;
   const count = names.length;
   const forceLeave = PRODUCTS[kind].commands?.forceLeave;
   const areOwnClients = down.every(
@@ -110,8 +110,8 @@ function aboutFailed({ names }: Problem, seen: Seen, isCleanUp: boolean, { leave
     ];
 
   const where = down.some((each) => each.isOnlyInCatalog)
-    ? msg`on the leader of ${placeOf(seen)}`
-    : msg`in ${placeOf(seen)}`;
+    ? msg`on the leader of ${placeOf(survey)}`
+    : msg`in ${placeOf(survey)}`;
   const start = msg`Start ${count}{its agent|their agents} again, or read ${count}{its log|their logs}.`;
   if (count > COMMANDS_MAX && leaveAll !== undefined)
     return run(msg`${start} If they are gone for good, this prints the commands that remove them:`, leaveAll);

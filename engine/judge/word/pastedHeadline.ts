@@ -2,12 +2,12 @@
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { isMerge, titleOf } from "../../view/kinds/findingKinds.ts";
 import { CERTAINTY_TEXTS, findingTitle } from "../../view/text/formatting.ts";
-import type { Pasted } from "../../view/report/inputs.ts";
+import type { PastedSummary } from "../../view/report/inputs.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { uncheckedBy } from "../../view/report/unchecked.ts";
 
-export function withPastedHeadline(report: Report, pasted: Pasted): Report {
-  const { problems, steps, seen } = report;
+export function withPastedHeadline(report: Report, pasted: PastedSummary): Report {
+  const { problems, steps, survey } = report;
   if (pasted.hasList)
     return { ...report, headline: (problems[0] && besideList(problems[0])) ?? report.headline };
 
@@ -18,7 +18,7 @@ export function withPastedHeadline(report: Report, pasted: Pasted): Report {
     return {
       ...report,
       status: "unchecked",
-      headline: joinMessages([pasted.allClear, uncheckedBy(seen).sentence]),
+      headline: joinMessages([pasted.allClear, uncheckedBy(survey).sentence]),
     };
 
   return {
@@ -39,7 +39,7 @@ function besideList({ kind, status, sentence, finding }: Problem): Message | und
   return kind === "gap" && status === "warning" ? sentence : undefined;
 }
 
-function withoutList({ kind, status, sentence, finding }: Problem, { clue }: Pasted): Message {
+function withoutList({ kind, status, sentence, finding }: Problem, { clue }: PastedSummary): Message {
   if (finding !== undefined) return findingTitle(finding);
 
   const isOpen = kind === "question" || (status === "unchecked" && sentence !== clue);

@@ -6,7 +6,7 @@ import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import { isCompared } from "../../view/report/places.ts";
 import type { Problem } from "../../view/report/report.ts";
-import { placeOf, type Seen } from "../../view/cluster/survey.ts";
+import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 
 interface Words {
@@ -72,25 +72,25 @@ export function question({ kind, status }: Problem, place: Message, sides: reado
     : msg`Are ${listed(sides)} meant to be one pool?`;
 }
 
-export function trouble(problem: Problem, seen: Seen, named: readonly string[]): Message {
+export function trouble(problem: Problem, survey: Survey, named: readonly string[]): Message {
   const places = datacentersIn(problem.subject);
-  const place = places.length > 0 ? listed(places) : placeOf(seen);
+  const place = places.length > 0 ? listed(places) : placeOf(survey);
   const sides = named.length > 0 ? named : places;
 
   if (problem.kind === "pastMerge")
     return sides.length < 2
-      ? msg`Failed members of another pool are still listed in ${placeOf(seen)}`
+      ? msg`Failed members of another pool are still listed in ${placeOf(survey)}`
       : msg`Pools ${listed(sides)} were merged, and aren't fully separated yet`;
   return problem.finding === undefined
-    ? ofState(problem, place, seen)
-    : ofFinding(problem, problem.finding, { place, sides }, seen);
+    ? ofState(problem, place, survey)
+    : ofFinding(problem, problem.finding, { place, sides }, survey);
 }
 
 function ofFinding(
   problem: Problem,
   finding: PlainFinding,
   { place, sides }: { readonly place: Message; readonly sides: readonly string[] },
-  seen: Seen,
+  survey: Survey,
 ): Message {
   const { kind, subject, check, sentence, names, live } = problem;
   const count = names.length;
@@ -114,30 +114,30 @@ function ofFinding(
   if (finding.certainty === "possible") return msg`${title}?`;
   if (
     check === "wan" &&
-    seen.poolTypes.includes("wan") &&
+    survey.poolTypes.includes("wan") &&
     count > 0 &&
     isKind(problem, "wanUnreachable", "serversDown", "cutOff")
   )
-    return hasWanPool(seen.kind)
+    return hasWanPool(survey.kind)
       ? msg`${who} ${count}{is|are} down, or out of reach over the WAN`
       : msg`${who} ${count}{is|are} down, or out of reach`;
 
-  const isLeaderless = seen.servers.some(
+  const isLeaderless = survey.servers.some(
     ({ cluster, leader, mayHaveLeader }) =>
       datacentersIn(subject).includes(cluster) && leader === "" && mayHaveLeader !== true,
   );
-  const pool = live?.view.info.poolType === "wan" && hasWanPool(seen.kind) ? msg`the WAN pool` : place;
-  const noun = term(PRODUCTS[seen.kind].clusterNoun);
+  const pool = live?.view.info.poolType === "wan" && hasWanPool(survey.kind) ? msg`the WAN pool` : place;
+  const noun = term(PRODUCTS[survey.kind].clusterNoun);
   return FINDINGS[kind]?.({ place, pool, noun, who, count, isCertain, isLeaderless }) ?? title;
 }
 
 function ofState(
   { kind, check, sentence, names, failedForMs }: Problem,
   place: Message,
-  seen: Seen,
+  survey: Survey,
 ): Message {
   const count = names.length;
-  const down = check === "wan" ? listed(names, NAMES_MAX) : membersOf(names, place, seen);
+  const down = check === "wan" ? listed(names, NAMES_MAX) : membersOf(names, place, survey);
 
   if (kind === "serverLeft" && count > 1) return msg`Several servers of ${place} have just left`;
   if (kind === "suspect" && count > 0) return msg`${down} ${count}{is|are} suspected`;
@@ -148,7 +148,7 @@ function ofState(
       : msg`${down} failed a while ago`;
   if (kind === "disagreement") return splitIn(place);
 
-  if (kind !== "gap" || check === "wan" || seen.hasLogs) return sentence;
+  if (kind !== "gap" || check === "wan" || survey.hasLogs) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`
     : msg`Some members of ${place} don't answer reliably`;
@@ -170,8 +170,8 @@ function merged(
 }
 
 /** `Client web-7 of fra`, `2 members of fra` */
-function membersOf(names: readonly string[], place: Message, seen: Seen): Message {
-  const areClients = hasRaft(seen.kind) && !seen.down.some(({ isServer }) => isServer);
+function membersOf(names: readonly string[], place: Message, survey: Survey): Message {
+  const areClients = hasRaft(survey.kind) && !survey.down.some(({ isServer }) => isServer);
   if (names.length > 1)
     return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;
   return areClients ? msg`Client ${listed(names)} of ${place}` : msg`Member ${listed(names)} of ${place}`;

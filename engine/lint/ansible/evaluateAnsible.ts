@@ -8,14 +8,14 @@ import { t } from "../../base/message.ts";
 import { clusterOf, expectedServers, type AgentAddress } from "../model/agent.ts";
 import { isComputed, mayJoinElsewhere } from "../coverage.ts";
 import { groupFiles, type AgentDraft } from "../model/draft.ts";
-import type { FileFacts, Unread } from "../model/facts.ts";
+import type { FileFacts, UnreadLocation } from "../model/facts.ts";
 import { canonicalHost, isLoopbackHost } from "../model/host.ts";
-import type { Location, Source } from "../model/source.ts";
+import type { Location, SourceText } from "../model/source.ts";
 import { overlaps } from "../parse/tree.ts";
 import { ALONE, type FileContext } from "../sources/fileContext.ts";
 import { readAgent } from "../sources/readAgent.ts";
 import { fileKind, readFacts } from "../sources/readFacts.ts";
-import { findMachines, type Machine } from "./plays.ts";
+import { findMachines, type ProvisionedHost } from "./plays.ts";
 import { classify, factsOf, findRelevant, nameOf, Project } from "./project.ts";
 import { asConditional } from "./render.ts";
 import { renderedSource } from "./renderedSource.ts";
@@ -40,8 +40,8 @@ interface MachineAgent {
 export interface AnsibleRun extends Evaluation {
   /** A cache key: everything that the result depends on, apart from the files in `used`. */
   readonly outline: readonly unknown[];
-  readonly used: readonly Source[];
-  readonly doubts: readonly Unread[];
+  readonly used: readonly SourceText[];
+  readonly doubts: readonly UnreadLocation[];
   readonly leftovers: ReadonlySet<string>;
 }
 
@@ -61,7 +61,7 @@ export class AnsibleEvaluator {
   private factsCache = new Map<string, FileFacts>();
 
   /** Pass the result of a first run as `plain` to get a wary evaluation: see `Project.isWary`. */
-  evaluate(sources: readonly Source[], plain?: AnsibleRun): AnsibleRun {
+  evaluate(sources: readonly SourceText[], plain?: AnsibleRun): AnsibleRun {
     const relevant = plain?.agents.length === 0 ? [] : findRelevant(sources);
     if (relevant.length === 0) return NOTHING;
 
@@ -85,7 +85,7 @@ export class AnsibleEvaluator {
     return this.last;
   }
 
-  private readMachines(machines: readonly Machine[]): Evaluation {
+  private readMachines(machines: readonly ProvisionedHost[]): Evaluation {
     const before = this.factsCache;
     this.factsCache = new Map();
     const read = memoize((file: WrittenFile): FileFacts => {
@@ -139,7 +139,7 @@ export class AnsibleEvaluator {
 }
 
 /** The result when the step budget runs out. Templates are then read unrendered, with their joins unknown. */
-function givenUp(used: readonly Source[]): Evaluation {
+function givenUp(used: readonly SourceText[]): Evaluation {
   const source = used.find((each) => classify(each).isAboutGossip);
   const what = t`Ansible wasn't evaluated, because it takes too many steps. Lint fewer inventories at a time`;
   const remainderOf = (facts: FileFacts): FileFacts =>
@@ -148,7 +148,7 @@ function givenUp(used: readonly Source[]): Evaluation {
 }
 
 /** The places that may change a join of the plain evaluation, or add one. */
-export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleRun[]): Unread[] {
+export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleRun[]): UnreadLocation[] {
   const certain = joinsOf(plain);
   const possible = joinsOf(wary);
   const added = [...possible.joins].filter(([key]) => !certain.joins.has(key));
@@ -158,7 +158,7 @@ export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleR
   const what = t`this join depends on a variable that may be set elsewhere, such as by --extra-vars`;
   return [
     ...doubts,
-    ...(added.length > 0 ? added : lost).map(([, at]): Unread => ({ at, what, join: "computed" })),
+    ...(added.length > 0 ? added : lost).map(([, at]): UnreadLocation => ({ at, what, join: "computed" })),
   ];
 }
 
@@ -257,7 +257,7 @@ function readWritten({ destination, content, from, isBroken }: WrittenFile): Fil
   return { ...facts, fragments };
 }
 
-function addressesOf({ addresses }: Machine): AgentAddress[] {
+function addressesOf({ addresses }: ProvisionedHost): AgentAddress[] {
   return addresses.flatMap(({ pieces, string, isKnown }) => {
     const at = mainPiece(pieces)?.origin;
     const address = canonicalHost(string);
@@ -274,7 +274,7 @@ function addressesOf({ addresses }: Machine): AgentAddress[] {
 class Replaced {
   /** By path. Variables replace the settings of one product only. */
   private readonly places = new Map<string, Map<string, { at: Location; product: string | undefined }>>();
-  private readonly unread = new Map<string, Unread>();
+  private readonly unread = new Map<string, UnreadLocation>();
   private readonly remainders = new WeakMap<FileFacts, FileFacts>();
 
   add({ from, layers }: WrittenFile, { fragments, unread }: FileFacts): void {

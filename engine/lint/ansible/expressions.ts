@@ -9,7 +9,7 @@ import {
   knownString,
   memberOf,
   sizeOf,
-  Text,
+  TracedString,
   textOf,
   toText,
   truthOf,
@@ -41,7 +41,7 @@ export class Budget {
   }
 }
 
-export interface Context {
+export interface JinjaContext {
   readonly budget: Budget;
   /** Where the expression's strings are written, if it is in a variable. */
   readonly origin: Location | undefined;
@@ -54,14 +54,14 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map(
   Object.entries({ true: true, True: true, false: false, False: false, none: null, None: null }),
 );
 
-export function evaluate(node: Expression, context: Context): Value {
+export function evaluate(node: Expression, context: JinjaContext): Value {
   return context.budget.within(() => {
     const value = evaluateNode(node, context);
     return value === undefined ? UNKNOWN : value;
   });
 }
 
-function evaluateNode(node: Expression, context: Context): Value | undefined {
+function evaluateNode(node: Expression, context: JinjaContext): Value | undefined {
   const valueOf = (inner: Expression): Value => evaluate(inner, context);
   switch (node.type) {
     case "Identifier":
@@ -109,7 +109,7 @@ function evaluateNode(node: Expression, context: Context): Value | undefined {
   }
 }
 
-function choose(condition: Expression, yes: Expression, no: Expression, context: Context): Value {
+function choose(condition: Expression, yes: Expression, no: Expression, context: JinjaContext): Value {
   const truth = truthOf(evaluate(condition, context));
   if (truth !== undefined) return evaluate(truth ? yes : no, context);
   // Either branch may append to a list.
@@ -118,7 +118,7 @@ function choose(condition: Expression, yes: Expression, no: Expression, context:
   return UNKNOWN;
 }
 
-function argumentsOf(nodes: readonly Expression[], context: Context): { args: Value[]; named: Dict } {
+function argumentsOf(nodes: readonly Expression[], context: JinjaContext): { args: Value[]; named: Dict } {
   const args: Value[] = [];
   const named: Dict = new Map();
   for (const node of nodes)
@@ -127,7 +127,7 @@ function argumentsOf(nodes: readonly Expression[], context: Context): { args: Va
   return { args, named };
 }
 
-function filter(value: Value, node: Expression, context: Context): Value | undefined {
+function filter(value: Value, node: Expression, context: JinjaContext): Value | undefined {
   const [callee, nodes] = node.type === "CallExpression" ? [node.callee, node.args] : [node, []];
   if (callee.type !== "Identifier") return undefined;
   const { args, named } = argumentsOf(nodes, context);
@@ -136,7 +136,7 @@ function filter(value: Value, node: Expression, context: Context): Value | undef
 
 const CHANGING_METHODS = /^(?:append|extend|update|insert|pop|remove|clear|sort|reverse|setdefault)$/;
 
-function call(callee: Expression, nodes: readonly Expression[], context: Context): Value | undefined {
+function call(callee: Expression, nodes: readonly Expression[], context: JinjaContext): Value | undefined {
   const { args, named } = argumentsOf(nodes, context);
   if (callee.type === "Identifier") return callFunction(callee.value, args, named, context);
   if (callee.type !== "MemberExpression" || callee.property.type !== "Identifier") return undefined;
@@ -153,7 +153,7 @@ function call(callee: Expression, nodes: readonly Expression[], context: Context
 }
 
 /** Calls `namespace`, `dict`, `joiner`, or a joiner object, which returns "" at first and its separator afterwards. */
-function callFunction(name: string, args: Value[], named: Dict, context: Context): Value | undefined {
+function callFunction(name: string, args: Value[], named: Dict, context: JinjaContext): Value | undefined {
   if (name === "namespace" || name === "dict") return args.length === 0 ? named : undefined;
   if (name === "joiner")
     return new Map(Object.entries({ next: textOf(""), separator: args[0] ?? textOf(", ") }));
@@ -164,7 +164,7 @@ function callFunction(name: string, args: Value[], named: Dict, context: Context
 }
 
 /** Changes a variable, or a member of one, such as `ns.seeds`. */
-export function assign(target: Expression, value: Value, context: Context): void {
+export function assign(target: Expression, value: Value, context: JinjaContext): void {
   if (target.type === "Identifier") context.change(target.value, value);
   if (target.type !== "MemberExpression") return;
   const object = evaluate(target.object, context);
@@ -176,7 +176,7 @@ export function assign(target: Expression, value: Value, context: Context): void
 function slice(
   value: Value,
   { start, stop, step }: Expression & { type: "SliceExpression" },
-  context: Context,
+  context: JinjaContext,
 ): Value | undefined {
   const from = start && evaluate(start, context);
   const to = stop && evaluate(stop, context);
@@ -184,7 +184,9 @@ function slice(
     bound === undefined || typeof bound === "number";
   if (step !== undefined || !isBound(from) || !isBound(to)) return undefined;
   if (Array.isArray(value)) return value.slice(from, to);
-  return value instanceof Text && value.isKnown ? value.derive(value.string.slice(from, to)) : undefined;
+  return value instanceof TracedString && value.isKnown
+    ? value.derive(value.string.slice(from, to))
+    : undefined;
 }
 
 const ARITHMETIC: Readonly<Record<string, (a: number, b: number) => number | boolean>> = {
@@ -218,10 +220,14 @@ function operate(operator: string, left: Value, rightOf: () => Value, budget: Bu
   if (operator === "in") return contains(right, left);
   if (operator === "not in") return negate(contains(right, left));
 
-  if (operator === "~" || (operator === "+" && (left instanceof Text || right instanceof Text)))
+  if (
+    operator === "~" ||
+    (operator === "+" && (left instanceof TracedString || right instanceof TracedString))
+  )
     return joinTexts([toText(left), toText(right)]);
   if (operator === "+" && Array.isArray(left) && Array.isArray(right)) return [...left, ...right];
-  if (operator === "%" && left instanceof Text) return format(left, Array.isArray(right) ? right : [right]);
+  if (operator === "%" && left instanceof TracedString)
+    return format(left, Array.isArray(right) ? right : [right]);
   return typeof left === "number" && typeof right === "number"
     ? ARITHMETIC[operator]?.(left, right)
     : undefined;

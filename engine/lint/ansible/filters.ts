@@ -10,13 +10,13 @@ import {
   knownString,
   Lookup,
   memberOf,
-  Text,
+  TracedString,
   textOf,
   toJson,
   toText,
   toYaml,
   truthOf,
-  Unknown,
+  Unevaluated,
   UNKNOWN,
   type Dict,
   type Value,
@@ -32,7 +32,9 @@ export function applyFilter(name: string, value: Value, args: Value[], named: Di
     return passes === undefined ? UNKNOWN : passes === (not === undefined);
   }
   const result = FILTERS.get(name)?.(value, args, named);
-  return result !== undefined ? result : new Unknown(value instanceof Unknown ? value.name : undefined);
+  return result !== undefined
+    ? result
+    : new Unevaluated(value instanceof Unevaluated ? value.name : undefined);
 }
 
 /** Python's methods of strings and mappings. */
@@ -57,10 +59,10 @@ export function applyMethod(name: string, value: Value, args: Value[]): Value {
 
 export function applyTest(name: string, value: Value, [other = UNKNOWN]: Value[]): boolean | undefined {
   if (name === "defined" || name === "undefined") {
-    if (!(value instanceof Unknown)) return name === "defined";
+    if (!(value instanceof Unevaluated)) return name === "defined";
     return value.absence === "undefined" ? name === "undefined" : undefined;
   }
-  if (value instanceof Unknown || value instanceof Lookup) return undefined;
+  if (value instanceof Unevaluated || value instanceof Lookup) return undefined;
 
   if (/^(?:eq|equalto|==)$/.test(name)) return areEqual(value, other);
   if (/^(?:ne|!=)$/.test(name)) return negate(areEqual(value, other));
@@ -75,7 +77,7 @@ export function applyTest(name: string, value: Value, [other = UNKNOWN]: Value[]
   }
 
   if (name === "none") return value === null;
-  if (name === "string") return value instanceof Text;
+  if (name === "string") return value instanceof TracedString;
   if (name === "mapping") return value instanceof Map;
   if (name === "iterable" || name === "sequence") return typeof value === "object" && value !== null;
   return undefined;
@@ -93,7 +95,7 @@ function ofList(filter: (items: Value[], args: Value[], named: Dict) => Value | 
 }
 
 /** A filter of known text, whose arguments are known text too. */
-function ofText(filter: (text: Text, ...args: string[]) => Value | undefined): Filter {
+function ofText(filter: (text: TracedString, ...args: string[]) => Value | undefined): Filter {
   return (value, args, named) => {
     const text = toText(value);
     const strings = args.flatMap((each) => knownString(each) ?? []);
@@ -152,12 +154,12 @@ function sort(items: Value[], args: Value[], named: Dict): Value[] | undefined {
 function flatten(items: Value[]): Value[] | undefined {
   const flat = (list: Value[]): Value[] =>
     list.flatMap((item) => (Array.isArray(item) ? flat(item) : [item]));
-  return keepIf(flat(items), (item) => (item instanceof Unknown ? undefined : item !== null));
+  return keepIf(flat(items), (item) => (item instanceof Unevaluated ? undefined : item !== null));
 }
 
 function combine(one: Value | undefined, other: Value, isDeep: boolean): Value {
   if (!(one instanceof Map && other instanceof Map))
-    return one instanceof Unknown && other instanceof Map ? UNKNOWN : other;
+    return one instanceof Unevaluated && other instanceof Map ? UNKNOWN : other;
   const added = [...other].map(
     ([key, item]) => [key, isDeep ? combine(one.get(key), item, true) : item] as const,
   );
@@ -167,7 +169,7 @@ function combine(one: Value | undefined, other: Value, isDeep: boolean): Value {
 /** A single filter makes no text or list larger than this. */
 const GROWTH_MAX = 100_000;
 
-function replace(text: Text, old: string, replacement: Text): Text | undefined {
+function replace(text: TracedString, old: string, replacement: TracedString): TracedString | undefined {
   const parts = text.string.split(old);
   if (old === "" || parts.length * replacement.string.length > GROWTH_MAX) return undefined;
   if (parts.length === 1) return text;
@@ -175,7 +177,7 @@ function replace(text: Text, old: string, replacement: Text): Text | undefined {
   return joinTexts(eachAfterReplacement.slice(1));
 }
 
-function splitText(text: Text, separator: string): Text[] {
+function splitText(text: TracedString, separator: string): TracedString[] {
   let start = 0;
   return text.string.split(separator).map(({ length }) => {
     const part = text.slice(start, start + length);
@@ -185,7 +187,7 @@ function splitText(text: Text, separator: string): Text[] {
 }
 
 /** `regex_replace` for patterns that are literal or only add text around the value. Others could run for too long. */
-function replaceByPattern(text: Text, pattern = "", replacement = ""): Text | undefined {
+function replaceByPattern(text: TracedString, pattern = "", replacement = ""): TracedString | undefined {
   if (/^(?:\^\(\.[*+]\)\$?|\(\.\+\)\$?)$/.test(pattern) && /^.+$/.test(text.string)) {
     const template = replacement.replaceAll("\\g<1>", "\\1");
     return /\\(?!1)/.test(template) ? undefined : replace(textOf(template), "\\1", text);
@@ -204,8 +206,9 @@ export function format(template: Value, args: Value[]): Value | undefined {
 }
 
 const orDefault: Filter = (value, [fallback = textOf(""), ifFalse], named) => {
-  if (value instanceof Unknown && value.absence === "optional" && truthOf(fallback) === false) return UNKNOWN;
-  if (value instanceof Unknown) return value.absence === undefined ? value : fallback;
+  if (value instanceof Unevaluated && value.absence === "optional" && truthOf(fallback) === false)
+    return UNKNOWN;
+  if (value instanceof Unevaluated) return value.absence === undefined ? value : fallback;
   if (truthOf(ifFalse ?? named.get("boolean") ?? false) === false) return value;
   return choose(value, value, fallback);
 };
@@ -223,7 +226,7 @@ const FILTERS: ReadonlyMap<string, Filter> = new Map(
   Object.entries<Filter>({
     default: orDefault,
     d: orDefault,
-    mandatory: (value) => (value instanceof Unknown ? undefined : value),
+    mandatory: (value) => (value instanceof Unevaluated ? undefined : value),
     ternary: (value, [yes, no]) => choose(value, yes, no),
     bool: ofText(({ string }) => /^(?:true|yes|on|1)$/i.test(string)),
     int: ofText(({ string }) => (/^-?\d+(?:\.\d+)?$/.test(string) ? Math.trunc(Number(string)) : undefined)),
@@ -256,7 +259,7 @@ const FILTERS: ReadonlyMap<string, Filter> = new Map(
         ...piece,
         text: piece.text.replace(index === pieces.length - 1 ? /\n(?!$)/g : /\n/g, `\n${indent}`),
       }));
-      return new Text([{ text: first }, ...indented]);
+      return new TracedString([{ text: first }, ...indented]);
     },
     length,
     count: length,

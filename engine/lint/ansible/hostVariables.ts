@@ -2,17 +2,17 @@
 import { HOST_ADDRESS_PREFIX, ipOfHost, isShortName } from "../model/host.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Budget } from "./expressions.ts";
-import type { Host, Inventory } from "./inventory.ts";
+import type { InventoryHost, Inventory } from "./inventory.ts";
 import { nameOf, type Project } from "./project.ts";
 import {
   isInRole,
   Lookup,
   mainPiece,
-  Text,
+  TracedString,
   textOf,
-  Unknown,
+  Unevaluated,
   UNKNOWN,
-  type Piece,
+  type TracedRun,
   type Value,
 } from "./values.ts";
 import { asUnknown, Scope, type Layer } from "./variables.ts";
@@ -23,7 +23,7 @@ const PROVIDED =
 const STAND_INS_MAX = 50;
 
 export class HostVariables {
-  private readonly scopes = new Map<Host, Scope>();
+  private readonly scopes = new Map<InventoryHost, Scope>();
 
   constructor(
     private readonly project: Project,
@@ -34,7 +34,7 @@ export class HostVariables {
   ) {}
 
   /** Stand-ins for hosts that no file lists: one per group or host that has variables, or else one for `all`. */
-  standIns(): Host[] {
+  standIns(): InventoryHost[] {
     const names = this.variableNames().map(nameOf);
     const own = names.length === 0 || names.length > STAND_INS_MAX ? ["all"] : names;
     return [...new Set(own)].map((name) => ({
@@ -46,7 +46,7 @@ export class HostVariables {
   }
 
   /** The host's variables, without those of plays and roles. */
-  scopeOf(host: Host): Scope {
+  scopeOf(host: InventoryHost): Scope {
     const scope =
       this.scopes.get(host) ??
       new Scope(this.layersOf(host), (name) => this.provide(name, host), this.budget, this.project.doubts);
@@ -55,7 +55,7 @@ export class HostVariables {
   }
 
   /** The value of a variable that no layer defines: one of Ansible's built-ins, or an unknown value. */
-  provide(name: string, host: Host): Value {
+  provide(name: string, host: InventoryHost): Value {
     const isListed = host.at !== undefined;
 
     if (name === "hostvars") return new Lookup((key) => this.variablesOf(key));
@@ -80,14 +80,14 @@ export class HostVariables {
 
     // Templates print it only in a comment.
     if (name === "ansible_managed") return textOf("");
-    if (PROVIDED.test(name)) return new Unknown(name, undefined, this.addressOf(host));
+    if (PROVIDED.test(name)) return new Unevaluated(name, undefined, this.addressOf(host));
 
     const absence = this.project.isWary ? "optional" : "undefined";
-    return new Unknown(name.replace(/\W/g, "_"), this.project.isSetByTask(name) ? undefined : absence);
+    return new Unevaluated(name.replace(/\W/g, "_"), this.project.isSetByTask(name) ? undefined : absence);
   }
 
   /** A name that stands for the host's address, which Ansible learns only when it runs. */
-  addressOf({ name, at }: Host): Text | undefined {
+  addressOf({ name, at }: InventoryHost): TracedString | undefined {
     const index = this.project.inventories.indexOf(this.inventory);
     // A full name means one machine in all inventories.
     const suffix =
@@ -104,7 +104,7 @@ export class HostVariables {
       .filter((name) => name !== "group_vars/all");
   }
 
-  private layersOf(host: Host): Layer[] {
+  private layersOf(host: InventoryHost): Layer[] {
     const folders = [...new Set([this.inventory.folder, this.playFolder])];
     const inFolders = (...names: string[]): Layer[] =>
       folders.flatMap((folder) => names.flatMap((name) => this.project.layersIn(folder, name)));
@@ -147,35 +147,37 @@ export class HostVariables {
    * The value of `groups[group]`. If the group may belong to another environment, its hosts are located at the variable
    * that names the group, because that is what the user would edit.
    */
-  private hostsOf(group: Text | Unknown): Value {
-    if (group instanceof Unknown || this.inventory.isDynamic) return UNKNOWN;
+  private hostsOf(group: TracedString | Unevaluated): Value {
+    if (group instanceof Unevaluated || this.inventory.isDynamic) return UNKNOWN;
     const origin = mainPiece(group.pieces)?.origin;
     const mayCross = this.project.inventories.length === 1 || environmentWord(group.string) !== undefined;
     const isChoice = mayCross && origin !== undefined && !isInRole(origin.path);
     const hosts = this.inventory.groups.get(group.string);
     if (hosts === undefined || !this.budget.spend(hosts.length / 10)) return UNKNOWN;
     return hosts.map(({ name, at }) =>
-      isChoice ? new Text([{ text: name, origin, kind: "choice" }]) : textOf(name, at),
+      isChoice ? new TracedString([{ text: name, origin, kind: "choice" }]) : textOf(name, at),
     );
   }
 
-  private variablesOf(name: Text | Unknown): Value {
-    const host = name instanceof Text ? this.inventory.hosts.get(name.string) : undefined;
-    if (host === undefined || name instanceof Unknown) return UNKNOWN;
+  private variablesOf(name: TracedString | Unevaluated): Value {
+    const host = name instanceof TracedString ? this.inventory.hosts.get(name.string) : undefined;
+    if (host === undefined || name instanceof Unevaluated) return UNKNOWN;
     const choice = name.pieces.find(({ kind }) => kind === "choice");
     return new Lookup((key) => {
       // `hostvars[host]["ansible_" + interface]` is a fact, whichever the interface.
       const value =
-        key instanceof Text ? this.scopeOf(host).get(key.string) : this.provide("ansible_facts", host);
+        key instanceof TracedString
+          ? this.scopeOf(host).get(key.string)
+          : this.provide("ansible_facts", host);
       return choice === undefined ? value : asChosen(value, choice);
     });
   }
 }
 
-function asChosen(value: Value, choice: Piece): Value {
-  const chosen = ({ string }: Text): Text => new Text([{ ...choice, text: string }]);
-  if (value instanceof Text && value.isKnown) return chosen(value);
-  return value instanceof Unknown && value.address !== undefined
-    ? new Unknown(value.name, undefined, chosen(value.address))
+function asChosen(value: Value, choice: TracedRun): Value {
+  const chosen = ({ string }: TracedString): TracedString => new TracedString([{ ...choice, text: string }]);
+  if (value instanceof TracedString && value.isKnown) return chosen(value);
+  return value instanceof Unevaluated && value.address !== undefined
+    ? new Unevaluated(value.name, undefined, chosen(value.address))
     : value;
 }

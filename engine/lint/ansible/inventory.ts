@@ -3,7 +3,7 @@
  */
 import { withoutPort } from "../../base/hostPort.ts";
 import { memoize } from "../../base/collections.ts";
-import { Source, type Location } from "../model/source.ts";
+import { SourceText, type Location } from "../model/source.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { childOf, layerOf, rootOf, type Layer, type Written } from "./variables.ts";
 
@@ -16,7 +16,7 @@ export interface InventoryEntry {
   readonly layer?: Layer;
 }
 
-export interface Host {
+export interface InventoryHost {
   readonly name: string;
   /** Where the inventory lists it; undefined if it stands in for the hosts of a dynamic inventory. */
   readonly at: Location | undefined;
@@ -32,8 +32,8 @@ export interface Inventory {
   readonly path: string;
   /** The folder with its `group_vars` and `host_vars`. */
   readonly folder: string;
-  readonly hosts: ReadonlyMap<string, Host>;
-  readonly groups: ReadonlyMap<string, readonly Host[]>;
+  readonly hosts: ReadonlyMap<string, InventoryHost>;
+  readonly groups: ReadonlyMap<string, readonly InventoryHost[]>;
   readonly groupLayers: ReadonlyMap<string, readonly Layer[]>;
   /** A plugin adds hosts, or the hosts aren't in the workspace. */
   readonly isDynamic: boolean;
@@ -44,7 +44,7 @@ const RANGE_MAX = 1_000;
 const ENTRIES_MAX = 50_000;
 
 /** The file's statements; `dynamic` for a plugin's settings, undefined if it is no inventory. */
-export const readInventoryFile = memoize((source: Source): InventoryEntry[] | "dynamic" | undefined => {
+export const readInventoryFile = memoize((source: SourceText): InventoryEntry[] | "dynamic" | undefined => {
   const isYaml = /\.(?:ya?ml|json)$/.test(source.path) || /^(?:---|all:)/m.test(source.text);
   if (/^plugin:/m.test(source.text) || source.text.startsWith("$ANSIBLE_VAULT")) return "dynamic";
   if (isYaml && !/^\s+"?(?:hosts|children)"?:|^all:\s+vars:/m.test(source.text)) return undefined;
@@ -89,7 +89,7 @@ const SECTION = /^\[([^\s:\]]+)(?::(vars|children))?\]\s*(?:[#;].*)?$/;
 const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
 
 /** Undefined if Ansible would reject a line, as it would those of `/etc/hosts` or another INI file. */
-function readIni(source: Source): InventoryEntry[] | undefined {
+function readIni(source: SourceText): InventoryEntry[] | undefined {
   const entries: InventoryEntry[] = [];
   let group = "ungrouped";
   let kind = "";
@@ -121,7 +121,11 @@ function readIni(source: Source): InventoryEntry[] | undefined {
  * Reads each `name=value` as a Python literal, or else as a string. On a host's line, shell quotes are stripped first,
  * so a quoted value can still be a literal.
  */
-function iniLayer(source: Source, pairs: readonly (readonly [string, number])[], isOfHost = false): Layer {
+function iniLayer(
+  source: SourceText,
+  pairs: readonly (readonly [string, number])[],
+  isOfHost = false,
+): Layer {
   const variables = pairs.map(([pair, offset]): [string, Written] => {
     const [before = "", name = ""] = /^\s*([^\s=]*)\s*=?\s*/.exec(pair) ?? [];
     const written = pair.slice(before.length).trimEnd();
@@ -132,7 +136,7 @@ function iniLayer(source: Source, pairs: readonly (readonly [string, number])[],
     const yaml = `v: ${isLiteral ? value : `'${value.replaceAll("'", "''")}'`}`;
     const valueOffset = (isLiteral ? "v: " : "v: '").length;
     const shift = (at: number): number => start + Math.min(value.length, Math.max(0, at - valueOffset));
-    const own = new Source(source.path, yaml, (span) => source.where(shift(span.start), shift(span.end)));
+    const own = new SourceText(source.path, yaml, (span) => source.where(shift(span.start), shift(span.end)));
     const string = { kind: "string", value, span: { start: "v: ".length, end: yaml.length } } as const;
     return [name, (isLiteral ? childOf(rootOf(own), "v") : undefined) ?? { node: string, source: own }];
   });
@@ -174,7 +178,7 @@ export function buildInventory(
     return group;
   };
 
-  const hosts = new Map<string, Host & { groups: string[]; layers: Layer[] }>();
+  const hosts = new Map<string, InventoryHost & { groups: string[]; layers: Layer[] }>();
   for (const { group: name, host, child, layer } of entries) {
     const group = groupOf(name);
     if (child !== undefined) group.children.add(child);
@@ -185,7 +189,7 @@ export function buildInventory(
     if (layer !== undefined) (host === undefined ? group : hosts.get(host.name))?.layers.push(layer);
   }
 
-  const members = new Map<string, Host[]>();
+  const members = new Map<string, InventoryHost[]>();
   for (const name of [...groups.keys()].filter((each) => each !== "all")) {
     // Breadth first, which is the order of hosts in Ansible's `groups`.
     const below = new Map([[name, 0]]);
@@ -218,8 +222,8 @@ export function buildInventory(
 }
 
 /** The hosts of a play's pattern, such as `web:db:&staging:!old`. Regular expressions match nothing. */
-export function matchHosts(pattern: string, { hosts, groups }: Inventory): Host[] {
-  const hostsOf = (term: string): readonly Host[] => {
+export function matchHosts(pattern: string, { hosts, groups }: Inventory): InventoryHost[] {
+  const hostsOf = (term: string): readonly InventoryHost[] => {
     const [, name = term, from, colon, to] = /^(.+)\[(\d+)(:)?(\d+)?\]$/.exec(term) ?? [];
     const all = name.includes("*")
       ? [

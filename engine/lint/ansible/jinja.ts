@@ -25,22 +25,22 @@ export type Expression =
   | { type: "Ternary"; condition: Expression; trueExpr: Expression; falseExpr: Expression }
   | { type: "Unparsed" };
 
-export type Statement =
+export type JinjaStatement =
   | { kind: "text"; span: Span; text: string }
   | { kind: "print" | "do"; span: Span; value: Expression }
   | { kind: "set"; span: Span; target: Expression; value: Expression }
-  | Block;
+  | JinjaBlock;
 
 /**
  * `if` and `for`; `capture` is `set` with a body, and `other` a block that isn't evaluated, such as a macro.
  */
-export interface Block {
+export interface JinjaBlock {
   kind: "if" | "for" | "capture" | "other";
   span: Span;
   target: Expression;
   value: Expression;
-  body: Statement[];
-  otherwise: Statement[];
+  body: JinjaStatement[];
+  otherwise: JinjaStatement[];
 }
 
 const UNPARSED: Expression = { type: "Unparsed" };
@@ -67,11 +67,13 @@ export const parseExpression = memoizeByText(5_000, (text): Expression => {
 });
 
 /** Parses with `trim_blocks` on, as Ansible does. A template with unbalanced tags becomes one unknown value. */
-export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
+export function parseTemplate(text: string, stripsBlocks = false): JinjaStatement[] {
   const header = /^#jinja2:.*\n/.exec(text)?.[0] ?? "";
   const strips = stripsBlocks || /lstrip_blocks:\W*true/i.test(header);
   const tree = new TreeBuilder();
-  const allUnknown: Statement[] = [{ kind: "print", span: { start: 0, end: text.length }, value: UNPARSED }];
+  const allUnknown: JinjaStatement[] = [
+    { kind: "print", span: { start: 0, end: text.length }, value: UNPARSED },
+  ];
   // Options such as `variable_start_string` change the delimiters.
   if (header.includes("_string")) return allUnknown;
 
@@ -103,11 +105,11 @@ export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
 }
 
 class TreeBuilder {
-  private readonly root: Statement[] = [];
+  private readonly root: JinjaStatement[] = [];
   /** The open blocks, each with the branch that is being filled. An `elif` ends with its `if`. */
-  private readonly open: { block: Block; branch: Statement[]; isElif: boolean }[] = [];
+  private readonly open: { block: JinjaBlock; branch: JinjaStatement[]; isElif: boolean }[] = [];
 
-  add(statement: Statement): void {
+  add(statement: JinjaStatement): void {
     (this.open.at(-1)?.branch ?? this.root).push(statement);
   }
 
@@ -119,9 +121,9 @@ class TreeBuilder {
   addStatement(inside: string, span: Span): boolean {
     const [, word = "", rest = ""] = /^(\w*)\s*([^]*)$/.exec(inside) ?? [];
 
-    const begin = (kind: Block["kind"], value: string, target = ""): boolean => {
+    const begin = (kind: JinjaBlock["kind"], value: string, target = ""): boolean => {
       const parts = { value: parseExpression(value), target: parseExpression(target) };
-      const block: Block = { kind, span, ...parts, body: [], otherwise: [] };
+      const block: JinjaBlock = { kind, span, ...parts, body: [], otherwise: [] };
       this.add(block);
       this.open.push({ block, branch: block.body, isElif: word === "elif" });
       return this.open.length <= NESTING_MAX;
@@ -155,7 +157,7 @@ class TreeBuilder {
     return true;
   }
 
-  finish(): Statement[] | undefined {
+  finish(): JinjaStatement[] | undefined {
     return this.open.length === 0 ? this.root : undefined;
   }
 }

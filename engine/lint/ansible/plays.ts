@@ -3,13 +3,13 @@ import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { folderOf } from "../fileNames.ts";
 import { environmentWord } from "../model/site.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { Budget } from "./expressions.ts";
 import { HostVariables } from "./hostVariables.ts";
-import { buildInventory, matchHosts, type Host, type Inventory } from "./inventory.ts";
+import { buildInventory, matchHosts, type InventoryHost, type Inventory } from "./inventory.ts";
 import { classify, factsIn, joinPath, nameOf, type Project } from "./project.ts";
 import { TaskWalker, type WrittenFile } from "./tasks.ts";
-import { knownString, Text, textOf, toText, Unknown, UNKNOWN } from "./values.ts";
+import { knownString, TracedString, textOf, toText, Unevaluated, UNKNOWN } from "./values.ts";
 import {
   childOf,
   childrenOf,
@@ -23,16 +23,16 @@ import {
 } from "./variables.ts";
 
 /** A host in one environment, with the files that the plays write to it. */
-export interface Machine {
+export interface ProvisionedHost {
   readonly id: string;
   readonly inventory: Inventory;
-  readonly host: Host;
+  readonly host: InventoryHost;
   /** A path whose folders name its environment. */
   readonly sitePath: string;
   /**
    * The names and addresses at which it is reached; none if it isn't certain that the files are this host's.
    */
-  addresses: readonly Text[];
+  addresses: readonly TracedString[];
   readonly files: WrittenFile[];
 }
 
@@ -46,7 +46,10 @@ const NO_LAYER = layerOfValues([]);
 const NO_CHOICE: Choice = { extra: NO_LAYER, environment: undefined };
 
 /** Undefined if the step budget ran out. `leftovers` names the variables that another play may have set. */
-export function findMachines(project: Project, leftovers: ReadonlySet<string>): Machine[] | undefined {
+export function findMachines(
+  project: Project,
+  leftovers: ReadonlySet<string>,
+): ProvisionedHost[] | undefined {
   const runner = new PlayRunner(project, layerOfValues([...leftovers].map((name) => [name, UNKNOWN])));
   const playbooks = project.sources.filter((source) => classify(source).isPlaybook);
   for (const { path } of playbooks) {
@@ -59,7 +62,7 @@ export function findMachines(project: Project, leftovers: ReadonlySet<string>): 
 
 class PlayRunner {
   private readonly budget = new Budget();
-  private readonly machines = new Map<string, Machine>();
+  private readonly machines = new Map<string, ProvisionedHost>();
   private readonly variables = new Map<string, HostVariables>();
 
   /** Facts set by the playbook's earlier plays and skipped roles, as unknown values. Facts outlast their play. */
@@ -88,7 +91,11 @@ class PlayRunner {
       const { inventory } = variables;
       const done = new Set<string>();
       for (const given of choicesFor(pattern, [...inventory.groups.keys()], "") ?? [NO_CHOICE]) {
-        const scope = new Scope([...own, given.extra], (name) => new Unknown(name, "undefined"), this.budget);
+        const scope = new Scope(
+          [...own, given.extra],
+          (name) => new Unevaluated(name, "undefined"),
+          this.budget,
+        );
         const terms = [scope.valueOf(pattern)].flat().map(knownString);
         for (const host of hostsOf(terms.includes(undefined) ? undefined : terms.join(), variables)) {
           if (done.has(host.name)) continue;
@@ -133,10 +140,10 @@ class PlayRunner {
     }
   }
 
-  finish(): Machine[] | undefined {
+  finish(): ProvisionedHost[] | undefined {
     if (!this.budget.spend(0)) return undefined;
     const machines = [...this.machines.values()].filter(({ files }) => files.length > 0);
-    const counts = new Map<Host, number>();
+    const counts = new Map<InventoryHost, number>();
     for (const { host } of machines) counts.set(host, (counts.get(host) ?? 0) + 1);
     // If a host could be set up for several environments, none of them gets its addresses.
     for (const machine of machines) if (counts.get(machine.host) !== 1) machine.addresses = [];
@@ -158,7 +165,7 @@ class PlayRunner {
 
   private runOnHost(
     play: Written,
-    host: Host,
+    host: InventoryHost,
     variables: HostVariables,
     given: Choice,
     hasOtherInventories: boolean,
@@ -211,7 +218,7 @@ class PlayRunner {
     }
   }
 
-  private findVariablesFile(name: string, folder: string): Source | undefined {
+  private findVariablesFile(name: string, folder: string): SourceText | undefined {
     const relative = name.replace("{{ playbook_dir }}/", "");
     return this.project.read(joinPath(folder, `vars/${relative}`), joinPath(folder, relative));
   }
@@ -226,7 +233,7 @@ class PlayRunner {
     for (const file of [...childrenOf(childOf(play, "vars_files")), ...included]) {
       const written = childOf(file, "file") ?? file;
       const [, , name] = (written.node.kind === "string" ? PARAMETER.exec(written.node.value) : null) ?? [];
-      if (name === undefined || !(scope.get(name) instanceof Unknown)) continue;
+      if (name === undefined || !(scope.get(name) instanceof Unevaluated)) continue;
       const paths = this.project.sources.map(({ path }) => path);
       const choices =
         choicesFor(written, paths, folder) ?? choicesFor(written, paths, joinPath(folder, "vars"));
@@ -236,11 +243,11 @@ class PlayRunner {
   }
 
   private machineOf(
-    host: Host,
+    host: InventoryHost,
     variables: HostVariables,
     environment: string | undefined,
     hasOtherInventories: boolean,
-  ): Machine {
+  ): ProvisionedHost {
     const { inventory } = variables;
     const id = [inventory.path, environment, host.name, host.pattern].join(":");
     const known = this.machines.get(id);
@@ -248,7 +255,7 @@ class PlayRunner {
 
     const scope = host.at && variables.scopeOf(host);
     const names = ["inventory_hostname", "ansible_host", "ansible_ssh_host"].map((name) => scope?.get(name));
-    const addresses = [...names, variables.addressOf(host)].filter((each) => each instanceof Text);
+    const addresses = [...names, variables.addressOf(host)].filter((each) => each instanceof TracedString);
 
     const machine = {
       id,
@@ -291,7 +298,7 @@ function choicesFor({ node }: Written, names: readonly string[], folder: string)
  * The listed hosts that match the pattern. If a dynamic inventory has none: the stand-ins of the groups that the
  * pattern names, or else all stand-ins.
  */
-function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] {
+function hostsOf(pattern: string | undefined, variables: HostVariables): InventoryHost[] {
   // `~` begins a regular expression, which isn't evaluated.
   if (pattern === undefined || pattern.startsWith("~"))
     return [{ name: "all", at: undefined, groups: [], layers: [] }];
@@ -307,7 +314,7 @@ function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] 
  * the host's groups (if they agree), the file that lists the host.
  */
 function environmentOf(
-  { groups, at }: Host,
+  { groups, at }: InventoryHost,
   { path }: Inventory,
   playFolder: string,
   chosen?: string,

@@ -2,7 +2,7 @@
 import { addTo, memoize } from "../../base/collections.ts";
 import { folderOf } from "../fileNames.ts";
 import { environmentWord } from "../model/site.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { buildInventory, readInventoryFile, type Inventory, type InventoryEntry } from "./inventory.ts";
 import { layerOf, rootOf, type Doubt, type Layer } from "./variables.ts";
 
@@ -50,7 +50,7 @@ function isInventory(path: string, text: string): boolean {
 }
 
 /** What a file is to Ansible. */
-export const classify = memoize(({ path, text }: Source) => {
+export const classify = memoize(({ path, text }: SourceText) => {
   const role = OF_TESTS.test(path) ? undefined : (ROLE.exec(path) ?? LOOSE_ROLE.exec(path))?.[1];
   const isYaml = /\.ya?ml$/.test(path) && !OF_TESTS.test(path);
 
@@ -75,7 +75,7 @@ export const classify = memoize(({ path, text }: Source) => {
 
 /** The words of a playbook or a task file that may be names of roles. */
 const mentionsOf = memoize(
-  ({ text }: Source): readonly string[] =>
+  ({ text }: SourceText): readonly string[] =>
     text.match(/(?<=(?:role:|name:|[-[,]) ?["']?)[\w.][\w./-]*/g)?.map(nameOf) ?? [],
 );
 
@@ -90,12 +90,12 @@ export function factsIn(text: string): string[] {
 }
 
 /** `factsIn` of a playbook or a role's tasks. */
-export const factsOf = memoize((source: Source): readonly string[] =>
+export const factsOf = memoize((source: SourceText): readonly string[] =>
   classify(source).hasTasks ? factsIn(source.text) : [],
 );
 
 /** The playbooks, roles and templates that may configure an agent, directly or through a role. */
-export function findRelevant(sources: readonly Source[]): string[] {
+export function findRelevant(sources: readonly SourceText[]): string[] {
   const own = sources.filter((source) => classify(source).isAboutGossip);
   const found = new Set(own.flatMap((source) => [source.path, classify(source).role ?? source.path]));
   const names = new Set(own.flatMap((source) => classify(source).role ?? []).map(nameOf));
@@ -115,7 +115,7 @@ export function findRelevant(sources: readonly Source[]): string[] {
 
 export class Project {
   /** The files that the evaluation has read. Its result is valid until one of them changes. */
-  readonly used = new Set<Source>();
+  readonly used = new Set<SourceText>();
   /** The places that weren't read, and made a value unknown. */
   readonly doubts = new Set<Doubt>();
   /** The variables that tasks have set or loaded. They outlast their play. */
@@ -124,7 +124,7 @@ export class Project {
   unfollowed: readonly Layer[] = [];
   readonly inventories: readonly Inventory[];
   readonly relevant: ReadonlySet<string>;
-  private readonly byPath: ReadonlyMap<string, Source>;
+  private readonly byPath: ReadonlyMap<string, SourceText>;
   private readonly roles = new Map<string, string[]>();
   /** By the folder above `group_vars`, then by `group_vars/NAME`. */
   private readonly variableFiles = new Map<string, Map<string, string[]>>();
@@ -134,7 +134,7 @@ export class Project {
   private facts: ReadonlySet<string> | undefined;
 
   constructor(
-    readonly sources: readonly Source[],
+    readonly sources: readonly SourceText[],
     relevant: readonly string[],
     /**
      * Whether to assume that the command line, or code outside the files, may set variables. A wary evaluation only
@@ -170,7 +170,7 @@ export class Project {
   }
 
   /** The first of these files that exists. */
-  read(...paths: readonly string[]): Source | undefined {
+  read(...paths: readonly string[]): SourceText | undefined {
     const source = paths.map((path) => this.byPath.get(path)).find((each) => each !== undefined);
     if (source !== undefined) this.used.add(source);
     return source;
@@ -214,7 +214,7 @@ export class Project {
   /**
    * Whether we know which hosts get the file's variables, if any: inventories, known groups or hosts, role defaults.
    */
-  hasKnownHosts(source: Source): boolean {
+  hasKnownHosts(source: SourceText): boolean {
     const { path } = source;
     const [, above, , name = ""] = VARIABLES.exec(path) ?? [];
     if (above === undefined)
@@ -241,7 +241,7 @@ export class Project {
   }
 
   /** The variables that are set by those roles of a playbook that aren't evaluated. */
-  factsOfSkippedRoles(playbook: Source): string[] {
+  factsOfSkippedRoles(playbook: SourceText): string[] {
     return [...new Set(mentionsOf(playbook))].flatMap((name) => [...(this.skippedFacts.get(name) ?? [])]);
   }
 

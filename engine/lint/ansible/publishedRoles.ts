@@ -1,5 +1,5 @@
 /** The settings that a play hands to a role that isn't in the workspace, such as `grafana.grafana.mimir`. */
-import { joinTexts, textOf, toText, toYaml, UNKNOWN, type Dict, type Text } from "./values.ts";
+import { joinTexts, textOf, toText, toYaml, UNKNOWN, type Dict, type TracedString } from "./values.ts";
 import type { Scope } from "./variables.ts";
 
 const PRODUCT = /(?:^|[./])(?:ansible[-_])?(?:role[-_])?(consul|nomad|mimir|loki|tempo)$/;
@@ -8,7 +8,7 @@ const PRODUCT = /(?:^|[./])(?:ansible[-_])?(?:role[-_])?(consul|nomad|mimir|loki
 export function configOfPublishedRole(
   role: string,
   scope: Scope,
-): { destination: string; content: Text } | undefined {
+): { destination: string; content: TracedString } | undefined {
   const product = PRODUCT.exec(role)?.[1];
   if (product === undefined) return undefined;
   const destination = `/${product}/role.yaml`;

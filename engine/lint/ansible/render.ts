@@ -4,18 +4,18 @@
  */
 import type { Location } from "../model/source.ts";
 import type { Span } from "../parse/tree.ts";
-import { assign, evaluate, type Budget, type Context } from "./expressions.ts";
-import type { Block, Expression, Statement } from "./jinja.ts";
+import { assign, evaluate, type Budget, type JinjaContext } from "./expressions.ts";
+import type { JinjaBlock, Expression, JinjaStatement } from "./jinja.ts";
 import {
   elementsOf,
   memberOf,
   sizeOf,
-  Text,
+  TracedString,
   toText,
   truthOf,
   UNKNOWN,
   type Dict,
-  type Piece,
+  type TracedRun,
   type Value,
 } from "./values.ts";
 
@@ -25,14 +25,22 @@ export interface Variables {
 }
 
 /** Renders a template file. Each piece of the result knows the text or tag that produced it. */
-export function renderFile(template: readonly Statement[], path: string, variables: Variables): Text {
+export function renderFile(
+  template: readonly JinjaStatement[],
+  path: string,
+  variables: Variables,
+): TracedString {
   const renderer = new Renderer(variables, undefined, path);
   renderer.run(template);
-  return new Text(renderer.pieces);
+  return new TracedString(renderer.pieces);
 }
 
 /** Renders a variable's string. If it prints one value and nothing else, that value keeps its type. */
-export function renderValue(template: readonly Statement[], origin: Location, variables: Variables): Value {
+export function renderValue(
+  template: readonly JinjaStatement[],
+  origin: Location,
+  variables: Variables,
+): Value {
   const renderer = new Renderer(variables, origin);
   const [first] = template;
   if (template.length === 1 && first?.kind === "print") return evaluate(first.value, renderer.context);
@@ -41,16 +49,16 @@ export function renderValue(template: readonly Statement[], origin: Location, va
   if (hasUnknownBlock) return UNKNOWN;
   const [only = null] = printed;
   const isAlone = printed.length === 1 && !renderer.hasText;
-  return isAlone && !(only instanceof Text) ? only : new Text(pieces);
+  return isAlone && !(only instanceof TracedString) ? only : new TracedString(pieces);
 }
 
 // Stays English: it is Jinja.
 const UNKNOWN_IF = "{% if unknown %}";
 
 /** The text inside an `if` whose condition is unknown. */
-export function asConditional({ pieces }: Text): Text {
-  const tag = (text: string): Piece => ({ text, kind: "unknown" });
-  return new Text([tag(`${UNKNOWN_IF}\n`), ...pieces, tag("\n{% endif %}\n")]);
+export function asConditional({ pieces }: TracedString): TracedString {
+  const tag = (text: string): TracedRun => ({ text, kind: "unknown" });
+  return new TracedString([tag(`${UNKNOWN_IF}\n`), ...pieces, tag("\n{% endif %}\n")]);
 }
 
 const LOCAL_SIZE_MAX = 200_000;
@@ -62,14 +70,14 @@ interface Frame {
 }
 
 class Renderer {
-  readonly pieces: Piece[] = [];
+  readonly pieces: TracedRun[] = [];
   readonly printed: Value[] = [];
   hasText = false;
   hasUnknownBlock = false;
   /** How many blocks are open that may or may not run. */
   private uncertainty = 0;
   private readonly frames: Frame[] = [{ locals: new Map(), uncertainty: 0 }];
-  readonly context: Context;
+  readonly context: JinjaContext;
 
   constructor(
     variables: Variables,
@@ -89,11 +97,11 @@ class Renderer {
     };
   }
 
-  run(statements: readonly Statement[]): void {
+  run(statements: readonly JinjaStatement[]): void {
     for (const statement of statements) this.runOne(statement);
   }
 
-  private runOne(statement: Statement): void {
+  private runOne(statement: JinjaStatement): void {
     const { context } = this;
     switch (statement.kind) {
       case "text":
@@ -111,7 +119,7 @@ class Renderer {
       case "capture": {
         const start = this.pieces.length;
         this.run(statement.body);
-        return this.bind(statement.target, new Text(this.pieces.splice(start)));
+        return this.bind(statement.target, new TracedString(this.pieces.splice(start)));
       }
       case "if": {
         const truth = truthOf(evaluate(statement.value, context));
@@ -125,7 +133,7 @@ class Renderer {
     }
   }
 
-  private runLoop(block: Block): void {
+  private runLoop(block: JinjaBlock): void {
     const { target, value, body, otherwise } = block;
     const [list, test] = value.type === "SelectExpression" ? [value.lhs, value.test] : [value, undefined];
     const all = elementsOf(evaluate(list, this.context));
@@ -166,7 +174,7 @@ class Renderer {
     return result;
   }
 
-  private runUncertain({ body, otherwise, span }: Block): void {
+  private runUncertain({ body, otherwise, span }: JinjaBlock): void {
     const start = this.pieces.length;
     const printed = this.printed.length;
 
@@ -204,7 +212,7 @@ class Renderer {
     frame?.locals.set(name, isCertain && sizeOf(value) < LOCAL_SIZE_MAX ? value : UNKNOWN);
   }
 
-  private emit(pieces: readonly Piece[], span: Span): void {
+  private emit(pieces: readonly TracedRun[], span: Span): void {
     const at = this.path === undefined ? undefined : { path: this.path, span };
     for (const piece of pieces) {
       this.context.budget.spend(1 + piece.text.length / 20);

@@ -1,10 +1,10 @@
-/** Wraps a rendered file in a `Source` whose locations point back to the template or the variables. */
-import { indexAt, Source, type Location } from "../model/source.ts";
+/** Wraps a rendered file in a `SourceText` whose locations point back to the template or the variables. */
+import { indexAt, SourceText, type Location } from "../model/source.ts";
 import type { Span } from "../parse/tree.ts";
-import { mainPiece, type Piece, type Text } from "./values.ts";
+import { mainPiece, type TracedRun, type TracedString } from "./values.ts";
 
 /** `from` is the location for text that has none of its own. */
-export function renderedSource(path: string, { pieces, string }: Text, from: Location): Source {
+export function renderedSource(path: string, { pieces, string }: TracedString, from: Location): SourceText {
   let length = 0;
   const starts: number[] = [];
   for (const { text } of pieces) {
@@ -39,11 +39,11 @@ export function renderedSource(path: string, { pieces, string }: Text, from: Loc
       : { path: from.path, span, isIndirect: true };
   };
 
-  return new Source(path, string.replaceAll("\r", " "), locate);
+  return new SourceText(path, string.replaceAll("\r", " "), locate);
 }
 
 /** Whether the piece is the template's own text, character for character. */
-function isLiteral(piece: Piece | undefined): boolean {
+function isLiteral(piece: TracedRun | undefined): boolean {
   const span = piece?.kind === "unknown" ? undefined : piece?.at?.span;
   return span !== undefined && span.end - span.start === piece?.text.length;
 }

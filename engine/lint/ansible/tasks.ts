@@ -1,6 +1,6 @@
 /** Follows a play's roles and tasks for one host, and collects the files that they would write to it. */
 import { folderOf } from "../fileNames.ts";
-import type { Location, Source } from "../model/source.ts";
+import type { Location, SourceText } from "../model/source.ts";
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { readFacts } from "../sources/readFacts.ts";
@@ -11,7 +11,7 @@ import { renderFile } from "./render.ts";
 import {
   elementsOf,
   knownString,
-  Text,
+  TracedString,
   textOf,
   toText,
   truthOf,
@@ -35,7 +35,7 @@ import {
 export interface WrittenFile {
   /** Its path on the host. */
   readonly destination: string;
-  readonly content: Text;
+  readonly content: TracedString;
   /** The template, or the part of a task that gives the content. */
   readonly from: Location;
   /** The variables that it was made with. */
@@ -70,9 +70,9 @@ const DEPTH_MAX = 20;
 const MODULE =
   /^(?:ansible\.(?:builtin|legacy)\.)?(template|copy|set_fact|include_vars|include|(?:include|import)_(?:tasks|role)|block)$/;
 
-const templateOf = memoize(({ text }: Source) => parseTemplate(text));
-const strippedTemplateOf = memoize(({ text }: Source) => parseTemplate(text, true));
-const hasSyntaxError = memoize((source: Source) => readFacts(source).facts.problems.length > 0);
+const templateOf = memoize(({ text }: SourceText) => parseTemplate(text));
+const strippedTemplateOf = memoize(({ text }: SourceText) => parseTemplate(text, true));
+const hasSyntaxError = memoize((source: SourceText) => readFacts(source).facts.problems.length > 0);
 
 export class TaskWalker {
   readonly files: WrittenFile[] = [];
@@ -104,7 +104,7 @@ export class TaskWalker {
   }
 
   /** Renders a template that no play is known to use. */
-  renderAlone(template: Source, role: string | undefined): void {
+  renderAlone(template: SourceText, role: string | undefined): void {
     const around = { ...this.top, roles: role === undefined ? [] : [role] };
     this.writeTemplate(template, template.path, this.scopeIn(around), around, false);
   }
@@ -289,7 +289,7 @@ export class TaskWalker {
       this.files.push({ destination, content: unread, from: source.at(node.span), layers, condition });
     } else if (module === "copy") {
       const from = file.where(0, file.text.length);
-      const copied = new Text([{ text: file.text, at: from }]);
+      const copied = new TracedString([{ text: file.text, at: from }]);
       this.files.push({
         destination,
         content: copied,
@@ -305,7 +305,7 @@ export class TaskWalker {
   }
 
   private writeTemplate(
-    file: Source,
+    file: SourceText,
     destination: string,
     scope: Scope,
     { condition }: Surroundings,
@@ -327,8 +327,8 @@ export class TaskWalker {
     name: Value | undefined,
     part: string,
     { roles, folder }: Surroundings,
-  ): Source | undefined {
-    const written = name instanceof Text ? name.string : "";
+  ): SourceText | undefined {
+    const written = name instanceof TracedString ? name.string : "";
     const [, variable, rest = written] = /^\{\{ (role_path|playbook_dir) \}\}\/(.*)/.exec(written) ?? [];
     const folders =
       variable === "playbook_dir" ? [this.play.folder] : [...[...roles].reverse(), folder, this.play.folder];
@@ -341,7 +341,7 @@ export class TaskWalker {
 /** A module's arguments, also from the short forms `src=a dest=b` and `include_tasks: a.yml`. */
 function argumentsOf(value: Value): Dict {
   if (value instanceof Map) return value;
-  if (!(value instanceof Text)) return new Map();
+  if (!(value instanceof TracedString)) return new Map();
   const words = value.string.matchAll(/(?:(\w+)=)?(?:"([^"]*)"|'([^']*)'|((?:\{\{ \w+ \}\}|\S)+))/g);
   return new Map(
     [...words].map(({ 0: word, 1: name = "file", 2: double, 3: single, 4: bare, index }) => {

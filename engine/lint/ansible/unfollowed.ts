@@ -4,7 +4,7 @@
  */
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { fileKind } from "../sources/readFacts.ts";
 import { classify, factsOf, nameOf, type Project } from "./project.ts";
 import { UNKNOWN } from "./values.ts";
@@ -24,14 +24,14 @@ const SETS_ANY = /^(?:vars_plugins\w*|hash_behaviour|precedence) *=|\bset_fact:\
  * What the files may set, in two layers at most: every variable of every task is looked up in them, so their number
  * must not grow with the workspace. `followed` are the files that an evaluation has read.
  */
-export function unfollowedLayers(project: Project, followed: ReadonlySet<Source>): Layer[] {
+export function unfollowedLayers(project: Project, followed: ReadonlySet<SourceText>): Layer[] {
   const layers = layersOfFiles(project, followed);
   const named = { variables: new Map(layers.flatMap(({ variables }) => [...variables])) };
   const unread = layers.flatMap((layer) => layer.unread ?? []);
   return unread.length === 0 ? [named] : [{ variables: new Map(), unread }, named];
 }
 
-function layersOfFiles(project: Project, followed: ReadonlySet<Source>): Layer[] {
+function layersOfFiles(project: Project, followed: ReadonlySet<SourceText>): Layer[] {
   const open = project.sources.filter((source) => !project.hasKnownHosts(source));
   const data = open.filter(isData);
   return open.flatMap((source) => {
@@ -50,13 +50,13 @@ function layersOfFiles(project: Project, followed: ReadonlySet<Source>): Layer[]
 }
 
 /** A cache key: everything that `unfollowedLayers` reads from the file's text. */
-export const outlineOf = memoize((source: Source): string => {
+export const outlineOf = memoize((source: SourceText): string => {
   const { names, files, setsAny } = settingsOf(source);
   return [setsAny, isEncrypted(source), ...names.keys(), ...files].join();
 });
 
 /** The names that a file writes, each with its offset, and the files of variables that it loads. */
-const settingsOf = memoize((source: Source) => {
+const settingsOf = memoize((source: SourceText) => {
   const { path, text } = source;
   const isCommand = text.includes("ansible-playbook") && fileKind(path) !== "readme";
   const { hasTasks } = classify(source);
@@ -74,7 +74,7 @@ const settingsOf = memoize((source: Source) => {
   };
 });
 
-function isData(source: Source): boolean {
+function isData(source: SourceText): boolean {
   const kind = fileKind(source.path);
   return (kind === "yaml" || kind === "json") && !classify(source).hasTasks;
 }
@@ -90,7 +90,7 @@ function patternOf(written: string): RegExp {
   return new RegExp(written.endsWith(":") ? "" : `^${name.replace(/\*.*\*|\*/, ".*")}$`);
 }
 
-function layerOf(source: Source, names: ReadonlyMap<string, number>): Layer {
+function layerOf(source: SourceText, names: ReadonlyMap<string, number>): Layer {
   if (isEncrypted(source)) return opaque(source.firstLine(), t`this file is encrypted, and may set a join`);
   const variables = [...names].map(([name, start]) => {
     const at = source.where(start, start + name.length);

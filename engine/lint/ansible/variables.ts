@@ -2,19 +2,19 @@
 import { memoize, memoizeByText } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { innerSpan } from "../model/assignments.ts";
-import type { Unread } from "../model/facts.ts";
-import type { Location, Source } from "../model/source.ts";
+import type { UnreadLocation } from "../model/facts.ts";
+import type { Location, SourceText } from "../model/source.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { parseYaml } from "../parse/yaml.ts";
 import { evaluate, type Budget } from "./expressions.ts";
 import { parseExpression, parseTemplate } from "./jinja.ts";
 import { renderValue, type Variables } from "./render.ts";
-import { Text, textOf, truthOf, Unknown, UNKNOWN, type Value } from "./values.ts";
+import { TracedString, textOf, truthOf, Unevaluated, UNKNOWN, type Value } from "./values.ts";
 
 /** A node of a YAML file, with its file. */
 export interface Written {
   readonly node: ConfigNode;
-  readonly source: Source;
+  readonly source: SourceText;
 }
 
 export interface Layer {
@@ -26,18 +26,18 @@ export interface Layer {
 }
 
 /** The places that weren't read, and together make a value unknown. */
-export type Doubt = readonly Unread[];
+export type Doubt = readonly UnreadLocation[];
 
 export function opaque(at: Location, what: string): Layer {
   return { variables: new Map(), unread: [{ at, what }] };
 }
 
-export function isEncrypted({ text }: Source): boolean {
+export function isEncrypted({ text }: SourceText): boolean {
   return /^\s*\$ANSIBLE_VAULT|^sops:/m.test(text.replace(/!vault \|\s+\$/g, ""));
 }
 
 /** The top node of a YAML file. */
-export const rootOf = memoize((source: Source): Written => {
+export const rootOf = memoize((source: SourceText): Written => {
   const { root, problems } = parseYaml(source.text);
   const [first] = root.entries;
   if (problems.length > 0 || isEncrypted(source))
@@ -107,7 +107,7 @@ export class Scope implements Variables {
     // Set this first, so that a variable that refers to itself is unknown and doesn't recurse.
     this.values.set(name, UNKNOWN);
     const found = this.find(name);
-    const value = found === UNKNOWN ? new Unknown(name.replace(/\W/g, "_")) : found;
+    const value = found === UNKNOWN ? new Unevaluated(name.replace(/\W/g, "_")) : found;
     this.values.set(name, value);
     return value;
   }
@@ -136,7 +136,7 @@ export class Scope implements Variables {
     const variable = this.layers[index]?.variables.get(name);
     const provided = variable === undefined ? this.fallback(name) : undefined;
     // A fact about the host outranks files of variables.
-    if (provided instanceof Unknown && provided.absence === undefined) return provided;
+    if (provided instanceof Unevaluated && provided.absence === undefined) return provided;
     const above = this.layers.slice(index + 1).filter(({ unread }) => unread !== undefined);
     for (const { unread = [] } of above) this.doubts.add(unread);
     if (above.length > 0) return UNKNOWN;
@@ -160,7 +160,7 @@ export class Scope implements Variables {
         if (YES_OR_NO.test(source.slice(node.span))) return /^(?:yes|on)$/i.test(node.value);
         if (!/\{[{%#]/.test(node.value)) return textOf(node.value, origin);
         const value = renderValue(parseString(node.value), origin, this);
-        return value instanceof Text && node.value.includes("{%") ? (listIn(value) ?? value) : value;
+        return value instanceof TracedString && node.value.includes("{%") ? (listIn(value) ?? value) : value;
       }
       case "number":
       case "boolean":
@@ -176,7 +176,7 @@ export class Scope implements Variables {
 const YES_OR_NO = /^(?:yes|no|on|off)$/i;
 
 /** Before version 2.19, Ansible turns text that looks like a list of strings into that list. */
-function listIn(text: Text): Value | undefined {
+function listIn(text: TracedString): Value | undefined {
   const string = /"[^"\\]*"|'[^'\\]*'/g;
   if (!/^\[[,\s]*\]$/.test(text.string.replace(string, "").trim())) return undefined;
   return [...text.string.matchAll(string)].map(({ 0: item, index }) =>

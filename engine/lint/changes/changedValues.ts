@@ -8,11 +8,11 @@ import { findingAt, JOIN_HARD_CODED, VALUE_COPIED } from "../config/ruleNames.ts
 import type { FindingLocation, LintFinding, ResolvedFix } from "../finding.ts";
 import { isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord, siteOf } from "../model/site.ts";
-import { Source } from "../model/source.ts";
-import { statementsOf, type StatedValue, type Statement } from "./statements.ts";
-import { findChains, type Link } from "./referenceChains.ts";
+import { SourceText } from "../model/source.ts";
+import { statementsOf, type StatedValue, type ConfigStatement } from "./statements.ts";
+import { findChains, type ChainLink } from "./referenceChains.ts";
 
-type Placed = Pick<Link, "source" | "statement">;
+type Placed = Pick<ChainLink, "source" | "statement">;
 
 /** A statement as it is now, and what it said in the base commit. */
 interface Edited extends Placed {
@@ -32,13 +32,13 @@ const NOT_OF_ENVIRONMENT = /(?:^|\/)(?:host_vars|playbooks|tasks|handlers|bin|sc
 const REFERENCE = /^(?:var|local|module|data)\.[\w.-]+$/;
 
 export class ChangedValues {
-  private readonly edits = memoize((source: Source): ReadonlyMap<Statement, Edited> => {
+  private readonly edits = memoize((source: SourceText): ReadonlyMap<ConfigStatement, Edited> => {
     const before = this.sourceBefore(source.path);
     return before === undefined
       ? new Map()
       : compare(source, before.saved === source.saved ? source : before);
   });
-  private readonly sources = new Map<string, Source>();
+  private readonly sources = new Map<string, SourceText>();
 
   /** `base` has the texts of the base commit, by path. */
   constructor(
@@ -46,13 +46,13 @@ export class ChangedValues {
     private readonly shownPath = (path: string) => path,
   ) {}
 
-  find(sources: readonly Source[]): LintFinding[] {
+  find(sources: readonly SourceText[]): LintFinding[] {
     const changed = sources
       .filter(({ path, saved }) => (this.base.get(path) ?? saved) !== saved)
       .flatMap((source) => [...this.edits(source).values()])
       .filter((edited) => addedBy(edited).length > 0);
-    const chains = changed.length === 0 ? new Map<Statement, Link>() : findChains(sources);
-    const byValue = new Map<string, Link[]>();
+    const chains = changed.length === 0 ? new Map<ConfigStatement, ChainLink>() : findChains(sources);
+    const byValue = new Map<string, ChainLink[]>();
     for (const link of chains.values())
       for (const { text } of link.statement.values) addTo(byValue, text, link);
     return changed.flatMap((own) => {
@@ -63,7 +63,7 @@ export class ChangedValues {
   }
 
   /** Whether the lines are in a new file, or between the first and the last change of their file. */
-  mayHaveChanged(source: Source, { line, endLine }: FindingLocation): boolean {
+  mayHaveChanged(source: SourceText, { line, endLine }: FindingLocation): boolean {
     const before = this.sourceBefore(source.path)?.text ?? "";
     const upToEnd = source.text.slice(0, source.offset(endLine + 1, 1));
     const fromStart = source.text.slice(source.offset(line, 1));
@@ -72,8 +72,8 @@ export class ChangedValues {
 
   private firstCopy(
     own: Edited,
-    chain: Link,
-    byValue: ReadonlyMap<string, readonly Link[]>,
+    chain: ChainLink,
+    byValue: ReadonlyMap<string, readonly ChainLink[]>,
   ): LintFinding | undefined {
     for (const value of addedBy(own))
       for (const link of byValue.get(value.text) ?? []) {
@@ -89,16 +89,16 @@ export class ChangedValues {
     return undefined;
   }
 
-  private sourceBefore(path: string): Source | undefined {
+  private sourceBefore(path: string): SourceText | undefined {
     const text = this.base.get(path);
-    if (text !== undefined && !this.sources.has(path)) this.sources.set(path, new Source(path, text));
+    if (text !== undefined && !this.sources.has(path)) this.sources.set(path, new SourceText(path, text));
     return this.sources.get(path);
   }
 }
 
 /** Pairs each statement with its version in the base commit. New statements are left out. */
-function compare(source: Source, base: Source): Map<Statement, Edited> {
-  const byKey = (each: Source) =>
+function compare(source: SourceText, base: SourceText): Map<ConfigStatement, Edited> {
+  const byKey = (each: SourceText) =>
     groupBy(statementsOf(each), ({ name, within, branch }) => [...within, branch, name].join("\n"));
   const old = byKey(base);
   const pairs = [...byKey(source)].flatMap(([key, now]) => {
@@ -114,7 +114,7 @@ function compare(source: Source, base: Source): Map<Statement, Edited> {
   return new Map(pairs);
 }
 
-function saidBy({ values }: Statement): string {
+function saidBy({ values }: ConfigStatement): string {
   return values.map(({ text }) => text).join("\n");
 }
 
@@ -141,7 +141,7 @@ function differed(one: Edited, other: Edited): boolean {
 }
 
 /** Whether both are the same variable in two environments. In one file, it is enough that both feed the same name. */
-function areCounterparts(one: Link, other: Link): boolean {
+function areCounterparts(one: ChainLink, other: ChainLink): boolean {
   if (withoutEnvironment(one.name) === withoutEnvironment(other.name)) return areTwoEnvironments(one, other);
   if (one.source !== other.source || one.next === undefined || other.next === undefined) return false;
   return one.next.name === other.next.name && areTwoEnvironments(one.next, other.next);
@@ -171,7 +171,7 @@ const wordsOfPlace = memoize(
 );
 
 /** `"qa"` of `stage == "qa"`. */
-function testedValue({ branch }: Statement): string {
+function testedValue({ branch }: ConfigStatement): string {
   return branch.replace(/.*=(?!\W*(?:true|false|yes|no|\d)\W*$)/i, "");
 }
 
@@ -207,10 +207,10 @@ function findingOf(
   own: Edited,
   value: StatedValue,
   other: FindingLocation,
-  chain: Link,
+  chain: ChainLink,
   shownPath: (path: string) => string,
 ): LintFinding {
-  const links: Link[] = [];
+  const links: ChainLink[] = [];
   for (let link = chain.next; link !== undefined; link = link.next) links.push(link);
   const last = links.at(-1);
 
@@ -234,7 +234,7 @@ function findingOf(
 }
 
 /** Reports a variable replaced by a literal, if environments share the join or the literal names another one. */
-function hardCodedJoin(own: Edited, chain: Link): LintFinding | undefined {
+function hardCodedJoin(own: Edited, chain: ChainLink): LintFinding | undefined {
   const isComputed = (value: StatedValue): boolean => value.isComputed || isPlaceholderAddress(value.text);
   const removed = without(own.before, own.statement.values);
   if (chain.goal !== "join" || !removed.some(isComputed)) return undefined;
@@ -262,6 +262,6 @@ function restoring(own: Edited, { span, lead }: StatedValue): ResolvedFix[] {
   return [{ title: t`Restore the committed value`, edits, isSafe: false }];
 }
 
-function writtenName({ source, statement }: Link): string {
+function writtenName({ source, statement }: ChainLink): string {
   return /[\w.:-]+(?=\W*$)/.exec(source.slice(statement.span))?.[0] ?? statement.name;
 }

@@ -5,21 +5,21 @@
  *     seed = "10.1.0.10"  →  servers = [var.seed]  →  retry_join = local.servers
  */
 import { addTo, flattened, memoize } from "../../base/collections.ts";
-import type { Source } from "../model/source.ts";
-import { FLAG, statementsOf, type Statement } from "./statements.ts";
+import type { SourceText } from "../model/source.ts";
+import { FLAG, statementsOf, type ConfigStatement } from "./statements.ts";
 
 /** The kind of setting at the end of a chain. */
 type Goal = "join" | "label" | "datacenter";
 
 /** One statement of a chain. */
-export interface Link {
-  readonly source: Source;
-  readonly statement: Statement;
+export interface ChainLink {
+  readonly source: SourceText;
+  readonly statement: ConfigStatement;
   /** The name by which the next link refers to this statement. */
   readonly name: string;
   readonly goal: Goal;
   /** Undefined for the setting itself. */
-  readonly next: Link | undefined;
+  readonly next: ChainLink | undefined;
 }
 
 const JOIN =
@@ -44,9 +44,9 @@ const DOCUMENTATION = /(?:^|\/)readme[^/]*$|\.(?:md|rst|adoc|html)\.\w+$/i;
 const DEPTH_MAX = 6;
 
 /** For each statement that leads to a setting, the first link of its shortest chain. Searches breadth first. */
-export function findChains(all: readonly Source[]): ReadonlyMap<Statement, Link> {
+export function findChains(all: readonly SourceText[]): ReadonlyMap<ConfigStatement, ChainLink> {
   const sources = all.filter((source) => !isDocumentation(source));
-  const chains = new Map<Statement, Link>();
+  const chains = new Map<ConfigStatement, ChainLink>();
   const seenNames = new Set([...NEVER_FOLLOWED].flatMap((name) => [name, `${name}[]`]));
 
   const settings = flattened(sources, settingsIn);
@@ -57,7 +57,7 @@ export function findChains(all: readonly Source[]): ReadonlyMap<Statement, Link>
   ];
 
   for (let depth = 0; depth <= DEPTH_MAX && links.length > 0; depth += 1) {
-    const mentionedBy = new Map<string, Link>();
+    const mentionedBy = new Map<string, ChainLink>();
     for (const link of links.filter(({ statement }) => !chains.has(statement))) {
       chains.set(link.statement, link);
       for (const name of link.statement.mentions) {
@@ -71,7 +71,7 @@ export function findChains(all: readonly Source[]): ReadonlyMap<Statement, Link>
   return chains;
 }
 
-function linksDefining(name: string, next: Link, sources: readonly Source[]): Link[] {
+function linksDefining(name: string, next: ChainLink, sources: readonly SourceText[]): ChainLink[] {
   const word = name.replace("[]", "");
   return sources
     .filter((source) => wordsOf(source).has(word))
@@ -82,18 +82,18 @@ function linksDefining(name: string, next: Link, sources: readonly Source[]): Li
 }
 
 /** Whether `findChains` starts at a join in this file. */
-export function hasFollowedJoin(source: Source): boolean {
+export function hasFollowedJoin(source: SourceText): boolean {
   return !isDocumentation(source) && settingsIn(source).some(({ goal }) => goal === "join");
 }
 
 /** Kubernetes CRDs count as documentation: they mention every setting, set none, and fill megabytes. */
-const isDocumentation = memoize(({ path, text }: Source): boolean => {
+const isDocumentation = memoize(({ path, text }: SourceText): boolean => {
   const isSchema = text.match(/^kind: .*/gm)?.every((line) => line === "kind: CustomResourceDefinition");
   return isSchema === true || DOCUMENTATION.test(path);
 });
 
 const wordsOf = memoize(
-  ({ text }: Source) =>
+  ({ text }: SourceText) =>
     new Set(
       text
         .toLowerCase()
@@ -103,7 +103,7 @@ const wordsOf = memoize(
 );
 
 /** The join, label and datacenter settings of a file. */
-export const settingsIn = memoize((source: Source): Link[] => {
+export const settingsIn = memoize((source: SourceText): ChainLink[] => {
   if (!MENTIONS_GOSSIP.test(source.text) && !MENTIONS_GOSSIP.test(source.path)) return [];
   return statementsOf(source).flatMap((statement) => {
     const goal = goalOf(statement, source.slice(statement.span));
@@ -111,7 +111,7 @@ export const settingsIn = memoize((source: Source): Link[] => {
   });
 });
 
-function goalOf({ name, within, values }: Statement, written: string): Goal | undefined {
+function goalOf({ name, within, values }: ConfigStatement, written: string): Goal | undefined {
   // Vault has a `retry_join` too, for its Raft.
   if (/vault|raft/.test(name) || within.includes("retry_join")) return undefined;
   const isFlag = FLAG.test(written);
@@ -126,8 +126,8 @@ function goalOf({ name, within, values }: Statement, written: string): Goal | un
 }
 
 /** The statements of a file, by the name that each defines. `block[]` stands for everything in `block`. */
-const definitionsIn = memoize((source: Source): ReadonlyMap<string, readonly Statement[]> => {
-  const definitions = new Map<string, Statement[]>();
+const definitionsIn = memoize((source: SourceText): ReadonlyMap<string, readonly ConfigStatement[]> => {
+  const definitions = new Map<string, ConfigStatement[]>();
   for (const statement of statementsOf(source)) {
     const { name, within } = statement;
     if (within.length > 0) addTo(definitions, `${within.at(-1)}[]`, statement);

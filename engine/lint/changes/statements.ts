@@ -5,11 +5,11 @@
 import { memoize } from "../../base/collections.ts";
 import { COMPUTING_ENDINGS, endsIn, PROGRAM_ENDINGS } from "../fileNames.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Span } from "../parse/tree.ts";
 
-export interface Statement {
+export interface ConfigStatement {
   /** In lower case, with `_` for `-`, and without its prefix: `retry_join` for `consul::Retry-Join`. */
   readonly name: string;
   /** Where the name is written. */
@@ -82,28 +82,30 @@ interface OpenKey {
   readonly indent: number;
   /** The offset of its line. */
   readonly line: number;
-  statement: Statement;
+  statement: ConfigStatement;
   /** How many of its brackets are open. */
   depth: number;
   /** Whether the value starts on the key's line. If so, it ends with that line, or when its brackets close. */
   hasValue: boolean;
 }
 
-export const statementsOf = memoize((source: Source): readonly Statement[] => new Reader(source).read());
+export const statementsOf = memoize((source: SourceText): readonly ConfigStatement[] =>
+  new Reader(source).read(),
+);
 
 function nameOf(written: string): string {
   return (written.match(/[\w-]+/g)?.at(-1) ?? "").toLowerCase().replaceAll("-", "_");
 }
 
 class Reader {
-  private readonly statements: Statement[] = [];
+  private readonly statements: ConfigStatement[] = [];
   private readonly open: OpenKey[] = [];
   private branch = "";
   private line = 0;
 
-  constructor(private readonly source: Source) {}
+  constructor(private readonly source: SourceText) {}
 
-  read(): Statement[] {
+  read(): ConfigStatement[] {
     for (const { 0: line, index } of this.source.text.matchAll(/^[^\S\n]*[^\s#;].*/gm))
       this.readLine(line.slice(0, LINE_CHARS_MAX), index);
     return this.statements;
@@ -205,7 +207,7 @@ class Reader {
     const outer = this.open.at(-1);
     const name = nameOf(written);
     const within = this.open.map((key) => key.written);
-    let statement: Statement;
+    let statement: ConfigStatement;
     if (outer?.written === "hosts") {
       // The hosts of a group are its values.
       this.addValue(written, span.start, false, false);
@@ -221,10 +223,10 @@ class Reader {
   }
 
   private add(
-    { name, span }: Pick<Statement, "name" | "span">,
+    { name, span }: Pick<ConfigStatement, "name" | "span">,
     within: readonly string[],
     branch = this.branch,
-  ): Statement {
+  ): ConfigStatement {
     const statement = { name, span, within, branch, values: [], mentions: new Set<string>() };
     this.statements.push(statement);
     return statement;
@@ -258,7 +260,7 @@ function unescapeQuotes(text: string): string {
   return text.replace(/\\"([\w-]+)\\":/g, '  "$1":').replace(/\\"(.*?)\\"/g, ' "$1" ');
 }
 
-function addIndexed({ mentions }: Statement, text: string): void {
+function addIndexed({ mentions }: ConfigStatement, text: string): void {
   for (const [, indexed, name = indexed ?? ""] of text.matchAll(INDEXED)) mentions.add(`${nameOf(name)}[]`);
 }
 

@@ -18,7 +18,7 @@ import type { ChangedValues } from "../changes/changedValues.ts";
 import type { AgentCluster } from "../model/clusters.ts";
 import { addTo, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
-import type { Source, SourceOf } from "../model/source.ts";
+import type { SourceText, SourceOf } from "../model/source.ts";
 import { memberlistLabelMissing } from "../rules/memberlist-label-missing.ts";
 import type { FleetSession, LintedFile } from "../session.ts";
 import { applyBaseline, fingerprints, type Baselined, type BaselineEntry } from "./baseline.ts";
@@ -111,7 +111,7 @@ export function refineAll(
 }
 
 /** Memoized, because most files and messages are unchanged after an edit. */
-const secretsOf = memoize(({ saved }: Source) => secretsIn(saved));
+const secretsOf = memoize(({ saved }: SourceText) => secretsIn(saved));
 const hiddenOnce = memoizeByText(20_000, hideSecrets);
 
 /** Hides secrets in messages, which quote the files and end up in build logs. Edits stay unchanged. */

@@ -4,7 +4,7 @@
  */
 import { msg, t } from "../../base/message.ts";
 import type { LintFinding } from "../finding.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import type { Span } from "../parse/tree.ts";
 import type { ReportedRule } from "../report/report.ts";
 
@@ -131,7 +131,7 @@ export const HOUSEKEEPING: readonly ReportedRule[] = [
 ];
 
 export function findingAt(
-  source: Source,
+  source: SourceText,
   { id, code, severity }: ReportedRule,
   span: Span,
   message: string,

@@ -10,7 +10,7 @@
  */
 import { t } from "../../base/message.ts";
 import type { LintFinding, ResolvedFix, TextEdit } from "../finding.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import type { Comment, Span } from "../parse/tree.ts";
 import type { LintedFile } from "../session.ts";
 import type { CommentPolicy } from "./config.ts";
@@ -96,7 +96,7 @@ export function suppress(
 class SuppressionComments {
   readonly invalid: LintFinding[] = [];
   private readonly suppressions: Suppression[] = [];
-  private readonly source: Source;
+  private readonly source: SourceText;
 
   constructor(
     private readonly file: LintedFile,

@@ -17,7 +17,7 @@ import { MEANINGS } from "../settings/meanings.ts";
 import { blockOf, nameOf, shapeOf, type Setting, type Shape } from "../settings/setting.ts";
 import { acceptedSettings, SETTINGS } from "../settings/table.ts";
 import { describeSetting } from "./describeSetting.ts";
-import type { Completion, Completions } from "./lintProtocol.ts";
+import type { ConfigCompletion, Completions } from "./lintProtocol.ts";
 
 const MARKER = "lanekeeper_cursor";
 const SERVERS_MAX = 50;
@@ -55,7 +55,7 @@ function missingComma(
   path: string,
   text: string,
   { start }: Span,
-  items: readonly Completion[],
+  items: readonly ConfigCompletion[],
 ): number | undefined {
   const language = languageOf(path, text);
   if (language === "yaml" || (language === "hcl" && items[0]?.kind !== "address")) return undefined;
@@ -66,7 +66,7 @@ function missingComma(
     : undefined;
 }
 
-function itemsAt(fleet: Fleet, path: string, text: string, span: Span): Completion[] {
+function itemsAt(fleet: Fleet, path: string, text: string, span: Span): ConfigCompletion[] {
   const language = languageOf(path, text);
   if (language === undefined || (language === "yaml" && !/memberlist/i.test(text))) return [];
 
@@ -113,7 +113,7 @@ function itemsAt(fleet: Fleet, path: string, text: string, span: Span): Completi
 function namesIn(
   { product, key }: Block,
   snippetOf: (name: string, setting: Setting) => string,
-): Completion[] {
+): ConfigCompletion[] {
   return acceptedSettings(product)
     .filter(([path, { lastVersion }]) => blockOf(path) === key && lastVersion === undefined)
     .map(([path, setting]) => {
@@ -135,7 +135,7 @@ function entrySnippet(language: Language, name: string, setting: Setting): strin
   return language === "json" ? `"${name}": ${value}` : `${name}: ${value}`;
 }
 
-function valuesOf({ type, values = [] }: Setting): Completion[] {
+function valuesOf({ type, values = [] }: Setting): ConfigCompletion[] {
   return (type === "boolean" ? [true, false] : values).map((value) => ({
     kind: "value",
     label: String(value),
@@ -155,7 +155,7 @@ function flagsAt({ agents }: Fleet, path: string, text: string, offset: number):
   const dashes = word.startsWith("--") ? "--" : "-";
   const isOwn = (name: string): boolean =>
     name.startsWith("cluster.") === ["alertmanager", "alloy"].includes(agent.system);
-  const items = flagsOf(agent.product).flatMap(([name, { key, kind, replacedBy }]): Completion[] => {
+  const items = flagsOf(agent.product).flatMap(([name, { key, kind, replacedBy }]): ConfigCompletion[] => {
     const description =
       isOwn(name) && replacedBy === undefined ? describeSetting(agent.product, key).join(" ") : "";
     const label = dashes + name;
@@ -238,13 +238,13 @@ function seedsOf({ product, servers, agents }: ConfigLane): readonly Agent[] {
   return hasRaft(product) ? servers : agents;
 }
 
-function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): Completion[] {
+function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): ConfigCompletion[] {
   const lane = intendedLane(fleet, agent);
   if (lane === undefined) return [];
 
   const noun = PRODUCTS[agent.product].clusterNoun;
   return seedsOf(lane)
-    .flatMap((server): Completion[] => {
+    .flatMap((server): ConfigCompletion[] => {
       const address = server.addresses.find(
         ({ poolType, scope }) => poolType !== "wan" && (scope === "" || scope === agent.nameScope),
       );

@@ -89,7 +89,7 @@ export interface SettingHover {
   readonly lines: readonly string[];
 }
 
-export interface Completion {
+export interface ConfigCompletion {
   readonly kind: "setting" | "value" | "address";
   /** Common settings are listed first, and replaced ones last. */
   readonly usage?: "common" | "rare" | "replaced";
@@ -102,7 +102,7 @@ export interface Completion {
 export interface Completions {
   /** The part of the text that each item replaces. */
   readonly span: Span;
-  readonly items: readonly Completion[];
+  readonly items: readonly ConfigCompletion[];
   /** Where each item also inserts a comma, after the entry before it. */
   readonly commaAt?: number;
 }

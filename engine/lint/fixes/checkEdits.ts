@@ -10,14 +10,14 @@ import type { Agent } from "../model/agent.ts";
 import { Assignments, type Assignment } from "../model/assignments.ts";
 import type { FileFacts } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { Source } from "../model/source.ts";
+import { SourceText } from "../model/source.ts";
 import { languageOf, parseConfig } from "../parse/language.ts";
 import { parseShell, wordText } from "../parse/shell.ts";
 import { overlaps, type ConfigNode, type Span } from "../parse/tree.ts";
 
 /** A parsed file before any edit, reused for all fixes that are tried on it. */
 export interface ParsedFile {
-  readonly source: Source;
+  readonly source: SourceText;
   /** Whether the file, and every config embedded in it, parses without errors. */
   readonly isWhole: boolean;
   readonly settings: readonly Setting[];
@@ -39,7 +39,7 @@ interface Part {
   readonly command: number;
 }
 
-export function readForEdits(source: Source): ParsedFile {
+export function readForEdits(source: SourceText): ParsedFile {
   const { facts, isBroken } = readFacts(source);
   const assignments = allAssignments(facts);
   return {
@@ -53,7 +53,7 @@ export function readForEdits(source: Source): ParsedFile {
 /** Whether the edits, all in this file, make the declared changes and no others. */
 export function changesAsDeclared(before: ParsedFile, edits: readonly TextEdit[], isTyping = false): boolean {
   if (!before.isWhole && !(isTyping && suitsBrokenFile(before.source, edits))) return false;
-  const after = readForEdits(new Source(before.source.path, applyEdits(before.source.text, edits)));
+  const after = readForEdits(new SourceText(before.source.path, applyEdits(before.source.text, edits)));
   if (before.isWhole && !after.isWhole) return false;
   const changes = edits.flatMap((edit) => edit.changes ?? []);
   const removed = without(before.settings, after.settings);
@@ -63,7 +63,7 @@ export function changesAsDeclared(before: ParsedFile, edits: readonly TextEdit[]
 }
 
 /** A broken file may hide a setting, so none is added. And only in HCL does the parser read on reliably. */
-function suitsBrokenFile({ path, text }: Source, edits: readonly TextEdit[]): boolean {
+function suitsBrokenFile({ path, text }: SourceText, edits: readonly TextEdit[]): boolean {
   return languageOf(path, text) === "hcl" && edits.every((edit) => newKeys(edit).length === 0);
 }
 
@@ -79,7 +79,7 @@ function allAssignments({ fragments, launches }: FileFacts): Assignment[] {
 }
 
 /** The configs that are embedded in strings of the file. */
-function embeddedTexts(assignments: readonly Assignment[], source: Source): string[] {
+function embeddedTexts(assignments: readonly Assignment[], source: SourceText): string[] {
   const texts = new Set(assignments.map(({ document }) => document.text));
   return [...texts].filter((text) => text !== "" && text !== source.text);
 }
@@ -145,7 +145,7 @@ function accountForChanges(changes: readonly SettingChange[], removed: Setting[]
   return removed.length === 0 && added.length === 0;
 }
 
-function scalarsOf({ path, text }: Source): Part[] {
+function scalarsOf({ path, text }: SourceText): Part[] {
   const language = languageOf(path, text);
   if (language === undefined) return [];
 
@@ -171,7 +171,7 @@ function scalarsOf({ path, text }: Source): Part[] {
   return found;
 }
 
-function wordsOf(source: Source): Part[] {
+function wordsOf(source: SourceText): Part[] {
   return parseShell(source.text, { ignoresHeredocs: true }).commands.flatMap(({ words, output }, command) =>
     words
       .concat(output ?? [])

@@ -10,7 +10,7 @@ import { changesAsDeclared, isSettingTaken, readForEdits, type ParsedFile } from
 import { folderOf } from "../fileNames.ts";
 import type { LintFinding, ResolvedEdit, ResolvedFix } from "../finding.ts";
 import { addTo, groupBy } from "../../base/collections.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import type { FleetSession } from "../session.ts";
 
 export interface Fixable extends LintFinding {
@@ -25,7 +25,7 @@ export function alternativesOf(finding: LintFinding): readonly LintFinding[] {
 }
 
 export class FixVerifier {
-  private readonly sources: ReadonlyMap<string, Source>;
+  private readonly sources: ReadonlyMap<string, SourceText>;
   private readonly parsedFiles = new Map<string, ParsedFile>();
   private readonly before: ReadonlyMap<string, number>;
 
@@ -134,7 +134,7 @@ export class FixVerifier {
     });
   }
 
-  private parsedFile(source: Source): ParsedFile {
+  private parsedFile(source: SourceText): ParsedFile {
     const file = this.parsedFiles.get(source.path) ?? readForEdits(source);
     this.parsedFiles.set(source.path, file);
     return file;

@@ -9,11 +9,11 @@ import { areTwoEnvironments, areProductionAndStage, exampleOfSite } from "../mod
 import {
   listKindOf,
   outcomeOf,
-  type Barrier,
+  type JoinBarrier,
   type Crossing,
   type CrossingRule,
-  type Destination,
-  type Owner,
+  type JoinDestination,
+  type AddressOwner,
 } from "./crossing.ts";
 import { datacenterIn, destinationsOf, inventoriesOf } from "./destinations.ts";
 import { findMisnamed, type Misnamed } from "./misnamed.ts";
@@ -98,11 +98,11 @@ function classify(join: Join, agent: Agent, fleet: Fleet): Crossing | undefined 
 
 /** Undefined if it is the agent's own cluster, or may be. */
 function ownerOf(
-  { other, name, site, evidence }: Destination,
+  { other, name, site, evidence }: JoinDestination,
   join: Join,
   agent: Agent,
   fleet: Fleet,
-): Owner | undefined {
+): AddressOwner | undefined {
   const { clusters } = fleet;
   const own = clusterOf(agent);
   // Servers in two zones may complete each other, but those of staging and production never should.
@@ -146,7 +146,7 @@ function mayFederate(join: Join, agent: Agent, other: Agent, fleet: Fleet): bool
   return kind === "servers" && areDeclaredFederated(agent, other, fleet);
 }
 
-function barrierOf({ other, name }: Destination, join: Join, agent: Agent): Barrier {
+function barrierOf({ other, name }: JoinDestination, join: Join, agent: Agent): JoinBarrier {
   const kind = listKindOf(join, agent);
   if (kind === "rpc") return "none";
   if (other !== undefined && !acceptsJoin(other, agent)) return "key";

@@ -5,7 +5,7 @@ import type { Join } from "../model/join.ts";
 import type { Location } from "../model/source.ts";
 
 /** The other end of a join. */
-export interface Destination {
+export interface JoinDestination {
   /** The agent there, or one of its cluster. Absent if only a DNS name shows the cluster. */
   readonly other: Agent | undefined;
   readonly name: string | undefined;
@@ -34,7 +34,7 @@ export interface Destination {
  *     foreignUnnamed      a cluster in production, if no file shows its name or the agent's
  *     realCluster         any cluster, if the agent runs with `-dev`
  */
-export type Owner =
+export type AddressOwner =
   | "neighbor"
   | "namesake"
   | "foreigner"
@@ -43,13 +43,13 @@ export type Owner =
   | "realCluster";
 
 /** What stops the join, if the network doesn't. */
-export type Barrier = "none" | "name" | "key";
+export type JoinBarrier = "none" | "name" | "key";
 
-export interface Crossing extends Destination {
+export interface Crossing extends JoinDestination {
   readonly agent: Agent;
   readonly join: Join;
-  readonly owner: Owner;
-  readonly barrier: Barrier;
+  readonly owner: AddressOwner;
+  readonly barrier: JoinBarrier;
 }
 
 /** `lan` and `wan` are the lists of Consul and Serf, `servers` and `rpc` those of Nomad's servers and clients. */
@@ -91,10 +91,10 @@ export type CrossingRule =
 type Outcome = CrossingRule | "federation" | "trial" | "byName" | "bySelector" | "byRing";
 
 /** One outcome, or one for each kind of evidence. */
-type Cell = Outcome | Readonly<Record<Destination["evidence"], Outcome>>;
+type Cell = Outcome | Readonly<Record<JoinDestination["evidence"], Outcome>>;
 
 // prettier-ignore
-const OUTCOMES: Readonly<Record<ListKind, Readonly<Record<Owner, Cell>>>> = {
+const OUTCOMES: Readonly<Record<ListKind, Readonly<Record<AddressOwner, Cell>>>> = {
   lan: {
     neighbor:        { address: DATACENTER, dnsName: DATACENTER, inventory: SEED, seed: SEED, selector: "bySelector" },
     namesake:        SECOND_CLUSTER,

@@ -6,11 +6,11 @@ import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { foreignNamespaceOf, namespaceIn } from "../model/namespaces.ts";
 import { siteOf } from "../model/site.ts";
-import type { Destination } from "./crossing.ts";
+import type { JoinDestination } from "./crossing.ts";
 import { rivalsForSeed } from "./sharedSeeds.ts";
 
 /** For each machine that the join reaches, whose it may be. A machine may be the joiner's own cluster's. */
-export function destinationsOf(join: Join, agent: Agent, fleet: Fleet): Destination[][] {
+export function destinationsOf(join: Join, agent: Agent, fleet: Fleet): JoinDestination[][] {
   const described = fleet
     .machinesOf(join, agent)
     .map((owners) => owners.filter(({ product }) => product === agent.product))
@@ -29,16 +29,16 @@ export function destinationsOf(join: Join, agent: Agent, fleet: Fleet): Destinat
   ]);
 }
 
-function inClusterOf(other: Agent): Pick<Destination, "other" | "name" | "site"> {
+function inClusterOf(other: Agent): Pick<JoinDestination, "other" | "name" | "site"> {
   return { other, name: clusterOf(other), site: other.site };
 }
 
-function byAddress({ target }: Join, owner: Agent): Destination {
+function byAddress({ target }: Join, owner: Agent): JoinDestination {
   const address = owner.addresses.find(({ host }) => target.kind === "host" && host === target.host);
   return { ...inClusterOf(owner), evidence: "address", at: address?.at ?? owner.home };
 }
 
-function byDnsName(join: Join, agent: Agent, fleet: Fleet): Destination | undefined {
+function byDnsName(join: Join, agent: Agent, fleet: Fleet): JoinDestination | undefined {
   const name = agent.product === "consul" ? datacenterIn(join) : undefined;
   if (name !== undefined)
     return { other: undefined, name, site: agent.site, evidence: "dnsName", at: join.at };
@@ -55,7 +55,7 @@ export function datacenterIn({ target }: Join): string | undefined {
 }
 
 /** Environments may reuse addresses, so one counts only if the joiner's inventory lacks it, and a single other has it. */
-function byInventory(join: Join, agent: Agent, fleet: Fleet): Destination | undefined {
+function byInventory(join: Join, agent: Agent, fleet: Fleet): JoinDestination | undefined {
   const { target } = join;
   const { sites, byHost } = inventoriesOf(fleet.records);
   if (target.kind !== "host" || !sites.has(agent.site) || !fleet.contacts.meansOneMachine(join, agent, agent))

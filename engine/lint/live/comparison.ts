@@ -19,7 +19,7 @@ import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
-import { known, type Source, type Location } from "../model/source.ts";
+import { known, type SourceText, type Location } from "../model/source.ts";
 import type { PoolType, PoolView } from "../../view/pool/poolView.ts";
 import { durationText } from "../../view/text/formatting.ts";
 
@@ -165,7 +165,7 @@ function askedText({ askedOf }: LivePool): string {
 export function liveFindings(
   fleet: Fleet,
   pools: readonly LivePool[],
-  sourceOf: (path: string) => Source | undefined,
+  sourceOf: (path: string) => SourceText | undefined,
   nowMs: number,
 ): LintFinding[] {
   const found = new Map<string, LintFinding>();

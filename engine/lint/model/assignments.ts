@@ -5,13 +5,13 @@
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
 import { addTo, flattened } from "../../base/collections.ts";
 import { hasPlaceholder } from "./placeholder.ts";
-import type { Located, Scalar, SettingLocation, Source, Location } from "./source.ts";
+import type { Located, Scalar, SettingLocation, SourceText, Location } from "./source.ts";
 
 /**
  * A parsed tree that can map its spans to locations in the file. It comes from a whole file, an embedded
  * string or a command line.
  */
-export interface Document {
+export interface ConfigDocument {
   /** The text that the tree's spans refer to: the file's, or that of the string which holds the config. */
   readonly text: string;
   readonly root: ObjectNode;
@@ -25,7 +25,7 @@ export interface Document {
 }
 
 /** The tree of a whole file. */
-export function fileDocument(source: Source, root: ObjectNode): Document {
+export function fileDocument(source: SourceText, root: ObjectNode): ConfigDocument {
   return { text: source.text, root, locate: (span) => source.at(span) };
 }
 
@@ -42,7 +42,7 @@ export function innerSpan(text: string, { start, end }: Span): Span {
 /** Reads a scalar; `undefined` for null, lists and objects. A value with a placeholder in it is unknown. */
 export function readScalar(
   node: ConfigNode,
-  document: Document,
+  document: ConfigDocument,
   entry: Location,
   written: string,
 ): Located<Scalar> | undefined {
@@ -71,7 +71,7 @@ export interface Assignment extends SettingLocation {
    */
   readonly key: string;
   readonly node: ConfigNode;
-  readonly document: Document;
+  readonly document: ConfigDocument;
   /** `intended`: the file has this setting under a wrong name or in a wrong form. Its value is unknown. */
   readonly from: "file" | "flag" | "command" | "intended";
   /** Whether the agent itself reads this text. The values of a chart or a role are converted first. */
@@ -163,7 +163,7 @@ const NOT_OF_AGENT = new Set(["service", "services", "check", "checks"]);
 const DEPTH_MAX = 12;
 
 /** Every setting of a tree by its dotted key, in the order of the file; blocks themselves included. */
-export function readAssignments(document: Document, isVerbatim = false): Assignment[] {
+export function readAssignments(document: ConfigDocument, isVerbatim = false): Assignment[] {
   const found: Assignment[] = [];
 
   function collect(entries: readonly ConfigEntry[], prefix: string, depth: number): void {
@@ -197,7 +197,7 @@ export function readAssignments(document: Document, isVerbatim = false): Assignm
 }
 
 /** Reads the agent's own HCL or JSON. If the text is broken, its settings may not be as they were written. */
-export function readVerbatim(document: Document): Assignment[] {
+export function readVerbatim(document: ConfigDocument): Assignment[] {
   return readAssignments(document, document.isBroken !== true);
 }
 

@@ -51,7 +51,7 @@ export interface Division {
   readonly joined: ReadonlyMap<Agent, string>;
 }
 
-export class Clusters {
+export class FleetClusters {
   private readonly byAgent = new Map<Agent, GrowingCluster>();
   private readonly byMembers = new Map<readonly Agent[], Division>();
 
@@ -59,7 +59,7 @@ export class Clusters {
     private readonly index: ListIndex<Agent>,
     private readonly contacts: Contacts,
     private readonly ownership: Ownership,
-    before?: Clusters,
+    before?: FleetClusters,
   ) {
     for (const members of index.groups(namesOf)) {
       const own = members.map((agent) => contacts.of(agent));

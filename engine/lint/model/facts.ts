@@ -4,10 +4,10 @@ import type { CommandLine } from "../sources/commandLine.ts";
 import type { SyntaxProblem } from "../parse/tree.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import type { Source, Location } from "./source.ts";
+import type { SourceText, Location } from "./source.ts";
 
 export interface FileFacts {
-  readonly source: Source;
+  readonly source: SourceText;
   readonly problems: readonly SyntaxProblem[];
   /** Whether the problems count only if an agent reads the file, because it may be another program's. */
   readonly mayBeForeign?: boolean;
@@ -16,7 +16,7 @@ export interface FileFacts {
   readonly records: readonly NameRecord[];
   readonly headlessServices: readonly HeadlessService[];
   readonly labelledPods: readonly LabelledPods[];
-  readonly unread: readonly Unread[];
+  readonly unread: readonly UnreadLocation[];
   /** For a snapshot of Serf; absent for other files. */
   readonly rejoins?: readonly Rejoin[];
   /** For a Dockerfile: what it copies into its image. */
@@ -53,7 +53,7 @@ export interface Rejoin {
 }
 
 /** A location that may configure or start an agent, in a form that the linter can't read. */
-export interface Unread {
+export interface UnreadLocation {
   readonly at: Location;
   /** The reason, for the user, such as `a value that is computed`. */
   readonly what: string;

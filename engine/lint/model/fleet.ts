@@ -2,7 +2,7 @@
  * The model of a whole workspace: its agents, the lanes that they form, and which agent has which address.
  */
 import { clusterOf, type Agent } from "./agent.ts";
-import { Clusters } from "./clusters.ts";
+import { FleetClusters } from "./clusters.ts";
 import { Contacts, Ownership } from "./contacts.ts";
 import type { FleetSettings, HeadlessService, LabelledPods, NameRecord, Rejoin } from "./facts.ts";
 import { HOST_ADDRESS_PREFIX, isLoopbackHost, isShortName } from "./host.ts";
@@ -11,7 +11,7 @@ import { Federation, lanesOf, type ConfigLane } from "./lane.ts";
 import { ListIndex } from "./listIndex.ts";
 import type { Relation } from "./relation.ts";
 import { environmentWord } from "./site.ts";
-import { known, type Source, type Location } from "./source.ts";
+import { known, type SourceText, type Location } from "./source.ts";
 
 export interface Fleet {
   /** In the order of their first files' paths; includes `-dev` agents. */
@@ -21,7 +21,7 @@ export interface Fleet {
   /** Agents whose cluster has a name, grouped by product, name and site, then by their joins. */
   readonly lanes: readonly ConfigLane[];
   /** Which agents are meant to be one cluster, and which joins lead from one to another. */
-  readonly clusters: Clusters;
+  readonly clusters: FleetClusters;
   readonly contacts: Contacts;
   readonly settings: FleetSettings;
   /** The Kubernetes services by whose names memberlist finds its members. */
@@ -63,7 +63,7 @@ export interface FleetParts {
   readonly vagrantFolders: Fleet["vagrantFolders"];
   readonly settings: FleetSettings;
   readonly shownPath: (path: string) => string;
-  readonly source: (path: string) => Source | undefined;
+  readonly source: (path: string) => SourceText | undefined;
 }
 
 /** Reuses unchanged parts of `before`, which must have the same settings. */
@@ -72,7 +72,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   const index = new ListIndex(agents, before?.index);
   const ownership = new Ownership(index, records, settings.resolved);
   const contacts = new Contacts(index, ownership, settings, before?.contacts);
-  const clusters = new Clusters(index, contacts, ownership, before?.clusters);
+  const clusters = new FleetClusters(index, contacts, ownership, before?.clusters);
 
   const lanes = index.sorted(clusters.divisions.flatMap(lanesOf), (lane) => lane.agents[0]);
   const laneByAgent = new Map<Agent, ConfigLane>();

@@ -2,12 +2,12 @@
 import { memoize } from "../../base/collections.ts";
 import type { FileFacts, Fragment, Launch } from "./facts.ts";
 import { folderOf } from "../fileNames.ts";
-import { indexAt, type Location, type Source } from "./source.ts";
+import { indexAt, type Location, type SourceText } from "./source.ts";
 
 /** Where the description of another machine begins: Vagrant, Terraform, a play, user data. */
 export const NEXT_MACHINE = /\bvm\.define\b|^resource[ \t]+"|^-[ \t]+hosts:|user_?data\w{0,40}[ \t]*[=:]/im;
 
-const machineStartsOf = memoize(({ text }: Source): readonly number[] => [
+const machineStartsOf = memoize(({ text }: SourceText): readonly number[] => [
   0,
   ...Array.from(text.matchAll(new RegExp(NEXT_MACHINE, "gim")), ({ index }) => index),
 ]);

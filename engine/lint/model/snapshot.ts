@@ -8,12 +8,12 @@ import { isSerf, type Agent } from "./agent.ts";
 import { addTo, majorityOf } from "../../base/collections.ts";
 import type { Rejoin } from "./facts.ts";
 import { datacenterKey, type Fleet } from "./fleet.ts";
-import { known, type Known, type Scalar, type Source } from "./source.ts";
+import { known, type Known, type Scalar, type SourceText } from "./source.ts";
 
 /** The paths that Consul and Nomad use. Serf agents use `snapshot_path`. */
 export const SNAPSHOT_PATH = /(?:^|\/)(?:(?:local|remote|serf)\.snapshot|serf\/snapshot)$/;
 
-export function readSnapshotFile(source: Source): readonly Rejoin[] {
+export function readSnapshotFile(source: SourceText): readonly Rejoin[] {
   const alive = new Map<string, Rejoin>();
   for (const { 0: line, 1: change = "", 2: rest = "", index } of source.text.matchAll(
     /^(alive: |not-alive: |leave$)(.*)/gm,
@@ -31,7 +31,7 @@ export function readSnapshotFile(source: Source): readonly Rejoin[] {
   return [...alive.values()];
 }
 
-export interface Snapshot {
+export interface AgentSnapshot {
   /** The agent that owns the snapshot, or another agent of its cluster. */
   readonly agent: Agent | undefined;
   readonly rejoins: readonly Rejoin[];
@@ -43,7 +43,7 @@ export interface Snapshot {
  * The snapshots in the workspace, except those of Consul's WAN pool and Nomad's pool, which are meant to span
  * clusters.
  */
-export function snapshotsOf(fleet: Fleet): Snapshot[] {
+export function snapshotsOf(fleet: Fleet): AgentSnapshot[] {
   const files = new Map<string, Rejoin[]>();
   for (const rejoin of fleet.rejoins)
     if (!/(?:remote\.snapshot|server\/serf.snapshot)$/.test(rejoin.at.path))

@@ -9,11 +9,11 @@ import type { Span } from "../parse/tree.ts";
 export const VARIABLE = /(?<!\$)\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::?-([^{}\n]{0,400}))?\})/g;
 
 /** A run of a derived text, and the span that it stands for. */
-export interface Part {
+export interface SourceRun {
   readonly text: string;
   readonly span: Span;
   /** Set if the text is a variable's value. A span that starts in this part is located at that value. */
-  readonly value?: Source;
+  readonly value?: SourceText;
 }
 
 /** The index of the last of the ascending `starts` that isn't after `offset`. */
@@ -29,9 +29,9 @@ export function indexAt(starts: readonly number[], offset: number): number {
 }
 
 /** Files by path, as the session has read them. */
-export type SourceOf = (path: string) => Source | undefined;
+export type SourceOf = (path: string) => SourceText | undefined;
 
-export class Source {
+export class SourceText {
   /** `saved` with line feeds as line endings, and a space for any other carriage return. */
   readonly text: string;
   private readonly lineEnd: "\n" | "\r\n" | "\r";
@@ -66,7 +66,7 @@ export class Source {
   }
 
   /** The text of these parts. Its locations still refer to the original file. */
-  derive(parts: readonly Part[]): Source {
+  derive(parts: readonly SourceRun[]): SourceText {
     let length = 0;
     const starts = parts.map(({ text }) => {
       const start = length;
@@ -79,7 +79,7 @@ export class Source {
       return text.length === span.end - span.start ? span.start + offset - (starts[index] ?? 0) : span[side];
     };
 
-    return new Source(this.path, parts.map(({ text }) => text).join(""), ({ start, end }) => {
+    return new SourceText(this.path, parts.map(({ text }) => text).join(""), ({ start, end }) => {
       const first = indexAt(starts, start);
       const last = indexAt(starts, Math.max(start, end - 1));
       const value = parts[first]?.value;
@@ -89,7 +89,7 @@ export class Source {
     });
   }
 
-  part(start: number, end = this.text.length): Source {
+  part(start: number, end = this.text.length): SourceText {
     return this.derive([{ text: this.text.slice(start, end), span: { start, end } }]);
   }
 
@@ -97,9 +97,9 @@ export class Source {
   replaceIn(
     { start, end }: Span,
     pattern: RegExp,
-    valueOf: (match: RegExpExecArray) => Source | string | undefined,
-  ): Part[] {
-    const parts: Part[] = [];
+    valueOf: (match: RegExpExecArray) => SourceText | string | undefined,
+  ): SourceRun[] {
+    const parts: SourceRun[] = [];
     let at = start;
     const keepUpTo = (to: number): number =>
       parts.push({ text: this.text.slice(at, to), span: { start: at, end: to } });
@@ -117,7 +117,7 @@ export class Source {
     return parts;
   }
 
-  replace(pattern: RegExp, valueOf: (match: RegExpExecArray) => Source | string | undefined): Source {
+  replace(pattern: RegExp, valueOf: (match: RegExpExecArray) => SourceText | string | undefined): SourceText {
     return this.derive(this.replaceIn({ start: 0, end: this.text.length }, pattern, valueOf));
   }
 
@@ -178,7 +178,7 @@ export class Source {
   }
 }
 
-function lineEndOf(text: string): Source["lineEnd"] {
+function lineEndOf(text: string): SourceText["lineEnd"] {
   if (text.includes("\r\n")) return "\r\n";
   return text.includes("\r") && !text.includes("\n") ? "\r" : "\n";
 }

@@ -3,9 +3,9 @@ import { jinjaTags } from "./jinjaTags.ts";
 import { tagAt, tagsOf } from "./template.ts";
 import type { Span } from "./tree.ts";
 
-export type Piece = Text | { readonly kind: "output"; readonly span: Span } | Block;
+export type TemplatePiece = TemplateText | { readonly kind: "output"; readonly span: Span } | TemplateBlock;
 
-export interface Text {
+export interface TemplateText {
   readonly kind: "text";
   readonly span: Span;
   /** Without the white space that the tags on its sides may remove. */
@@ -13,15 +13,15 @@ export interface Text {
 }
 
 /** An `if`, or a loop, as which Go's `with` counts too. One that may print nothing has an empty last branch. */
-export interface Block {
+export interface TemplateBlock {
   readonly kind: "if" | "loop";
-  readonly branches: Branch[];
+  readonly branches: TemplateBranch[];
 }
 
-export interface Branch {
+export interface TemplateBranch {
   /** The tag that begins it; none for the empty branch of a block without `else`. */
   readonly tag?: Span;
-  readonly pieces: Piece[];
+  readonly pieces: TemplatePiece[];
 }
 
 /** `hidden` is a block whose text is printed elsewhere or changed, such as a macro. */
@@ -47,11 +47,11 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
 const NESTING_MAX = 40;
 
 /** Undefined if the blocks don't nest, which also happens with an engine that isn't known. */
-export function outlineOf(text: string, isJinja: boolean): Piece[] | undefined {
+export function outlineOf(text: string, isJinja: boolean): TemplatePiece[] | undefined {
   const tags = isJinja ? jinjaTags(text).tags.map(({ span }) => span) : tagsOf(text);
-  const root: Piece[] = [];
-  const open: Block[] = [];
-  const add = (piece: Piece): number => (open.at(-1)?.branches.at(-1)?.pieces ?? root).push(piece);
+  const root: TemplatePiece[] = [];
+  const open: TemplateBlock[] = [];
+  const add = (piece: TemplatePiece): number => (open.at(-1)?.branches.at(-1)?.pieces ?? root).push(piece);
 
   let before: Span | undefined;
   for (const span of tags) {
@@ -62,7 +62,10 @@ export function outlineOf(text: string, isJinja: boolean): Piece[] | undefined {
     const role = ROLES.find(([, pattern]) => pattern.test(tag))?.[0] ?? "output";
     if (role === "output" || role === "hidden") add({ kind: "output", span });
     if (role === "if" || role === "loop" || role === "hidden") {
-      const block: Block = { kind: role === "if" ? "if" : "loop", branches: [{ tag: span, pieces: [] }] };
+      const block: TemplateBlock = {
+        kind: role === "if" ? "if" : "loop",
+        branches: [{ tag: span, pieces: [] }],
+      };
       if (role !== "hidden") add(block);
       if (open.push(block) > NESTING_MAX) return undefined;
     } else if (role === "branch" || role === "end") {
@@ -78,7 +81,7 @@ export function outlineOf(text: string, isJinja: boolean): Piece[] | undefined {
   return open.length === 0 ? root : undefined;
 }
 
-function textBetween(text: string, before: Span | undefined, after: Span | undefined): Text {
+function textBetween(text: string, before: Span | undefined, after: Span | undefined): TemplateText {
   const span = { start: before?.end ?? 0, end: after?.start ?? text.length };
   const own = text.slice(span.start, span.end);
   const closing = before === undefined ? "" : text.slice(before.end - 3, before.end);

@@ -6,10 +6,10 @@
 import { t } from "../../base/message.ts";
 import { parseHcl1 } from "./hcl1.ts";
 import { parseJsonConfig } from "./json.ts";
-import { outlineOf, type Block, type Branch, type Piece } from "./outline.ts";
+import { outlineOf, type TemplateBlock, type TemplateBranch, type TemplatePiece } from "./outline.ts";
 import type { Span, SyntaxProblem } from "./tree.ts";
 
-export interface Reading {
+export interface TemplateSyntax {
   /** What reads the rendering: Go's parser of JSON, that of HCL, which also reads JSON, or one of YAML. */
   readonly parser: "go" | "hcl" | "yaml";
   readonly isJinja: boolean;
@@ -32,10 +32,10 @@ const UNFINISHED =
 const CHARS_MAX = 4_000_000;
 
 /** The branches that lead to one place in the template. */
-type Path = ReadonlyMap<Block, Branch>;
+type Path = ReadonlyMap<TemplateBlock, TemplateBranch>;
 
 /** The index of the branch for each kind of block, and whether white space is trimmed, in which engines differ. */
-type Choice = Readonly<Record<Block["kind"], 0 | -1> & { trims: boolean }>;
+type Choice = Readonly<Record<TemplateBlock["kind"], 0 | -1> & { trims: boolean }>;
 
 const FIRST: Choice = { if: 0, loop: 0, trims: false };
 const OTHER_CHOICES: readonly Choice[] = [
@@ -44,7 +44,7 @@ const OTHER_CHOICES: readonly Choice[] = [
 ];
 
 /** The first error that an agent would meet, with its place in the template. */
-export function renderingProblem(text: string, reading: Reading): SyntaxProblem | undefined {
+export function renderingProblem(text: string, reading: TemplateSyntax): SyntaxProblem | undefined {
   const outline = outlineOf(text, reading.isJinja);
   if (outline === undefined) return undefined;
 
@@ -67,7 +67,7 @@ export function renderingProblem(text: string, reading: Reading): SyntaxProblem 
 }
 
 /** A condition in a loop may ask for the first or the last item, so its branches get no turn of their own. */
-function* pathsIn(pieces: readonly Piece[], path: Path, isInLoop: boolean): Iterable<Path> {
+function* pathsIn(pieces: readonly TemplatePiece[], path: Path, isInLoop: boolean): Iterable<Path> {
   yield path;
   for (const block of pieces) {
     if (block.kind !== "loop" && (block.kind !== "if" || isInLoop)) continue;
@@ -97,14 +97,14 @@ class Rendering {
 
   constructor(
     private readonly template: string,
-    outline: readonly Piece[],
+    outline: readonly TemplatePiece[],
     private readonly path: Path,
     private readonly choice: Choice,
   ) {
     this.add(outline);
   }
 
-  problems({ parser, isPlaceholder }: Reading): SyntaxProblem[] {
+  problems({ parser, isPlaceholder }: TemplateSyntax): SyntaxProblem[] {
     if (UNFINISHED.test(this.text)) return [];
     const text = this.text.replace(SUBSTITUTION, (found) => FILLER.repeat(found.length));
 
@@ -116,7 +116,7 @@ class Rendering {
     }));
   }
 
-  private add(pieces: readonly Piece[]): void {
+  private add(pieces: readonly TemplatePiece[]): void {
     for (const piece of pieces) {
       if (piece.kind === "text") this.addRun(this.choice.trims ? piece.trimmed : piece.span, false);
       else if (piece.kind === "output") this.addRun(piece.span, true);
@@ -143,7 +143,7 @@ class Rendering {
   }
 }
 
-function problemsIn(text: string, parser: Reading["parser"]): readonly SyntaxProblem[] {
+function problemsIn(text: string, parser: TemplateSyntax["parser"]): readonly SyntaxProblem[] {
   const isJson = new RegExp(`^[\\s${FILLER}]*\\{`).test(text);
   if (parser === "hcl" && !isJson) return parseHcl1(text, FILLER).problems;
 

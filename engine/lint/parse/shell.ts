@@ -19,7 +19,7 @@ export interface ShellWord {
 }
 
 /** An `if` or `case` branch, or a loop or function body. Later branches lie between `end` and `block.end`. */
-export interface Branch {
+export interface ShellBranch {
   end: number;
   readonly block: { end: number };
 }
@@ -34,7 +34,7 @@ export interface ShellCommand {
   heredoc?: ShellText[];
   /** `|`, `&&` or `||`, if one links it to the command before. */
   after?: string | undefined;
-  branch?: Branch | undefined;
+  branch?: ShellBranch | undefined;
 }
 
 export interface Dialect {
@@ -83,7 +83,7 @@ class ShellParser {
   /** The operator whose file is the next word. */
   private redirect: string | undefined;
   private readonly heredocs: { command: ShellCommand; terminator: string; isQuoted: boolean }[] = [];
-  private readonly branches: Branch[] = [];
+  private readonly branches: ShellBranch[] = [];
   /** The lines that may end a heredoc, by their word; the last comes first. */
   private terminators: Map<string, Span[]> | undefined;
 
@@ -153,11 +153,11 @@ class ShellParser {
     return text !== "for";
   }
 
-  private openBranch(block: Branch["block"]): void {
+  private openBranch(block: ShellBranch["block"]): void {
     this.branches.push({ end: this.text.length, block });
   }
 
-  private closeBranch(): Branch["block"] {
+  private closeBranch(): ShellBranch["block"] {
     const branch = this.branches.pop() ?? { end: 0, block: { end: this.text.length } };
     branch.end = this.at;
     return branch.block;

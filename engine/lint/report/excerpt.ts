@@ -4,7 +4,7 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { HIDDEN, hideSecrets, hideSecretsOf, isSecretName } from "../../base/hideSecrets.ts";
 import type { FindingLocation } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import { isSameLocation, type Location, type Source } from "../model/source.ts";
+import { isSameLocation, type Location, type SourceText } from "../model/source.ts";
 import { wrongNamesOf } from "../settings/names.ts";
 import { WRONG_FLAG } from "../sources/commandLine.ts";
 
@@ -21,7 +21,7 @@ export interface Excerpt {
  */
 export function excerptOf(
   { line, column, endLine, endColumn }: FindingLocation,
-  source: Source,
+  source: SourceText,
   agents: readonly Agent[],
 ): Excerpt | undefined {
   const whole = source.text.split("\n", line)[line - 1]?.trimEnd() ?? "";
@@ -55,7 +55,7 @@ const secretPlacesOf = memoize((agent: Agent): Location[] => {
   return [agent.key?.setting ?? [], misnamed, misshapen].flat().map(({ at }) => at);
 });
 
-const secretsOf = memoize(({ text }: Source) => ({
+const secretsOf = memoize(({ text }: SourceText) => ({
   hide: hideSecretsOf([text]),
   hiddenText: `\n${hideSecrets(text)}`,
 }));

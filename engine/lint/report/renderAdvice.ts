@@ -1,14 +1,14 @@
 /** Tells the user how to get the joins checked that the files alone don't show. */
 import { t } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { gapsOf, type Coverage } from "../coverage.ts";
+import { gapsOf, type LintCoverage } from "../coverage.ts";
 import { folderOf, KUSTOMIZATION } from "../fileNames.ts";
 import type { Fleet } from "../model/fleet.ts";
 
 const COMMANDS_MAX = 6;
 
 /** The one command that would check the rest, if there is one. */
-export function renderAdvice(coverage: Coverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
+export function renderAdvice(coverage: LintCoverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
   const paths = [...new Set(gapsOf(coverage).map(({ at }) => at.path))];
   const renderers = [
     ...new Set(paths.flatMap((path) => rendererOf(fleet.shownPath(path), fleet.text(path)) ?? [])),

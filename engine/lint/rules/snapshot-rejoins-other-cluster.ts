@@ -3,7 +3,7 @@ import { msg, series, t } from "../../base/message.ts";
 import { subnetOf } from "../../base/address.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { snapshotsOf, type Snapshot } from "../model/snapshot.ts";
+import { snapshotsOf, type AgentSnapshot } from "../model/snapshot.ts";
 import type { Rule, RuleReport } from "../rule.ts";
 
 export const snapshotRejoinsOtherCluster: Rule = {
@@ -17,7 +17,7 @@ export const snapshotRejoinsOtherCluster: Rule = {
   },
 };
 
-function* reportsOf({ rejoins, foreignMembers }: Snapshot, fleet: Fleet): Iterable<RuleReport> {
+function* reportsOf({ rejoins, foreignMembers }: AgentSnapshot, fleet: Fleet): Iterable<RuleReport> {
   for (const { rejoin, agent } of foreignMembers) {
     const cluster = agent.cluster.kind === "unknown" ? t`another cluster` : `"${agent.cluster.name}"`;
     yield {

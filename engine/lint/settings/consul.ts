@@ -1,7 +1,7 @@
 /** The settings of Consul 1.8 to 2.0, with Enterprise. Source of names and types: consul agent/config/config.go. */
-import { inBlock, type Rows } from "./setting.ts";
+import { inBlock, type SettingTable } from "./setting.ts";
 
-const GOSSIP: Rows = {
+const GOSSIP: SettingTable = {
   gossip_interval: "duration",
   gossip_nodes: "number",
   probe_interval: "duration",
@@ -10,7 +10,7 @@ const GOSSIP: Rows = {
   suspicion_mult: "number",
 };
 
-const TLS: Rows = {
+const TLS: SettingTable = {
   ca_file: "text",
   ca_path: "text",
   cert_file: "text",
@@ -20,7 +20,7 @@ const TLS: Rows = {
   verify_incoming: "boolean",
 };
 
-export const CONSUL_ROWS: Rows = {
+export const CONSUL_ROWS: SettingTable = {
   "acl.default_policy": { type: "text", values: ["allow", "deny"] },
   "acl.down_policy": { type: "text", values: ["allow", "deny", "extend-cache", "async-cache"] },
   "acl.enable_key_list_policy": "boolean",

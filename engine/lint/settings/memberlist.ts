@@ -2,9 +2,9 @@
  * The `memberlist` block of Loki, Tempo, Mimir and Cortex, and the store of their rings. Sources of names and types: dskit
  * kv/memberlist and kv/client.go, and Cortex's copy of them.
  */
-import type { Rows, Setting } from "./setting.ts";
+import type { SettingTable, Setting } from "./setting.ts";
 
-export const MEMBERLIST_ROWS: Rows = {
+export const MEMBERLIST_ROWS: SettingTable = {
   abort_if_cluster_fast_join_fails: "boolean",
   abort_if_cluster_fast_join_fails_min_nodes: "number",
   abort_if_cluster_join_fails: "boolean",

@@ -1,20 +1,20 @@
 /** The settings of Nomad 1.3 to 2.0, with Enterprise. Source of names and types: nomad command/agent/config.go. */
-import { inBlock, type Rows } from "./setting.ts";
+import { inBlock, type SettingTable } from "./setting.ts";
 
-const SERVER_JOIN: Rows = {
+const SERVER_JOIN: SettingTable = {
   retry_interval: "duration",
   retry_join: { type: "joins", decidesPool: true },
   retry_max: "number",
   start_join: { type: "joins", decidesPool: true },
 };
 
-const RETRY: Rows = {
+const RETRY: SettingTable = {
   attempts: "number",
   backoff: "duration",
   max_backoff: "duration",
 };
 
-const IDENTITY: Rows = {
+const IDENTITY: SettingTable = {
   aud: "list",
   env: "boolean",
   extra_claims: "free",
@@ -23,7 +23,7 @@ const IDENTITY: Rows = {
   ttl: "duration",
 };
 
-export const NOMAD_ROWS: Rows = {
+export const NOMAD_ROWS: SettingTable = {
   "acl.enabled": "boolean",
   "acl.policy_ttl": "duration",
   "acl.replication_token": "text",

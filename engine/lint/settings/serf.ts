@@ -1,7 +1,7 @@
 /** The settings of Serf 0.8 to 0.10. Source of names and types: serf cmd/serf/command/agent/config.go. */
-import { type Rows } from "./setting.ts";
+import { type SettingTable } from "./setting.ts";
 
-export const SERF_ROWS: Rows = {
+export const SERF_ROWS: SettingTable = {
   advertise: "hostPort",
   bind: "hostPort",
   broadcast_timeout: "duration",

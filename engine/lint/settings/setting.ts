@@ -51,7 +51,7 @@ export interface Setting {
 }
 
 /** Settings by their dotted path, such as `"ports.serf_lan": "port"`. The blocks on a path need no rows of their own. */
-export type Rows = Readonly<Record<string, SettingType | Setting>>;
+export type SettingTable = Readonly<Record<string, SettingType | Setting>>;
 
 export function inBlock<T>(block: string, rows: Readonly<Record<string, T>>): Record<string, T> {
   return Object.fromEntries(Object.entries(rows).map(([name, row]) => [`${block}.${name}`, row]));

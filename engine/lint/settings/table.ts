@@ -5,7 +5,7 @@ import { CONSUL_ROWS } from "./consul.ts";
 import { KV_STORE, KV_STORE_ROW, MEMBERLIST_ROWS } from "./memberlist.ts";
 import { NOMAD_ROWS } from "./nomad.ts";
 import { SERF_ROWS } from "./serf.ts";
-import { blockOf, type Rows, type Setting } from "./setting.ts";
+import { blockOf, type SettingTable, type Setting } from "./setting.ts";
 
 /** Each product's settings and blocks, by their dotted path. */
 export const SETTINGS: Readonly<Record<GossipProduct, ReadonlyMap<string, Setting>>> = {
@@ -15,7 +15,7 @@ export const SETTINGS: Readonly<Record<GossipProduct, ReadonlyMap<string, Settin
   memberlist: tableOf(MEMBERLIST_ROWS),
 };
 
-function tableOf(rows: Rows): Map<string, Setting> {
+function tableOf(rows: SettingTable): Map<string, Setting> {
   const table = new Map<string, Setting>();
   for (const [path, row] of Object.entries(rows)) {
     table.set(path, typeof row === "string" ? { type: row } : row);

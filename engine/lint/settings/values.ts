@@ -6,7 +6,7 @@ import { series, t } from "../../base/message.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { closestName } from "../config/ruleNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import type { Assignment, Document } from "../model/assignments.ts";
+import type { Assignment, ConfigDocument } from "../model/assignments.ts";
 import { HOST_ADDRESS_PREFIX } from "../model/host.ts";
 import { hasPlaceholder, isPlaceholderAddress } from "../model/placeholder.ts";
 import type { ConfigNode } from "../parse/tree.ts";
@@ -57,7 +57,7 @@ function typeProblem(
   key: string,
   setting: Setting,
   node: ConfigNode,
-  { isNamedForAgent }: Document,
+  { isNamedForAgent }: ConfigDocument,
 ): ValueProblem | undefined {
   const typed = node.kind === "unknown" ? node.typed : node;
   if (typed === undefined || typed.kind === "null") return undefined;

@@ -4,9 +4,9 @@ import {
   readAssignments,
   renamed,
   type Assignment,
-  type Document,
+  type ConfigDocument,
 } from "../model/assignments.ts";
-import { known, type Location, type Source } from "../model/source.ts";
+import { known, type Location, type SourceText } from "../model/source.ts";
 import {
   entryOf,
   findBelow,
@@ -33,7 +33,7 @@ const CHART_KEYS = ["structuredConfig", "commonConfig", "schemaConfig", "auth_en
 const CHART_SAMPLES = ["ci/", "tests/", "example/", "examples/", "scenarios/", "docs/", "Makefile"];
 
 /** For a `Chart.yaml`: the paths of the chart's tests and examples, and of the charts that it downloaded. */
-export function pathsNotDeployed({ path, text }: Source): string[] {
+export function pathsNotDeployed({ path, text }: SourceText): string[] {
   const downloaded = itemsOf(nodeAt(parseYaml(text).root, "dependencies"))
     .filter((chart) => /^(?:https?|oci):/.test(stringOf(nodeAt(chart, "repository")) ?? ""))
     .map((chart) => `charts/${stringOf(nodeAt(chart, "name")) ?? ""}/`);
@@ -117,7 +117,7 @@ function placeBelow(node: ConfigNode | undefined, keys: readonly string[]): Ring
 const LABEL_FLAG = /^--?memberlist\.cluster-label=(.*)$/;
 
 /** The label in the `extraArgs` of `global` or of a component: a list of flags, or for Mimir a map. */
-export function readLabelFlag(document: Document, values: ObjectNode): Assignment[] {
+export function readLabelFlag(document: ConfigDocument, values: ObjectNode): Assignment[] {
   const components = values.entries.filter(({ keys }) => !/^(?:loki|mimir|tempo)-/.test(keys[0]?.text ?? ""));
   return components
     .flatMap(({ value }) => {
@@ -157,7 +157,7 @@ const MODES: Readonly<Record<string, string>> = {
 };
 
 /** Empty unless the values fix the number of ingesters. The charts' defaults change between versions. */
-export function readRingSize(document: Document, values: ObjectNode): Assignment[] {
+export function readRingSize(document: ConfigDocument, values: ObjectNode): Assignment[] {
   const all = readAssignments({ ...document, root: values });
   const settings = new Assignments(all);
   const valueOf = (key: string): unknown => known(settings.scalar(key));
@@ -183,7 +183,7 @@ export function readRingSize(document: Document, values: ObjectNode): Assignment
 }
 
 /** The store of each ring in a config or in a chart's values. */
-export function readStores(document: Document, root: ObjectNode): Assignment[] {
+export function readStores(document: ConfigDocument, root: ObjectNode): Assignment[] {
   return readAssignments({ ...document, root }, true)
     .filter(({ key }) => key.endsWith(".kvstore.store"))
     .map((store) => ({ ...store, key: KV_STORE }));

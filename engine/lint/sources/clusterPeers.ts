@@ -2,14 +2,14 @@
  * Reads the clusters that an operator or a chart builds from a few fields: the Prometheus operator's
  * Alertmanager, and Alloy.
  */
-import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
-import type { Location, Source } from "../model/source.ts";
+import type { Location, SourceText } from "../model/source.ts";
 import { entryOf, findBelow, itemsOf, nodeAt, objectOf, stringOf, type ObjectNode } from "../parse/tree.ts";
 import { ofChart } from "./charts.ts";
 import { namespaceOf } from "./kubernetes.ts";
 
-export function readAlertmanagerResource(source: Source, document: Document): Fragment[] {
+export function readAlertmanagerResource(source: SourceText, document: ConfigDocument): Fragment[] {
   const { root } = document;
   const spec = objectOf(nodeAt(root, "spec"));
   const isOfOperator = stringOf(nodeAt(root, "apiVersion"))?.startsWith("monitoring.coreos.com/") === true;
@@ -18,7 +18,7 @@ export function readAlertmanagerResource(source: Source, document: Document): Fr
 }
 
 /** `alertmanagerSpec` of kube-prometheus-stack and `alloy.clustering` of Alloy's chart, at any depth. */
-export function readPeerValues(source: Source, document: Document): readonly Fragment[] {
+export function readPeerValues(source: SourceText, document: ConfigDocument): readonly Fragment[] {
   if (!source.find(/alertmanagerSpec|clustering/)) return [];
   return findBelow(document.root, (node) => {
     const spec = objectOf(nodeAt(node, "alertmanagerSpec"));
@@ -33,7 +33,7 @@ export function readPeerValues(source: Source, document: Document): readonly Fra
 }
 
 /** Without `clusterLabel`, the operator makes a label of namespace and name. */
-function readAlertmanager(source: Source, spec: Document): Fragment {
+function readAlertmanager(source: SourceText, spec: ConfigDocument): Fragment {
   const at = homeOf(spec);
   const label = renamed(spec, "clusterLabel", "cluster_label");
   return clusterOf(source, "alertmanager", at, [
@@ -43,7 +43,7 @@ function readAlertmanager(source: Source, spec: Document): Fragment {
   ]);
 }
 
-function readAlloy(source: Source, clustering: Document): Fragment[] {
+function readAlloy(source: SourceText, clustering: ConfigDocument): Fragment[] {
   const at = homeOf(clustering);
   const enabled = nodeAt(clustering.root, "enabled");
   const label = renamed(clustering, "name", "cluster_label");
@@ -53,12 +53,12 @@ function readAlloy(source: Source, clustering: Document): Fragment[] {
   return [clusterOf(source, "alloy", at, [ofChart("join_members", "the chart's own members", at), ...label])];
 }
 
-function homeOf(document: Document): Location {
+function homeOf(document: ConfigDocument): Location {
   return document.locate(document.root.entries[0]?.span ?? document.root.span);
 }
 
 /** The field as a setting with that key; nothing if it is absent or empty. */
-function renamed(document: Document, field: string, key: string): Assignment[] {
+function renamed(document: ConfigDocument, field: string, key: string): Assignment[] {
   const entry = entryOf(document.root, field);
   if (entry === undefined || stringOf(entry.value) === "") return [];
   const root: ObjectNode = { ...document.root, entries: [entry] };
@@ -67,7 +67,7 @@ function renamed(document: Document, field: string, key: string): Assignment[] {
     .map((assignment) => ({ ...assignment, key }));
 }
 
-function clusterOf(source: Source, system: string, home: Location, assignments: Assignment[]): Fragment {
+function clusterOf(source: SourceText, system: string, home: Location, assignments: Assignment[]): Fragment {
   return {
     path: source.path,
     id: `${source.path}#${system}@${home.span.start}`,

@@ -4,13 +4,13 @@
  */
 import { AGENT_KINDS, RAFT_KINDS } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import type { Location } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, meantFlag, type Flag } from "../settings/flags.ts";
-import { hasKnownFlags, programOf, type Program } from "./programs.ts";
+import { hasKnownFlags, programOf, type GossipProgram } from "./programs.ts";
 
 export interface Word {
   /** Without quotes and escapes. */
@@ -23,7 +23,7 @@ export interface Word {
 }
 
 /** The settings in a command line. */
-export interface CommandLine extends Program {
+export interface CommandLine extends GossipProgram {
   readonly kind: "agent" | "join";
   /**
    * Consul merges list flags before its files and scalar flags after them; see `inOrder` in `model/draft.ts`.
@@ -58,7 +58,7 @@ export interface ConfigPath {
  */
 export function readCommandLine(
   words: readonly Word[],
-  image?: Program,
+  image?: GossipProgram,
   mayBeCustomImage = false,
 ): CommandLine | undefined {
   for (const [at, { text }] of words.entries()) {
@@ -113,7 +113,7 @@ const RING_FLAGS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** These programs have no subcommand, so their gossip flags identify them. */
-function readRing(words: readonly Word[], image: Program | undefined): CommandLine | undefined {
+function readRing(words: readonly Word[], image: GossipProgram | undefined): CommandLine | undefined {
   const first = words.findIndex(({ text }) => /^--?(?:memberlist|cluster)\.[a-z]/.test(text));
   if (first === -1) return undefined;
   const named = [image, ...words.slice(0, first).map(({ text }) => programOf(text))].find(
@@ -272,7 +272,7 @@ function addToLine(
 }
 
 function inlineHcl({ value, at, entry, name }: GivenFlag): Assignment[] {
-  const document: Document = { text: value, root: parseHcl1(value).root, locate: () => at };
+  const document: ConfigDocument = { text: value, root: parseHcl1(value).root, locate: () => at };
   return readAssignments(document).map((assignment) => ({
     ...assignment,
     entry,
@@ -295,7 +295,7 @@ export function wordAssignment(
   from: Assignment["from"],
 ): Assignment {
   const node: ConfigNode = { kind: "string", span: at.span, value };
-  const document: Document = {
+  const document: ConfigDocument = {
     text: "",
     root: { kind: "object", span: at.span, entries: [] },
     locate: () => at,

@@ -1,10 +1,10 @@
 /** Reads Compose files: each service that runs an agent, with its names on the project's networks. */
 import { folderOf, resolvePath } from "../fileNames.ts";
 import type { AgentAddress, Mount } from "../model/agent.ts";
-import type { Assignment, Document } from "../model/assignments.ts";
+import type { Assignment, ConfigDocument } from "../model/assignments.ts";
 import { launchOf, type Launch, type NameRecord } from "../model/facts.ts";
 import { canonicalHost } from "../model/host.ts";
-import type { Source, Location } from "../model/source.ts";
+import type { SourceText, Location } from "../model/source.ts";
 import {
   entryOf,
   itemsOf,
@@ -19,7 +19,7 @@ import { containerCommands, bridgedPort, publishedPort, startedBy, variablesOf }
 import { readExtraHosts } from "./hostNames.ts";
 
 /** All services of a Compose file that run an agent. */
-export function readCompose(source: Source, document: Document): Launch[] {
+export function readCompose(source: SourceText, document: ConfigDocument): Launch[] {
   const services = objectOf(entryOf(document.root, "services")?.value);
   const project = projectOf(source.path);
   return (services?.entries ?? []).flatMap(({ keys, value }) => {
@@ -34,7 +34,7 @@ export function readCompose(source: Source, document: Document): Launch[] {
 }
 
 /** The names that `extra_hosts` gives to machines outside. */
-export function readComposeHosts(source: Source, document: Document): NameRecord[] {
+export function readComposeHosts(source: SourceText, document: ConfigDocument): NameRecord[] {
   const services = objectOf(entryOf(document.root, "services")?.value);
   return (services?.entries ?? []).flatMap(({ value }) =>
     readExtraHosts(document, entryOf(value, "extra_hosts")?.value, projectOf(source.path)),
@@ -47,8 +47,8 @@ function projectOf(path: string): string {
 }
 
 function readService(
-  source: Source,
-  document: Document,
+  source: SourceText,
+  document: ConfigDocument,
   service: ObjectNode,
   project: string,
   name: { host: string; at: Location },
@@ -84,7 +84,7 @@ function readService(
   ];
 }
 
-function publishedPorts(document: Document, service: ObjectNode): Assignment[] {
+function publishedPorts(document: ConfigDocument, service: ObjectNode): Assignment[] {
   if (entryOf(service, "network_mode") !== undefined) return [];
   return itemsOf(entryOf(service, "ports")?.value).map((port) =>
     publishedPort(inShortSyntax(port), document.locate(port.span)),
@@ -102,7 +102,7 @@ function inShortSyntax(port: ConfigNode): string {
 /** A synthetic setting: the service may have several containers, or peers that this file doesn't show. */
 export const MAY_HAVE_MORE = "may have more containers";
 
-function openEnds(document: Document, service: ObjectNode): Assignment[] {
+function openEnds(document: ConfigDocument, service: ObjectNode): Assignment[] {
   const isOpen =
     [["scale"], ["deploy", "replicas"], ["deploy", "mode"], ["network_mode"]].some((keys) =>
       nodeAt(service, ...keys),
@@ -114,7 +114,7 @@ function openEnds(document: Document, service: ObjectNode): Assignment[] {
 }
 
 function namesOf(
-  document: Document,
+  document: ConfigDocument,
   service: ObjectNode,
   name: { host: string; at: Location },
   scope: string,
@@ -138,7 +138,7 @@ function namesOf(
 }
 
 /** The service's networks that other projects can share: external ones, and those with an explicit name. */
-function networksOf({ root }: Document, service: ObjectNode): string[] {
+function networksOf({ root }: ConfigDocument, service: ObjectNode): string[] {
   const given = entryOf(service, "networks")?.value;
   const keys = objectOf(given)?.entries.map(({ keys }) => keys[0]?.text) ?? itemsOf(given).map(stringOf);
   return (keys.length > 0 ? keys : ["default"]).flatMap((key = "") => {
@@ -150,7 +150,7 @@ function networksOf({ root }: Document, service: ObjectNode): string[] {
 }
 
 /** A service's `volumes` (`./a.json:/consul/config/a.json:ro` or `{ type, source, target }`) and `configs`. */
-function mountsOf(source: Source, document: Document, service: ObjectNode): Mount[] {
+function mountsOf(source: SourceText, document: ConfigDocument, service: ObjectNode): Mount[] {
   const folder = folderOf(source.path);
   const volumes = itemsOf(entryOf(service, "volumes")?.value).flatMap((node) =>
     mountOf(folder, pathsOf(node), document.locate(node.span)),

@@ -1,8 +1,8 @@
 /** Reads a container in any format: its image, command and variables determine which agent it starts. */
 import type { Agent } from "../model/agent.ts";
-import { innerSpan, type Assignment, type Document } from "../model/assignments.ts";
+import { innerSpan, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Source, Location } from "../model/source.ts";
+import type { SourceText, Location } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "../parse/tree.ts";
 import { readCommandLine, unjudged, wordAssignment, type CommandLine, type Word } from "./commandLine.ts";
 import { embeddedAssignments, embeddedSource } from "./embedded.ts";
@@ -11,7 +11,7 @@ import { FOLDED, readShell } from "./shell.ts";
 
 export interface Variable {
   readonly name: string;
-  readonly value: Source;
+  readonly value: SourceText;
   readonly at: Location;
 }
 
@@ -62,8 +62,8 @@ export function startedBy(container: {
  * it.
  */
 export function containerCommands(
-  source: Source,
-  document: Document,
+  source: SourceText,
+  document: ConfigDocument,
   container: ConfigNode,
   keys: readonly string[],
 ): (readonly Word[])[] {
@@ -76,7 +76,11 @@ export function containerCommands(
 }
 
 /** The commands in a string or list. A list is one command, but its items may contain more, as after `sh -c`. */
-export function wordsOfNode(source: Source, document: Document, node: ConfigNode): (readonly Word[])[] {
+export function wordsOfNode(
+  source: SourceText,
+  document: ConfigDocument,
+  node: ConfigNode,
+): (readonly Word[])[] {
   if (node.kind === "string") {
     const script = readShell(
       embeddedSource(source, node),
@@ -94,7 +98,7 @@ export function wordsOfNode(source: Source, document: Document, node: ConfigNode
   ];
 }
 
-function wordOf(document: Document, node: ConfigNode): Word[] {
+function wordOf(document: ConfigDocument, node: ConfigNode): Word[] {
   const written = stringOf(node);
   if (written === undefined) return [];
   // An unquoted Terraform expression, such as `var.key`, has an unknown value, so it becomes a placeholder.
@@ -171,7 +175,11 @@ export function settingsOf({ name, value, at }: Variable): Assignment[] {
 }
 
 /** `{ NAME: value }`, `["NAME=value"]` of Compose, `[{ name, value }]` of Kubernetes. */
-export function variablesOf(source: Source, document: Document, node: ConfigNode | undefined): Variable[] {
+export function variablesOf(
+  source: SourceText,
+  document: ConfigDocument,
+  node: ConfigNode | undefined,
+): Variable[] {
   if (node?.kind === "object") {
     return node.entries.flatMap(({ keys, value, span }) =>
       variable(source, keys[0]?.text ?? "", value, document.locate(span)),
@@ -195,7 +203,7 @@ export function variablesOf(source: Source, document: Document, node: ConfigNode
   });
 }
 
-function variable(source: Source, name: string, node: ConfigNode | undefined, at: Location): Variable[] {
+function variable(source: SourceText, name: string, node: ConfigNode | undefined, at: Location): Variable[] {
   if (node === undefined || !["string", "number", "boolean"].includes(node.kind)) return [];
   return [{ name, value: embeddedSource(source, node as StringNode), at }];
 }

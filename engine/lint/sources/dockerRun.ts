@@ -3,7 +3,7 @@ import { folderOf } from "../fileNames.ts";
 import type { Mount } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Launch } from "../model/facts.ts";
-import type { Location, Source } from "../model/source.ts";
+import type { Location, SourceText } from "../model/source.ts";
 import { mountOf } from "./compose.ts";
 import { bridgedPort, publishedPort, settingsOf } from "./containers.ts";
 import type { ScriptWord } from "./shellExpansion.ts";
@@ -11,7 +11,7 @@ import type { ScriptWord } from "./shellExpansion.ts";
 interface Option {
   /** The long name, such as `volume`. */
   readonly name: string;
-  readonly value: Source;
+  readonly value: SourceText;
   readonly at: Location;
 }
 

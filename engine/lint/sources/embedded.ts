@@ -8,15 +8,15 @@ import {
   innerSpan,
   readVerbatim,
   type Assignment,
-  type Document,
+  type ConfigDocument,
 } from "../model/assignments.ts";
-import { Source, type Part } from "../model/source.ts";
+import { SourceText, type SourceRun } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode, StringNode } from "../parse/tree.ts";
 import { problemOfConfig } from "./syntax.ts";
 
-/** Wraps the content of a YAML or JSON string as a `Source`, so that it can be parsed like a file. */
-export function embeddedSource(source: Source, node: StringNode): Source {
+/** Wraps the content of a YAML or JSON string as a `SourceText`, so that it can be parsed like a file. */
+export function embeddedSource(source: SourceText, node: StringNode): SourceText {
   return source.derive(partsOf(source, node));
 }
 
@@ -24,7 +24,7 @@ export function embeddedSource(source: Source, node: StringNode): Source {
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: " " };
 
 /** Escapes are decoded in double quotes. Other strings are taken as written, since HCL and JSON ignore indentation. */
-function partsOf(source: Source, { span }: StringNode): Part[] {
+function partsOf(source: SourceText, { span }: StringNode): SourceRun[] {
   const inner = innerSpan(source.text, span);
   if (source.text[span.start] === '"') {
     // YAML folds a line break into a space, unless it is escaped. `kubectl get` wraps long strings like this.
@@ -42,10 +42,10 @@ function partsOf(source: Source, { span }: StringNode): Part[] {
 
 /** The tree of embedded HCL or JSON. Its syntax is checked if it is the whole text of the file `name`. */
 export function embeddedDocument(
-  embedded: Source,
+  embedded: SourceText,
   name?: string,
 ): {
-  readonly document: Document;
+  readonly document: ConfigDocument;
   readonly isJson: boolean;
   readonly isTemplate: boolean;
 } {
@@ -61,7 +61,7 @@ export function embeddedDocument(
 }
 
 /** Reads the settings of embedded HCL or JSON; `within` names the setting that holds it, for messages. */
-export function embeddedAssignments(embedded: Source, within: string): Assignment[] {
+export function embeddedAssignments(embedded: SourceText, within: string): Assignment[] {
   // Images and charts write the text to a file of JSON.
   return readVerbatim(embeddedDocument(embedded, `${within}.json`).document).map((assignment) => ({
     ...assignment,
@@ -70,17 +70,17 @@ export function embeddedAssignments(embedded: Source, within: string): Assignmen
 }
 
 /** Reads values that are given as an object, as a YAML string, or as a list of either. */
-export function valuesIn(source: Source, node: ConfigNode): ObjectNode[] {
+export function valuesIn(source: SourceText, node: ConfigNode): ObjectNode[] {
   if (node.kind === "object") return [node];
   if (node.kind === "list") return node.items.flatMap((item) => valuesIn(source, item));
   if (node.kind !== "string" || !node.value.includes(":")) return [];
   // The spans must be those of `source` itself, even if it is derived from another.
-  const embedded = new Source("", "").derive(partsOf(source, node));
+  const embedded = new SourceText("", "").derive(partsOf(source, node));
   return [moved(parseConfig("", embedded.text, "yaml").root, embedded)];
 }
 
 /** Maps the spans of an embedded tree to the file. */
-function moved<T extends ConfigNode>(node: T, text: Source): T {
+function moved<T extends ConfigNode>(node: T, text: SourceText): T {
   const { span } = text.at(node.span);
   if (node.kind === "list") return { ...node, span, items: node.items.map((item) => moved(item, text)) };
   if (node.kind !== "object") return { ...node, span };

@@ -5,12 +5,12 @@
 import { folderOf } from "../fileNames.ts";
 import { memoize } from "../../base/collections.ts";
 import { environmentWord } from "../model/site.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { isTemplateName } from "../parse/template.ts";
 import { pathsNotDeployed } from "./charts.ts";
 import { carriedScriptOf } from "./shell.ts";
 
-type Values = ReadonlyMap<string, Source | undefined>;
+type Values = ReadonlyMap<string, SourceText | undefined>;
 
 /**
  * How the syntax of a template is checked: as the agent reads it, as the YAML that a task loads and writes out again, or
@@ -56,7 +56,7 @@ export const ALONE: FileContext = {
 
 export const LEFT_OUT: FileContext = { ...ALONE, key: "left out" };
 
-export function readInfluence(source: Source): Influence {
+export function readInfluence(source: SourceText): Influence {
   if (/(?:^|\/)Chart\.yaml$/.test(source.path)) return { ...NOTHING, notDeployed: pathsNotDeployed(source) };
   if (isEnvFile(source.path)) return { ...NOTHING, values: valuesOf(source) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
@@ -82,7 +82,7 @@ function isEnvFile(path: string): boolean {
   return name === ".env" || (name !== undefined && environmentWord(name) !== undefined);
 }
 
-function valuesOf(source: Source): Values {
+function valuesOf(source: SourceText): Values {
   const lines = source.text.matchAll(
     /^([ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*(["']?))([^\n]*?)\3(?:[ \t]+(?:#.*)?)?$/gm,
   );
@@ -95,7 +95,7 @@ function valuesOf(source: Source): Values {
   );
 }
 
-function replacedPatterns(source: Source): string[] {
+function replacedPatterns(source: SourceText): string[] {
   return carriedScriptOf(source)
     .commands.filter(({ words }) => words.some(({ text }) => /\bsed$/.test(text)))
     .flatMap(({ words }) =>
@@ -136,7 +136,7 @@ function ownerOf(path: string): string {
 const WORD = /[\w.-]+/g;
 
 /** A script's words that contain a dot. Every file name is looked up in every script, so a short text saves time. */
-const dottedWords = memoize(({ text }: Source): string =>
+const dottedWords = memoize(({ text }: SourceText): string =>
   [...new Set(text.match(WORD))].filter((word) => word.includes(".")).join(" "),
 );
 
@@ -149,11 +149,11 @@ export class Neighborhood {
   private readonly syntaxes = new Map<string, Syntax | undefined>();
   private readonly scripts: {
     readonly folder: string;
-    readonly source: Source;
+    readonly source: SourceText;
     readonly influence: Influence;
   }[] = [];
 
-  constructor(files: Iterable<{ readonly source: Source; readonly influence: Influence }>) {
+  constructor(files: Iterable<{ readonly source: SourceText; readonly influence: Influence }>) {
     for (const { source, influence } of files) {
       const folder = folderOf(source.path);
       this.notDeployed.push(...(influence.notDeployed ?? []));
@@ -171,7 +171,7 @@ export class Neighborhood {
     }
   }
 
-  of({ path, text }: Source): FileContext {
+  of({ path, text }: SourceText): FileContext {
     if (this.notDeployed.some((start) => path.startsWith(start))) return LEFT_OUT;
     const folder = folderOf(path);
     const syntax = isTemplateName(path) ? this.syntaxes.get(ownerOf(path)) : undefined;

@@ -1,9 +1,9 @@
 /** Recognizes an agent's config, and its product, by the table of settings. Many other files look similar. */
 import { AGENT_KINDS } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import { readVerbatim, type Assignment, type Document } from "../model/assignments.ts";
+import { readVerbatim, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { entryOf, type ConfigEntry, type ConfigNode, type ObjectNode } from "../parse/tree.ts";
 import { shapeOf, type Setting } from "../settings/setting.ts";
 import { SETTINGS } from "../settings/table.ts";
@@ -17,8 +17,8 @@ const FOREIGN: ReadonlySet<string> = new Set(
 
 /** `undefined` if the tree isn't an agent's config. If it may be part of one, the files next to it decide. */
 export function readFragment(
-  source: Source,
-  document: Document,
+  source: SourceText,
+  document: ConfigDocument,
   isJson: boolean,
   isTemplate: boolean,
 ): Fragment | undefined {

@@ -4,9 +4,9 @@
  */
 import { AGENT_KINDS, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import { launchOf, type Fragment, type Launch } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import {
   entryOf,
   itemsOf,
@@ -30,7 +30,7 @@ export interface Pieces {
 const DEPTH_MAX = 16;
 
 /** Reads the whole tree. Each node is read by the first reader that recognizes it. */
-export function readPieces(source: Source, document: Document): Pieces {
+export function readPieces(source: SourceText, document: ConfigDocument): Pieces {
   const reader = new PieceReader(source, document);
   reader.read(document.root, []);
   return reader;
@@ -41,8 +41,8 @@ class PieceReader implements Pieces {
   readonly launches: Launch[] = [];
 
   constructor(
-    private readonly source: Source,
-    private readonly document: Document,
+    private readonly source: SourceText,
+    private readonly document: ConfigDocument,
   ) {}
 
   read(node: ConfigNode, path: readonly string[]): void {

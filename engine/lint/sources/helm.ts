@@ -1,9 +1,9 @@
 /**
  * Reads the values of the Consul Helm chart. One release gives up to two agents: its servers and its clients.
  */
-import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import {
   entryOf,
   nodeAt,
@@ -16,7 +16,11 @@ import {
 import { embeddedAssignments, embeddedSource } from "./embedded.ts";
 
 /** Reads a values file, or the values of the release `within`; empty when they are of another chart. */
-export function readHelmValues(source: Source, document: Document, within = source.path): Fragment[] {
+export function readHelmValues(
+  source: SourceText,
+  document: ConfigDocument,
+  within = source.path,
+): Fragment[] {
   const old = readOldChart(source, document);
   if (old !== undefined) return [old];
 
@@ -71,7 +75,7 @@ function runs(values: ObjectNode, role: "server" | "client"): boolean {
   return role === "server" ? !isOff && (!joins || entryOf(values, "server") !== undefined) : joins;
 }
 
-function sharedSettings(document: Document, values: ObjectNode): Assignment[] {
+function sharedSettings(document: ConfigDocument, values: ObjectNode): Assignment[] {
   const all = readAssignments({ ...document, root: values }).filter(({ node }) => isSet(node));
   const keys = all.filter(({ key }) => /(?:^|\.)(?:encrypt$|gossipencryption(?!\.loglevel))/.test(key));
   const joins = all.filter(
@@ -102,7 +106,7 @@ function isSet(node: ConfigNode | undefined): boolean {
 }
 
 /** The key is in a Kubernetes secret, or the chart makes one: the agents have a key that no file shows. */
-function hiddenKey(document: Document, encryption: ConfigEntry | undefined): Assignment[] {
+function hiddenKey(document: ConfigDocument, encryption: ConfigEntry | undefined): Assignment[] {
   const has = (name: string): boolean => isSet(nodeAt(encryption?.value, name));
   const isOn = has("autoGenerate") || (has("secretName") && has("secretKey"));
   if (encryption === undefined || !isOn) return [];
@@ -111,8 +115,8 @@ function hiddenKey(document: Document, encryption: ConfigEntry | undefined): Ass
 }
 
 function roleSettings(
-  source: Source,
-  document: Document,
+  source: SourceText,
+  document: ConfigDocument,
   role: "server" | "client",
   entry: ConfigEntry | undefined,
   values: ObjectNode,
@@ -138,7 +142,7 @@ function roleSettings(
   ];
 }
 
-function assign(document: Document, key: string, entry: ConfigEntry | undefined): Assignment[] {
+function assign(document: ConfigDocument, key: string, entry: ConfigEntry | undefined): Assignment[] {
   if (entry === undefined) return [];
   const root: ObjectNode = { kind: "object", span: entry.span, entries: [entry] };
   return readAssignments({ ...document, root })
@@ -147,7 +151,7 @@ function assign(document: Document, key: string, entry: ConfigEntry | undefined)
 }
 
 /** The older chart `stable/consul`: servers only, settings in capitals. */
-function readOldChart(source: Source, document: Document): Fragment | undefined {
+function readOldChart(source: SourceText, document: ConfigDocument): Fragment | undefined {
   const { root } = document;
   const keys = ["DatacenterName", "joinPeers", "joinWan"].filter((key) => entryOf(root, key) !== undefined);
   if (keys.length === 0 || (keys.length === 1 && entryOf(root, "Gossip") === undefined)) return undefined;

@@ -1,12 +1,12 @@
 /** Reads host names and their addresses from `/etc/hosts` and Ansible inventories. */
-import type { Document } from "../model/assignments.ts";
+import type { ConfigDocument } from "../model/assignments.ts";
 import type { NameRecord } from "../model/facts.ts";
 import { canonicalHost, ipOfHost } from "../model/host.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type Span } from "../parse/tree.ts";
 
 /** Reads `10.1.0.10 web-1 web-1.example.net` and `web-1 ansible_host=10.1.0.10`, line by line. */
-export function readNames(source: Source): NameRecord[] {
+export function readNames(source: SourceText): NameRecord[] {
   const records: NameRecord[] = [];
   let offset = 0;
   for (const line of source.text.split("\n")) {
@@ -29,7 +29,7 @@ const DEPTH_MAX = 8;
 
 /** Hosts of an inventory in YAML: any name with an `ansible_host` below it. */
 export function readYamlInventory(
-  document: Document,
+  document: ConfigDocument,
   node: ConfigNode = document.root,
   depth = 0,
 ): NameRecord[] {
@@ -45,7 +45,7 @@ export function readYamlInventory(
 
 /** Reads a Compose service's `extra_hosts`, a mapping or a list of `name:ip`. The names are valid in its project. */
 export function readExtraHosts(
-  document: Document,
+  document: ConfigDocument,
   node: ConfigNode | undefined,
   nameScope: string,
 ): NameRecord[] {

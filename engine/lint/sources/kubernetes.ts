@@ -8,7 +8,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress } from "../model/agent.ts";
-import { fileDocument, type Document } from "../model/assignments.ts";
+import { fileDocument, type ConfigDocument } from "../model/assignments.ts";
 import {
   launchOf,
   type Fragment,
@@ -16,10 +16,10 @@ import {
   type LabelledPods,
   type Launch,
   type PodLabels,
-  type Unread,
+  type UnreadLocation,
 } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import {
   entryOf,
@@ -72,7 +72,7 @@ export function namespaceOf(object: ObjectNode): string | undefined {
 }
 
 /** The agents that the object's pods start. */
-export function readWorkload(source: Source, document: Document): Launch[] {
+export function readWorkload(source: SourceText, document: ConfigDocument): Launch[] {
   const spec = nodeAt(document.root, "spec", "template", "spec") ?? nodeAt(document.root, "spec");
   return itemsOf(entryOf(spec, "containers")?.value).flatMap((container) => {
     const started = startedBy({
@@ -97,7 +97,7 @@ export function readWorkload(source: Source, document: Document): Launch[] {
 }
 
 /** A folder of manifests counts as one Kubernetes cluster. */
-function scopeOf(source: Source): string {
+function scopeOf(source: SourceText): string {
   return `kubernetes:${folderOf(source.path)}`;
 }
 
@@ -114,7 +114,7 @@ function configMapsOf(spec: ConfigNode | undefined, container: ConfigNode): stri
 const REPLICAS_MAX = 10;
 
 /** The pods' DNS names, such as `consul-0.consul`, with each form of the namespace suffix. */
-function namesOf(document: Document, scope: string): AgentAddress[] {
+function namesOf(document: ConfigDocument, scope: string): AgentAddress[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name"));
   const service = nodeAt(root, "spec", "serviceName");
@@ -132,7 +132,7 @@ function namesOf(document: Document, scope: string): AgentAddress[] {
 }
 
 /** The entries of a ConfigMap that are an agent's config. */
-export function readConfigMap(source: Source, document: Document): Fragment[] {
+export function readConfigMap(source: SourceText, document: ConfigDocument): Fragment[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name")) ?? "";
   const entries = objectOf(entryOf(root, "data")?.value)?.entries ?? [];
@@ -163,7 +163,7 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
 }
 
 /** The entries of a ConfigMap that configure Loki, Tempo, Mimir or Cortex. */
-export function readMemberlistMap(source: Source, document: Document): Fragment[] {
+export function readMemberlistMap(source: SourceText, document: ConfigDocument): Fragment[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name")) ?? "";
   const entries = objectOf(nodeAt(root, "data") ?? nodeAt(root, "stringData"))?.entries ?? [];
@@ -183,7 +183,7 @@ export function readMemberlistMap(source: Source, document: Document): Fragment[
 }
 
 /** The service, if it is headless and for gossip. It is skipped if its selector has a placeholder. */
-export function readHeadlessService(document: Document): HeadlessService[] {
+export function readHeadlessService(document: ConfigDocument): HeadlessService[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name"));
   const selector = nodeAt(root, "spec", "selector");
@@ -209,7 +209,7 @@ export function readHeadlessService(document: Document): HeadlessService[] {
 }
 
 /** The pods of a workload, such as a Deployment or StatefulSet, that run a memberlist system. */
-export function readLabelledPods(document: Document): LabelledPods[] {
+export function readLabelledPods(document: ConfigDocument): LabelledPods[] {
   const { root } = document;
   const name = nodeAt(root, "metadata", "name");
   const template = nodeAt(root, "spec", "template");
@@ -247,7 +247,7 @@ function labelsOf(node: ConfigNode | undefined): PodLabels | undefined {
 }
 
 /** A Secret holds its files in base64, where a finding would have no line. Its join lists count as unread. */
-export function joinsInSecrets(source: Source): Unread[] {
+export function joinsInSecrets(source: SourceText): UnreadLocation[] {
   if (!/\bkind"?: *"?Secret\b/.test(source.text)) return [];
   return [...source.text.matchAll(/[A-Za-z\d+/]{24,}={0,2}/g)].flatMap(({ 0: text, index }) => {
     const bytes = bytesFromBase64(text);

@@ -1,7 +1,7 @@
 /** Reads a document of Kubernetes objects, in YAML or JSON, with the reader of each kind. */
-import type { Document } from "../model/assignments.ts";
+import type { ConfigDocument } from "../model/assignments.ts";
 import type { FileFacts } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { readAlertmanagerResource, readPeerValues } from "./clusterPeers.ts";
 import {
   objectsIn,
@@ -15,7 +15,11 @@ import { readReleases } from "./releases.ts";
 
 type Found = Pick<FileFacts, "fragments" | "launches" | "headlessServices" | "labelledPods">;
 
-export function readManifests(source: Source, document: Document, withoutRing?: ReadonlySet<string>): Found {
+export function readManifests(
+  source: SourceText,
+  document: ConfigDocument,
+  withoutRing?: ReadonlySet<string>,
+): Found {
   const objects = objectsIn(document.root).map((root) => ({ ...document, root }));
   return {
     fragments: [

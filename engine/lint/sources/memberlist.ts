@@ -3,9 +3,9 @@
  */
 import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import { closestName } from "../config/ruleNames.ts";
-import { readAssignments, renamed, type Assignment, type Document } from "../model/assignments.ts";
+import { readAssignments, renamed, type Assignment, type ConfigDocument } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import {
   entryOf,
   nodeAt,
@@ -68,7 +68,11 @@ interface RingContext {
 }
 
 /** One fragment for each ring in the document. */
-export function readMemberlist(source: Source, document: Document, context: RingContext = {}): Fragment[] {
+export function readMemberlist(
+  source: SourceText,
+  document: ConfigDocument,
+  context: RingContext = {},
+): Fragment[] {
   const { within = source.path, isOpen = false } = context;
   const blocks = blocksOf(source, document.root, context);
   const withJoinList = blocks.filter(
@@ -117,7 +121,7 @@ export function readMemberlist(source: Source, document: Document, context: Ring
 }
 
 /** The block's settings. If the chart ignores the block, only its label is returned, marked as misplaced. */
-function settingsOf(own: Block, document: Document): Assignment[] {
+function settingsOf(own: Block, document: ConfigDocument): Assignment[] {
   const { block, instead } = own;
   const settings = readAssignments({ ...document, root: block }, reachesProgram(own));
   if (instead === undefined) return settings;
@@ -168,7 +172,7 @@ export const RING_PORTS: ReadonlyMap<string, { readonly service: string; readonl
   ],
 );
 
-function readOutsideBlock(document: Document): Assignment[] {
+function readOutsideBlock(document: ConfigDocument): Assignment[] {
   const settings = readAssignments(document);
   const isInMemberlist = settings.some(
     ({ key, node }) => key.endsWith("ring.kvstore.store") && stringOf(node) === "memberlist",
@@ -189,7 +193,11 @@ function readOutsideBlock(document: Document): Assignment[] {
 const LONE_TAG = /\n[ \t]*(?:\{\{|\{%|<%|%\{)/;
 
 /** Finds the blocks in a tree, and in strings that hold a ring's config. */
-function blocksOf(source: Source, root: ObjectNode, { within = source.path, chart }: RingContext): Block[] {
+function blocksOf(
+  source: SourceText,
+  root: ObjectNode,
+  { within = source.path, chart }: RingContext,
+): Block[] {
   // A custom config template may read values that the chart's default template ignores.
   const hasOwnPlaces =
     source.find(/\.Values\.(?:(?:loki\.|mimir\.)?memberlist|loki\.extraMemberlistConfig)\b/) !== null;

@@ -1,7 +1,7 @@
 /** Finds where Jsonnet or a program sets up gossip. Such code is never run, so it is only reported as unread. */
 import { t } from "../../base/message.ts";
-import type { Unread } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { UnreadLocation } from "../model/facts.ts";
+import type { SourceText } from "../model/source.ts";
 import { withoutCommentLines } from "./shell.ts";
 
 /** A join list as a key or as a flag. */
@@ -16,7 +16,7 @@ export function mentionsJoin(text: string): boolean {
   return JOIN.test(text);
 }
 
-export function unreadCode(source: Source): Unread[] {
+export function unreadCode(source: SourceText): UnreadLocation[] {
   if (NOT_DEPLOYED.test(source.path)) return [];
   const text = withoutCommentLines(source.text);
   const isJsonnet = source.path.endsWith("sonnet");

@@ -1,7 +1,7 @@
 /** The programs that gossip, by their names and images. */
 import type { GossipProduct } from "../model/agent.ts";
 
-export interface Program {
+export interface GossipProgram {
   readonly product: GossipProduct;
   /** `loki`, `alertmanager`, … where the product is memberlist; else the product. */
   readonly system: string;
@@ -29,7 +29,7 @@ const RINGS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `/usr/bin/consul`, `consul.exe`, `hashicorp/consul:1.15`, `library/consul@sha256:…`. */
-export function programOf(name: string): Program | undefined {
+export function programOf(name: string): GossipProgram | undefined {
   const bare = (/([^/\\:@]+)(?:[:@][^/\\]*)?$/.exec(name)?.[1] ?? "").replace(/\.exe$/, "").toLowerCase();
   const product = AGENTS.get(bare);
   if (product !== undefined) return { product, system: product };

@@ -17,12 +17,12 @@ import {
   VALUE_ENDINGS,
 } from "../fileNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
-import { fileDocument, type Document } from "../model/assignments.ts";
+import { fileDocument, type ConfigDocument } from "../model/assignments.ts";
 import type { FileFacts, Fragment, Launch } from "../model/facts.ts";
 import { hasPlaceholder, isFilledInLater, isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord } from "../model/site.ts";
 import { readSnapshotFile, SNAPSHOT_PATH } from "../model/snapshot.ts";
-import { VARIABLE, type Source } from "../model/source.ts";
+import { VARIABLE, type SourceText } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import { isForeignHcl, languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { parseLiterals } from "../parse/literals.ts";
@@ -146,7 +146,7 @@ export interface ReadFile {
  * Reads a file, as far as possible if it is broken. `isNamed`: the user named the file, so its syntax
  * problems are reported even if nothing else shows that it is an agent's.
  */
-export function readFacts(source: Source, isNamed = false, context: FileContext = ALONE): ReadFile {
+export function readFacts(source: SourceText, isNamed = false, context: FileContext = ALONE): ReadFile {
   if (context === LEFT_OUT && !isNamed) return readAs(source, {});
   const found = readKind(source, isNamed, context);
   const facts = {
@@ -167,14 +167,14 @@ export function readFacts(source: Source, isNamed = false, context: FileContext 
   return { ...read, facts: { ...facts, launches, unread } };
 }
 
-function kindOf({ path, text }: Source): Exclude<Kind, "template"> | undefined {
+function kindOf({ path, text }: SourceText): Exclude<Kind, "template"> | undefined {
   const named = fileKind(path);
   return named === "template" || (named === "unnamed" && isRecognizedByContent(path, text))
     ? kindIn(text)
     : named;
 }
 
-function readKind(source: Source, isNamed: boolean, context: FileContext): ReadFile {
+function readKind(source: SourceText, isNamed: boolean, context: FileContext): ReadFile {
   const kind = kindOf(source);
   switch (kind) {
     case "hcl":
@@ -225,12 +225,12 @@ function withReplacedSettings(read: ReadFile, settings: readonly string[]): Read
   return { ...read, facts: { ...read.facts, fragments } };
 }
 
-function parse(source: Source, language: Language, { words }: FileContext = ALONE): Parsed {
+function parse(source: SourceText, language: Language, { words }: FileContext = ALONE): Parsed {
   return parseConfig(source.path, source.text, language, "go", words);
 }
 
 function readAs(
-  source: Source,
+  source: SourceText,
   found: Partial<FileFacts>,
   comments: readonly Comment[] = [],
   isBroken = false,
@@ -247,7 +247,7 @@ function readAs(
   return { facts: { source, ...none, ...found }, comments, isBroken };
 }
 
-function isSettings({ path, text }: Source): boolean {
+function isSettings({ path, text }: SourceText): boolean {
   if (
     !path.endsWith(".conf") ||
     !/^[ \t]*["']?(?:datacenter|bootstrap_expect|retry_join|encrypt)\b/im.test(text)
@@ -261,7 +261,7 @@ function isSettings({ path, text }: Source): boolean {
 /** A script without any of these words is not about an agent, and need not be parsed. */
 const SCRIPT_HINT = /agent|join|cluster\.peer|helm|\.hcl|\.json/;
 
-function readScriptFile(source: Source): ReadFile {
+function readScriptFile(source: SourceText): ReadFile {
   const isImage = /(?:^|\/)dockerfile[^/]*$|\.dockerfile$/i.test(source.path);
   const { commands } = SCRIPT_HINT.test(source.text) ? scriptOf(source) : { commands: [] };
   const found = {
@@ -274,7 +274,7 @@ function readScriptFile(source: Source): ReadFile {
 }
 
 /** Another tool's language, which may hold a script that sets up a machine. */
-function readForeign(source: Source, context: FileContext): ReadFile {
+function readForeign(source: SourceText, context: FileContext): ReadFile {
   const { root, problems } = parseLiterals(source.text);
   const document = fileDocument(source, root);
 
@@ -308,7 +308,7 @@ function isAtAgentPath({ path, products }: Fragment): boolean {
 const PROBLEMS_MAX = 3;
 
 function readConfig(
-  source: Source,
+  source: SourceText,
   parsed: Parsed,
   {
     isJson,
@@ -354,7 +354,7 @@ function readConfig(
   return readAs(source, { problems: shown, ...found }, parsed.comments, isBroken);
 }
 
-function readJsonManifest(source: Source, { root, problems }: Parsed, isNamed: boolean): ReadFile {
+function readJsonManifest(source: SourceText, { root, problems }: Parsed, isNamed: boolean): ReadFile {
   const rest = /\S/.exec(source.text.slice(root.span.end));
   const start = root.span.end + (rest?.index ?? 0);
   const what = t`only the first JSON object is read. Put all into one List, or use YAML`;
@@ -366,7 +366,7 @@ function readJsonManifest(source: Source, { root, problems }: Parsed, isNamed: b
 }
 
 /** JSON that sets up machines: tasks of ECS, templates of Packer, roles of Chef. */
-function readOtherJson(source: Source, document: Document): Partial<FileFacts> {
+function readOtherJson(source: SourceText, document: ConfigDocument): Partial<FileFacts> {
   if (!/consul|nomad|serf|-memberlist\./.test(source.text) || !/join|"agent"/.test(source.text)) return {};
   const { fragments, launches } = readPieces(source, document);
   const isPacker = entryOf(document.root, "provisioners") !== undefined;
@@ -374,7 +374,7 @@ function readOtherJson(source: Source, document: Document): Partial<FileFacts> {
 }
 
 /** Adds the agents that embedded scripts start, unless they are already in `launches`. */
-function withCarried(source: Source, launches: readonly Launch[]): Launch[] {
+function withCarried(source: SourceText, launches: readonly Launch[]): Launch[] {
   const isNew = ({ home: { span } }: Launch): boolean =>
     !launches.some(({ home }) => overlaps(home.span, span));
   // A command without any setting is prose.
@@ -391,7 +391,7 @@ function withCarried(source: Source, launches: readonly Launch[]): Launch[] {
 function refusedBy(
   product: GossipProduct | undefined,
   problems: readonly SyntaxProblem[],
-  source: Source,
+  source: SourceText,
   root: ObjectNode,
 ): readonly SyntaxProblem[] {
   if (problems.length === 0) return problems;
@@ -417,7 +417,7 @@ function namesSettings(text: string, isJson: boolean): boolean {
 }
 
 /** Further problems on one line mostly come from the first one. */
-function onePerLine(problems: readonly SyntaxProblem[], source: Source): SyntaxProblem[] {
+function onePerLine(problems: readonly SyntaxProblem[], source: SourceText): SyntaxProblem[] {
   const lines = new Set<number>();
   return problems.filter(({ span }) => {
     const { line } = source.position(span.start);
@@ -440,13 +440,13 @@ const YAML_AGENT =
 const YAML_RING = /\b(?:memberlist|join_members|cluster_label|structuredConfig):|^(?:loki|mimir|tempo):/m;
 
 /** Compose fills in its variables before it reads the file. */
-function withValues(source: Source, { values }: FileContext): Source {
+function withValues(source: SourceText, { values }: FileContext): SourceText {
   return source.replace(VARIABLE, ([, bare, name = bare ?? "", fallback]) =>
     values.has(name) ? values.get(name) : fallback,
   );
 }
 
-function readYaml(written: Source, isNamed: boolean, context: FileContext): ReadFile {
+function readYaml(written: SourceText, isNamed: boolean, context: FileContext): ReadFile {
   const isCompose = /^services:/m.test(written.text);
   const source = isCompose ? withValues(written, context) : written;
   const isOverlay = KUSTOMIZATION.test(source.path);
@@ -509,7 +509,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
 }
 
 /** Further problems come from the first one. If that is a placeholder, the file has none to report. */
-function firstYamlProblem(source: Source, { problems }: Parsed): SyntaxProblem[] {
+function firstYamlProblem(source: SourceText, { problems }: Parsed): SyntaxProblem[] {
   return problems
     .slice(0, 1)
     .filter(({ span }) => source.slice(span).startsWith("```") || !hasPlaceholder(source.slice(span)));

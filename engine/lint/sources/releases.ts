@@ -1,8 +1,8 @@
 /** Reads Helm releases in Argo CD, Flux, Helmfile and Terraform: a chart's name and its values. */
-import type { Assignment, Document } from "../model/assignments.ts";
+import type { Assignment, ConfigDocument } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Source, Location } from "../model/source.ts";
+import type { SourceText, Location } from "../model/source.ts";
 import { nested } from "../parse/literals.ts";
 import {
   entryOf,
@@ -37,8 +37,8 @@ const RING_CHARTS: ReadonlyMap<string, string> = new Map([
 
 /** `withoutRing` lists the values files that have no memberlist settings, by the paths that a release would use. */
 export function readReleases(
-  source: Source,
-  document: Document,
+  source: SourceText,
+  document: ConfigDocument,
   withoutRing: ReadonlySet<string> = new Set(),
 ): readonly Fragment[] {
   return findBelow(document.root, (node) => {
@@ -67,8 +67,8 @@ function chartOf(node: ObjectNode): StringNode | undefined {
 }
 
 function readRelease(
-  source: Source,
-  document: Document,
+  source: SourceText,
+  document: ConfigDocument,
   release: ObjectNode,
   chart: StringNode,
   withoutRing: ReadonlySet<string>,
@@ -81,7 +81,7 @@ function readRelease(
   const given = givenValues(source, release, withoutRing);
   const root: ObjectNode = { kind: "object", span: release.span, entries: merged(given.objects) };
   const within = `${source.path}#${chart.span.start}`;
-  const inside: Document = { ...document, root };
+  const inside: ConfigDocument = { ...document, root };
 
   const rings = readMemberlist(source, inside, { isOpen: given.hasOthers, within, chart: ring });
   const isOfConsul = name.includes("consul") || entryOf(root, "consul") !== undefined;
@@ -133,7 +133,7 @@ function setsLabel(chart: string, version = ""): boolean {
 
 /** The ring of a chart whose release is in no file that was read. */
 function chartDefault(
-  source: Source,
+  source: SourceText,
   system: string,
   at: Location,
   size: readonly Assignment[] = [],
@@ -163,7 +163,7 @@ function ringsOf(chart: string): readonly string[] {
  * Finds commands such as `helm install logs grafana/loki`, also through a variable or function. An image of
  * that name would have a tag.
  */
-export function readChartMentions(source: Source): Fragment[] {
+export function readChartMentions(source: SourceText): Fragment[] {
   if (!/\bhelm/i.test(source.text)) return [];
   const charts = withoutCommentLines(source.text).matchAll(
     /(?<![\w/.])(?:grafana|bitnami)[\w-]{0,20}\/([a-z-]+)(?![\w:/.-])/g,
@@ -175,7 +175,7 @@ export function readChartMentions(source: Source): Fragment[] {
 }
 
 /** Finds charts with a ring from their values (top-level or in an umbrella chart) or from `Chart.yaml` dependencies. */
-export function readChartValues(source: Source, document: Document): Fragment[] {
+export function readChartValues(source: SourceText, document: ConfigDocument): Fragment[] {
   const { root } = document;
   const isRootOfChart = hasComponents(root);
   const byValues = root.entries.flatMap(({ keys: [key], value }) => {
@@ -212,7 +212,7 @@ interface GivenValues {
   readonly hasOthers: boolean;
 }
 
-function givenValues(source: Source, release: ObjectNode, withoutRing: ReadonlySet<string>): GivenValues {
+function givenValues(source: SourceText, release: ObjectNode, withoutRing: ReadonlySet<string>): GivenValues {
   const helm = entryOf(release, "helm")?.value;
   const nodes = [release, helm].flatMap((holder) =>
     ["values", "valuesObject", "valuesInline"].flatMap((key) => entryOf(holder, key)?.value ?? []),

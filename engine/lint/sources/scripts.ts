@@ -10,7 +10,7 @@ import { fileDocument, readAssignments } from "../model/assignments.ts";
 import { launchOf, type Launch } from "../model/facts.ts";
 import { NEXT_MACHINE } from "../model/machines.ts";
 import { hostFolderOf } from "../model/relation.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
 import { overlaps } from "../parse/tree.ts";
 import { readAgentFlags, readCommandLine, unjudged, type CommandLine } from "./commandLine.ts";
@@ -19,10 +19,10 @@ import { startedBy, wordsOfNode } from "./containers.ts";
 import { readDockerRun } from "./dockerRun.ts";
 import { productsOfPart } from "./fragment.ts";
 import { programOf } from "./programs.ts";
-import { readShell, withoutCommentLines, type Command } from "./shell.ts";
+import { readShell, withoutCommentLines, type ScriptCommand } from "./shell.ts";
 
 /** One launch for each agent that the commands start. A `consul join` belongs to the agent before it. */
-export function readLaunches(source: Source, commands: readonly Command[]): Launch[] {
+export function readLaunches(source: SourceText, commands: readonly ScriptCommand[]): Launch[] {
   const lines = commands.flatMap((command) => {
     const line = readCommandLine(command.words);
     return line === undefined ? [] : [{ ...command, line }];
@@ -55,7 +55,7 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
  * Join flags outside a command, as in `CONSUL_OPTS="-retry-join=…"`. They become part of an otherwise unknown
  * agent.
  */
-export function readLooseFlags(source: Source, commands: readonly Command[]): Launch[] {
+export function readLooseFlags(source: SourceText, commands: readonly ScriptCommand[]): Launch[] {
   if (commands.length === 0) return [];
 
   const named = (within: string): GossipProduct[] =>
@@ -88,7 +88,7 @@ export function readLooseFlags(source: Source, commands: readonly Command[]): La
  * `jq '.datacenter = "a"' /opt/agent.json > /etc/consul.d/agent.json`: the agent has the file's settings and
  * these.
  */
-function readEdit(source: Source, { words, target }: Command): Launch[] {
+function readEdit(source: SourceText, { words, target }: ScriptCommand): Launch[] {
   if (words[0]?.text !== "jq") return [];
   const filter = words.find(({ text }) => /(?:^|\|)\s*\.\w+\s*=[^=]/.test(text));
   const file = words.slice(1).find(({ text }) => /\.json$/.test(text));
@@ -109,9 +109,9 @@ function readEdit(source: Source, { words, target }: Command): Launch[] {
 }
 
 /** Groups commands by agent. Each agent command starts a group; joins before the first agent belong to that agent. */
-function groupLines<T extends Command & { line: CommandLine }>(
+function groupLines<T extends ScriptCommand & { line: CommandLine }>(
   commands: readonly T[],
-  source: Source,
+  source: SourceText,
 ): T[][] {
   const groups: T[][] = [];
 
@@ -135,7 +135,7 @@ function groupLines<T extends Command & { line: CommandLine }>(
   return groups;
 }
 
-function launch(source: Source, lines: readonly CommandLine[]): Launch {
+function launch(source: SourceText, lines: readonly CommandLine[]): Launch {
   const agent = lines.find(({ kind }) => kind === "agent") ?? lines[0];
   return {
     ...launchOf(source.path, lines, agent?.at ?? source.firstLine()),
@@ -143,12 +143,12 @@ function launch(source: Source, lines: readonly CommandLine[]): Launch {
   };
 }
 
-function lastStageOf({ text }: Source): number {
+function lastStageOf({ text }: SourceText): number {
   return [...text.matchAll(/^FROM\b/gim)].at(-1)?.index ?? 0;
 }
 
 /** What a Dockerfile copies from its own folder, which mostly is the context of the build. */
-export function readCopies(source: Source): Mount[] {
+export function readCopies(source: SourceText): Mount[] {
   const folder = folderOf(source.path);
   const offset = lastStageOf(source);
   const lines = source.text
@@ -166,7 +166,7 @@ export function readCopies(source: Source): Mount[] {
 }
 
 /** The agent that an image is made for. */
-export function readDockerfile(source: Source): Launch[] {
+export function readDockerfile(source: SourceText): Launch[] {
   const offset = lastStageOf(source);
   const stage = source.text.slice(offset);
   const lines = [...stage.matchAll(/^[ \t]*(FROM|ENTRYPOINT|CMD)\b([^\n\\]*(?:\\[^][^\n\\]*)*)/gim)];

@@ -3,16 +3,16 @@
  * the scripts inside them. All readers of shell start here.
  */
 import { memoize } from "../../base/collections.ts";
-import type { Location, Source } from "../model/source.ts";
+import type { Location, SourceText } from "../model/source.ts";
 import { parseShell, type Dialect } from "../parse/shell.ts";
 import { Expander, type ScriptWord } from "./shellExpansion.ts";
 
-export interface Command {
+export interface ScriptCommand {
   readonly words: readonly ScriptWord[];
   /** The file that its output goes to. */
   readonly target: string | undefined;
   /** Its heredoc, or what it echoes. */
-  readonly content: Source | undefined;
+  readonly content: SourceText | undefined;
   /** Whether it adds to the end of `target`. */
   readonly appends: boolean;
   /** Whether `target` gets `content` as it is, and not what a program such as `jq` or `printf` makes of it. */
@@ -23,22 +23,22 @@ export interface Command {
 
 export interface Script {
   /** Excludes commands that only print a message. Commands nested in a string follow the command that contains it. */
-  readonly commands: Command[];
+  readonly commands: ScriptCommand[];
   readonly comments: Location[];
   /** Scripts inside that are nested too deeply to be read. */
   readonly tooDeep: Location[];
 }
 
 /** Signs that a quoted string, or a line of another language, is a command that matters. */
-const MATTERS =
+const RELEVANT_COMMAND =
   /\b(?:consul|serf|nomad)(?:\.exe)?\s+(?:agent|join|server)\b|-(?:retry-join|memberlist\.join|cluster\.peer)|\b(?:cat|echo|printf|tee|helm|sed)[ \t]/;
 
-const COMMAND = `${MATTERS.source}|<<|;;`;
+const COMMAND = `${RELEVANT_COMMAND.source}|<<|;;`;
 const BRANCH = String.raw`[ \t]*(?:if|else|elif|fi|case|esac)\b`;
 const HAS_COMMANDS = new RegExp(`${COMMAND}|^${BRANCH}`, "m");
 
 /** Terraform, Vagrant, playbooks and the like have commands on some of their lines. */
-const CARRIED: Dialect = {
+const EMBEDDED_SHELL: Dialect = {
   starts: new RegExp(`^(?![ \\t]*(?:#|//))(?=.{0,4000}?(?:${COMMAND})|${BRANCH})`, "gm"),
   folds: /\n[ \t]+--?[a-z]/y,
 };
@@ -51,20 +51,22 @@ export const FOLDED: Dialect = { folds: /\n/y };
 /** How deeply scripts may be nested. */
 const DEPTH_MAX = 4;
 
-export const scriptOf = memoize((source: Source): Script => readShell(source));
+export const scriptOf = memoize((source: SourceText): Script => readShell(source));
 
 /** Most configs carry no commands, and one search of the whole text shows that faster than one for each line. */
-export const carriedScriptOf = memoize((source: Source): Script =>
-  HAS_COMMANDS.test(source.text) ? readShell(source, CARRIED) : { commands: [], comments: [], tooDeep: [] },
+export const carriedScriptOf = memoize((source: SourceText): Script =>
+  HAS_COMMANDS.test(source.text)
+    ? readShell(source, EMBEDDED_SHELL)
+    : { commands: [], comments: [], tooDeep: [] },
 );
 
-function dialectOf({ text }: Source): Dialect {
+function dialectOf({ text }: SourceText): Dialect {
   const [first = ""] = /^[ \t]*\[(?:Service\]|Unit\]|program:)|<<|\b(?:echo|printf)[ \t]/m.exec(text) ?? [];
   if (first.endsWith("]")) return UNIT;
   return first.endsWith(":") ? SUPERVISOR : {};
 }
 
-export function readShell(written: Source, dialect = dialectOf(written), depth = 0): Script {
+export function readShell(written: SourceText, dialect = dialectOf(written), depth = 0): Script {
   // systemd fills in `%H`, as a shell would `$H`.
   const source = dialect === UNIT ? written.replace(/%([a-zA-Z])/g, ([, letter]) => `$${letter}`) : written;
   const parsed = parseShell(source.text, dialect);
@@ -116,9 +118,9 @@ export function readShell(written: Source, dialect = dialectOf(written), depth =
 }
 
 /** The script of `sh -c "…"`, `OPTIONS="…"` or `ID=$(…)`. */
-function scriptIn(word: ScriptWord): Source[] {
+function scriptIn(word: ScriptWord): SourceText[] {
   const { text } = word;
-  if (!/\s/.test(text) || !MATTERS.test(text) || /^-\S*=provider=/.test(text)) return [];
+  if (!/\s/.test(text) || !RELEVANT_COMMAND.test(text) || /^-\S*=provider=/.test(text)) return [];
   return [word.content.part(/^(?:\w+=)?(?:\$\(|\[)?/.exec(text)?.[0].length ?? 0)];
 }
 

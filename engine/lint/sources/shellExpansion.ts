@@ -1,25 +1,25 @@
 /** Expands a command as a shell would. A variable is expanded only if it is certain which assignment ran last. */
 import { addTo } from "../../base/collections.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import { VARIABLE, type Location, type Part, type Source } from "../model/source.ts";
-import { wordText, type Branch, type ShellCommand, type ShellText } from "../parse/shell.ts";
+import { VARIABLE, type Location, type SourceRun, type SourceText } from "../model/source.ts";
+import { wordText, type ShellBranch, type ShellCommand, type ShellText } from "../parse/shell.ts";
 import type { Word } from "./commandLine.ts";
 
 /** Few words of a script matter, so their locations are worked out on demand. */
 export class ScriptWord implements Word {
   readonly text: string;
-  private derived: Source | undefined;
+  private derived: SourceText | undefined;
 
   constructor(
-    private readonly source: Source,
-    private readonly parts: readonly Part[],
+    private readonly source: SourceText,
+    private readonly parts: readonly SourceRun[],
     readonly at: Location,
   ) {
     this.text = wordText({ parts });
   }
 
-  /** The word's text as a `Source`, so that it can be parsed like a file. */
-  get content(): Source {
+  /** The word's text as a `SourceText`, so that it can be parsed like a file. */
+  get content(): SourceText {
     return (this.derived ??= this.source.derive(this.parts));
   }
 
@@ -43,8 +43,8 @@ export class ScriptWord implements Word {
 interface Expanded {
   /** Without the arguments of `echo`. */
   readonly words: readonly ScriptWord[];
-  readonly echoed: Source | undefined;
-  readonly heredoc: Source | undefined;
+  readonly echoed: SourceText | undefined;
+  readonly heredoc: SourceText | undefined;
   /** The file of `>` or `tee`. */
   readonly output: string | undefined;
   readonly rivals: Location | undefined;
@@ -54,15 +54,15 @@ const COST_PER_EXPANSION = 100;
 
 export class Expander {
   /** For each variable, the branches of all its assignments. */
-  private readonly branches = new Map<string, (Branch | undefined)[]>();
-  private readonly values = new Map<string, { value: Source; branch: Branch | undefined }>();
+  private readonly branches = new Map<string, (ShellBranch | undefined)[]>();
+  private readonly values = new Map<string, { value: SourceText; branch: ShellBranch | undefined }>();
   private readonly setInBlocks = new Set<string>();
   /** Bounds the characters that variables add, and how deeply values nest. */
   private budget = 100_000;
 
   /** `commands` must include every command that may set a variable. */
   constructor(
-    private readonly source: Source,
+    private readonly source: SourceText,
     commands: readonly ShellCommand[],
   ) {
     for (const { words, branch } of commands)
@@ -76,7 +76,7 @@ export class Expander {
   expand(command: ShellCommand): Expanded {
     const { source } = this;
     const { branch, heredoc, output } = command;
-    const fill = (parts: readonly ShellText[]): Part[] =>
+    const fill = (parts: readonly ShellText[]): SourceRun[] =>
       parts.flatMap((part) =>
         part.expands === undefined || !part.text.includes("$")
           ? part
@@ -122,7 +122,11 @@ export class Expander {
     };
   }
 
-  private valueOf(name: string, { span }: ShellText, branch: Branch | undefined): Source | undefined {
+  private valueOf(
+    name: string,
+    { span }: ShellText,
+    branch: ShellBranch | undefined,
+  ): SourceText | undefined {
     const last = this.values.get(name);
     if (last === undefined || span.start >= (last.branch?.end ?? Infinity)) return undefined;
     // A function or a loop may run an assignment that is written elsewhere.
@@ -157,7 +161,7 @@ function namesSetBy(words: readonly string[]): string[] {
 const PRINTED_ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: " " };
 
 /** With line breaks for `\n`, and an unknown value for each `%s` of `printf`. */
-function asPrinted(echoed: Source, isFormat: boolean): Source {
+function asPrinted(echoed: SourceText, isFormat: boolean): SourceText {
   const text = isFormat ? echoed.replace(/%[sd]/g, () => "$_") : echoed;
   if (!text.text.includes("\\n")) return text;
   return text.replace(/\\([nt"\n])/g, ([, letter = ""]) => PRINTED_ESCAPES[letter] ?? letter);

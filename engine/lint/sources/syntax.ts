@@ -2,10 +2,10 @@
 import { t } from "../../base/message.ts";
 import type { FileFacts, Fragment } from "../model/facts.ts";
 import { isPlaceholderAddress } from "../model/placeholder.ts";
-import type { Source } from "../model/source.ts";
+import type { SourceText } from "../model/source.ts";
 import { jinjaProblem } from "../parse/jinjaSyntax.ts";
 import { languageOf } from "../parse/language.ts";
-import { renderingProblem, type Reading } from "../parse/renderings.ts";
+import { renderingProblem, type TemplateSyntax } from "../parse/renderings.ts";
 import { withoutTemplateEnding } from "../parse/template.ts";
 import type { ObjectNode, SyntaxProblem } from "../parse/tree.ts";
 import type { FileContext } from "./fileContext.ts";
@@ -13,12 +13,16 @@ import { productsOf, productsOfPart } from "./fragment.ts";
 import { carriedScriptOf } from "./shell.ts";
 
 /** Whether it is a template of Jinja, with the usual delimiters. */
-function isJinja({ path, text }: Source): boolean {
+function isJinja({ path, text }: SourceText): boolean {
   return /\.(?:j2|jinja2?)$/i.test(path) && !/^#jinja2:.*_string|\[\[ [a-z]|\[% /.test(text);
 }
 
 /** The first error of a template of HCL or JSON. Further ones may follow from it. */
-export function problemsOfTemplate(source: Source, root: ObjectNode, context: FileContext): SyntaxProblem[] {
+export function problemsOfTemplate(
+  source: SourceText,
+  root: ObjectNode,
+  context: FileContext,
+): SyntaxProblem[] {
   const { path, text } = source;
   if (context.syntax === "unchecked") return [];
   const ofJinja = isJinja(source) ? jinjaProblem(text) : undefined;
@@ -29,7 +33,7 @@ export function problemsOfTemplate(source: Source, root: ObjectNode, context: Fi
   if (language === undefined && (/^\w+=/m.test(text) || carriedScriptOf(source).commands.length > 0))
     return [];
 
-  const problemsFor = (parser: Reading["parser"]): SyntaxProblem[] => {
+  const problemsFor = (parser: TemplateSyntax["parser"]): SyntaxProblem[] => {
     const isPlaceholder = (word: string): boolean =>
       isPlaceholderAddress(word) || context.words.some((each) => word.includes(each));
     const problem = renderingProblem(text, { parser, isJinja: isJinja(source), isPlaceholder });
@@ -62,7 +66,7 @@ export function problemOfConfig(text: string, root: ObjectNode, name: string): S
 }
 
 /** Nomad reads JSON with the parser of HCL, which takes more. If the settings fit several products, the name decides. */
-function parserOf(root: ObjectNode, name: string): Reading["parser"] {
+function parserOf(root: ObjectNode, name: string): TemplateSyntax["parser"] {
   if (!name.endsWith(".json")) return "hcl";
   const whole = productsOf(root, true);
   const products = whole.length > 0 ? whole : productsOfPart(root);

@@ -1,9 +1,9 @@
 /** A safety net that finds the join lists that no reader understood. They prevent an all-clear. */
 import { flattened } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
-import type { Document } from "../model/assignments.ts";
-import type { FileFacts, Fragment, Unread } from "../model/facts.ts";
-import type { Source } from "../model/source.ts";
+import type { ConfigDocument } from "../model/assignments.ts";
+import type { FileFacts, Fragment, UnreadLocation } from "../model/facts.ts";
+import type { SourceText } from "../model/source.ts";
 import { findBelow, nodeAt, overlaps, stringOf, type Span } from "../parse/tree.ts";
 import { withoutCommentLines, type Script } from "./shell.ts";
 
@@ -26,7 +26,7 @@ const SIGN_OF_JOIN =
   /\b(?:consul|nomad|serf)\b(?!-template)|(?:retry|start)[-_]?join|memberlist|join_members|cluster\.(?:peer|join)|ha_peers|additionalPeers/i;
 
 /** Whether the file might contain a join. If not, its unread parts don't matter. */
-export function mayHoldJoin({ text }: Source): boolean {
+export function mayHoldJoin({ text }: SourceText): boolean {
   return SIGN_OF_JOIN.test(text);
 }
 
@@ -34,7 +34,7 @@ export function mayHoldJoin({ text }: Source): boolean {
 export function unreadJoins(
   { source, fragments, launches }: FileFacts,
   { comments, tooDeep }: Script,
-): Unread[] {
+): UnreadLocation[] {
   if (tooDeep[0] !== undefined && mayHoldJoin(source))
     return [{ at: tooDeep[0], what: t`this script is nested too deeply` }];
 
@@ -79,7 +79,7 @@ const SETS_UP = new RegExp(
 );
 
 /** The first match of `SETS_UP`, if nothing in the file could be read. */
-export function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Unread[] {
+export function unreadIn(source: SourceText, ...found: readonly (readonly unknown[])[]): UnreadLocation[] {
   const match = SETS_UP.exec(withoutCommentLines(source.text));
   // Terraform's modules have many variables of such names.
   if (source.path.endsWith(".tf") && !/^(?:jsonencode|format)/.test(match?.[0] ?? "")) return [];
@@ -94,7 +94,7 @@ const EDITING_MODULE = /(?:^|\.)(?:win_)?(?:lineinfile|blockinfile|replace)$/;
 const JOIN_SETTING = /(?:retry|start|server)[-_]join|join_members|memberlist\.join|cluster\.peer/;
 
 /** Finds tasks that edit a join. Their text may be readable, but the agent that ends up with it is unknown. */
-export function joinsInEdits(source: Source, document: Document): readonly Unread[] {
+export function joinsInEdits(source: SourceText, document: ConfigDocument): readonly UnreadLocation[] {
   return findBelow(document.root, (task) => {
     const edits = task.entries.some(({ keys }) => EDITING_MODULE.test(keys[0]?.text ?? ""));
     if (!edits || !JOIN_SETTING.test(source.slice(task.span))) return undefined;
@@ -105,7 +105,10 @@ export function joinsInEdits(source: Source, document: Document): readonly Unrea
 }
 
 /** Finds unread join lists that are passed to a Terraform module outside the workspace. */
-export function joinsOfRemoteModules(document: Document, fragments: readonly Fragment[]): Unread[] {
+export function joinsOfRemoteModules(
+  document: ConfigDocument,
+  fragments: readonly Fragment[],
+): UnreadLocation[] {
   return document.root.entries.flatMap(({ keys, value }) => {
     if (
       keys[0]?.text !== "module" ||

@@ -3,17 +3,17 @@
  * CloudFormation, and file contents in cloud-init, Ansible or Butane.
  */
 import { AGENT_KINDS } from "../../base/products.ts";
-import type { Document } from "../model/assignments.ts";
+import type { ConfigDocument } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Source, Location } from "../model/source.ts";
+import type { SourceText, Location } from "../model/source.ts";
 import { entryOf, findBelow, nodeAt, stringOf } from "../parse/tree.ts";
 import { embeddedDocument, embeddedSource } from "./embedded.ts";
 import { readFragment } from "./fragment.ts";
-import { withoutCommentLines, type Command } from "./shell.ts";
+import { withoutCommentLines, type ScriptCommand } from "./shell.ts";
 
 /** The agent configs that heredocs and `echo` write. */
-export function readWrittenFiles(source: Source, commands: readonly Command[]): Fragment[] {
+export function readWrittenFiles(source: SourceText, commands: readonly ScriptCommand[]): Fragment[] {
   const inPieces = writtenInPieces(commands);
   const found = commands.flatMap(({ words, target, content, isVerbatim }) => {
     if (target === undefined || content === undefined) return [];
@@ -33,7 +33,7 @@ export function readWrittenFiles(source: Source, commands: readonly Command[]): 
 }
 
 /** The files that one command begins and another continues. */
-function writtenInPieces(commands: readonly Command[]): ReadonlySet<string | undefined> {
+function writtenInPieces(commands: readonly ScriptCommand[]): ReadonlySet<string | undefined> {
   const begun = new Set<string | undefined>();
   const continued = new Set<string | undefined>();
   for (const { target, appends } of commands) (appends && begun.has(target) ? continued : begun).add(target);
@@ -41,7 +41,7 @@ function writtenInPieces(commands: readonly Command[]): ReadonlySet<string | und
 }
 
 /** A fragment with unknown settings, for config that consul-template or Vault Agent renders later. */
-function rendered(source: Source): Fragment[] {
+function rendered(source: SourceText): Fragment[] {
   const targets = withoutCommentLines(source.text).matchAll(
     /\bdestination[ \t]*=[ \t]*"([^"\n]+\.(?:hcl|json))"/g,
   );
@@ -63,7 +63,7 @@ function rendered(source: Source): Fragment[] {
  * A file's path beside its text: `{ path: /etc/consul.d/consul.hcl, content: … }` of cloud-init, `dest` of
  * Ansible's copy, `contents.inline` of Butane.
  */
-export function readFileContents(source: Source, document: Document): readonly Fragment[] {
+export function readFileContents(source: SourceText, document: ConfigDocument): readonly Fragment[] {
   return findBelow(document.root, (node) => {
     const target = stringOf(entryOf(node, "path")?.value ?? entryOf(node, "dest")?.value) ?? "";
     const content = entryOf(node, "content")?.value ?? nodeAt(node, "contents", "inline");
@@ -78,7 +78,7 @@ export function readFileContents(source: Source, document: Document): readonly F
   });
 }
 
-function written(source: Source, target: string, home: Location, isWhole: boolean): Fragment[] {
+function written(source: SourceText, target: string, home: Location, isWhole: boolean): Fragment[] {
   const { document, isJson, isTemplate } = embeddedDocument(source, isWhole ? target : undefined);
   const fragment = readFragment(source, document, isJson, isTemplate);
   if (fragment === undefined) return [];

@@ -25,7 +25,7 @@ export function checkJson({ scope, poolSize, members, pairs, pairsTried, cost }:
     pairs,
     pairsTried,
     cost,
-    otherDatacenters: report.seen.federated?.datacenters.map(toPublicDatacenter),
+    otherDatacenters: report.survey.federated?.datacenters.map(toPublicDatacenter),
   };
 }
 

@@ -115,8 +115,8 @@ export function pingRun(
   return {
     examined: {
       ...examined,
-      seen: {
-        ...examined.seen,
+      survey: {
+        ...examined.survey,
         pinged,
         silent,
         peers: countPeers(results),
@@ -158,12 +158,12 @@ function withoutFinding(peers: readonly Peer[], findings: readonly Finding[]): P
 export function linkRun(results: Results, isComplete: boolean, cost: CheckRun["cost"]): PingRun {
   const examination = examineResults(results);
   const cuts = examination.findings.filter(isWanCut);
-  const { findings, seen } = toExamined({ ...examination, findings: cuts });
+  const { findings, survey } = toExamined({ ...examination, findings: cuts });
   const links = countLinks(results.trials);
   const tried = links.passing + links.failing;
 
   return {
-    examined: { findings, seen: { ...seen, links }, gaps: unprovedLinks(results, cuts, isComplete) },
+    examined: { findings, survey: { ...survey, links }, gaps: unprovedLinks(results, cuts, isComplete) },
     scope:
       links.all === 0
         ? []

@@ -5,11 +5,11 @@ import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
 import { isActive } from "../../view/members/memberStates.ts";
-import { type MemberList } from "../client/members/memberList.ts";
+import { type LiveMemberList } from "../client/members/memberList.ts";
 import { storeOf } from "../client/rings/ringSummary.ts";
 import { missingSignals, refusalSignals } from "./namedSeeds.ts";
 import { ringsRead } from "./ringSides.ts";
-import type { Exchange } from "./requests.ts";
+import type { SentRequest } from "./requests.ts";
 import type { Results } from "./results.ts";
 
 export function evidenceOf(results: Results): Evidence {
@@ -39,7 +39,7 @@ export function evidenceOf(results: Results): Evidence {
   };
 }
 
-function contentOf({ members }: MemberList): string {
+function contentOf({ members }: LiveMemberList): string {
   const present = [...members.values()].filter(isPresent);
   return String(present.map(({ name, ip }) => `${name} ${ip}`).sort());
 }
@@ -83,7 +83,7 @@ function stillAnswers({ lists, exchanges }: Results, name: string): boolean {
   return connections.at(-1)?.result === "answered";
 }
 
-function listSignal({ reporter, members }: MemberList): Signal {
+function listSignal({ reporter, members }: LiveMemberList): Signal {
   const all = [...members.values()];
   return {
     kind: "list",
@@ -93,7 +93,7 @@ function listSignal({ reporter, members }: MemberList): Signal {
   };
 }
 
-function exchangeSignals(results: Results, exchange: Exchange): Signal[] {
+function exchangeSignals(results: Results, exchange: SentRequest): Signal[] {
   const { request, result, list, key, rttMs } = exchange;
   const outcome = results.outcomeOf(exchange);
   if ("isOfInstance" in request) return [];

@@ -14,7 +14,7 @@ import { isTransient } from "../client/connection/problems.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
 import { excusedSeeds, refusingAddresses } from "./namedSeeds.ts";
-import type { Exchange, Peer } from "./requests.ts";
+import type { SentRequest, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
@@ -127,7 +127,7 @@ export function unexplained(
   pairs: readonly CheckedPair[],
 ): Gap[] {
   const usable = checked.filter((peer) => !results.isUnusable(peer));
-  const has = (peer: Peer, wanted: Exchange["result"]): boolean =>
+  const has = (peer: Peer, wanted: SentRequest["result"]): boolean =>
     results.sentTo(peer).some(({ result }) => result === wanted);
   const refusing = usable.filter((peer) => has(peer, "refused"));
   const silent = usable.filter((peer) => isSilent(results, peer));

@@ -5,7 +5,7 @@ import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Signal } from "../../diagnose/evidence/signals.ts";
 import type { Refused } from "../../view/kinds/kindRow.ts";
 import { refusedIn } from "../../view/members/namedPeers.ts";
-import { peerCount, type Seen } from "../../view/cluster/survey.ts";
+import { peerCount, type Survey } from "../../view/cluster/survey.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { Results, Seed } from "./results.ts";
 
@@ -87,7 +87,7 @@ export function missingSignals(results: Results): Signal[] {
   });
 }
 
-export function countPeers(results: Results): Seen["peers"] {
+export function countPeers(results: Results): Survey["peers"] {
   const running = runningAt(results);
   const named = results.target.seeds.filter((seed) => running.has(formatAddress(seed))).length;
   return peerCount(results.kind, named, running.size - named);

@@ -5,7 +5,7 @@ import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isActive } from "../../view/members/memberStates.ts";
 import { doListsDiffer, type KnownMember } from "../client/members/memberList.ts";
 import { tryLinks } from "./linkSteps.ts";
-import type { Exchange, Peer, Request } from "./requests.ts";
+import type { SentRequest, Peer, Request } from "./requests.ts";
 import { lostInstances } from "./ringSides.ts";
 import type { Results, Steps } from "./results.ts";
 
@@ -169,7 +169,7 @@ function repeatPings(results: Results, peers: readonly Peer[]): Request[] {
   return repeat(ROUNDS, round).slice(0, REPEATS_MAX);
 }
 
-function isMissed(results: Results, exchange: Exchange): boolean {
+function isMissed(results: Results, exchange: SentRequest): boolean {
   // A nack isn't a miss: the helper itself did answer.
   return exchange.result !== "notReached" && results.outcomeOf(exchange) !== "answered";
 }

@@ -95,7 +95,7 @@ function documentOf(run: CheckRun, report: Report, isVerbose: boolean): Document
     ...explainedBlocks(report),
     ...section(
       title(t`Other datacenters`),
-      (report.seen.federated?.datacenters ?? []).map((each) => federatedLine(each)),
+      (report.survey.federated?.datacenters ?? []).map((each) => federatedLine(each)),
     ),
     matrix,
     paragraph(...run.scope, cost),

@@ -13,7 +13,7 @@ import { MemberPaces, ReadingAllowance } from "../client/guest/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guest/guestTransport.ts";
 import { isAboutKey, wireProblem } from "../client/connection/problems.ts";
 import { noState, PendingAnswer } from "../client/guest/pendingAnswer.ts";
-import { readMemberList, type MemberList } from "../client/members/memberList.ts";
+import { readMemberList, type LiveMemberList } from "../client/members/memberList.ts";
 
 export const REQUESTS_PER_SECOND = 50;
 /** Each answer over UDP carries gossip, and uses up one of the member's retransmits for it. */
@@ -44,31 +44,31 @@ export type Request =
   | { readonly kind: "indirect"; readonly to: Peer; readonly target: Peer };
 
 /** A request that was sent, and what came back so far. */
-export interface Exchange {
+export interface SentRequest {
   readonly request: Request;
   readonly sentAt: Instant;
   /** `notReached` is the nack to an indirect ping. `answered` includes answers that we can't use. */
   result: "silent" | "refused" | "answered" | "notReached";
   rttMs?: number;
-  list?: MemberList;
+  list?: LiveMemberList;
   /** The position of the answer's gossip key among the user's keys, `UNKNOWN_KEY` or `NO_KEY`. */
   key?: number;
   problem?: PoolProblem;
 }
 
 interface OpenStream {
-  readonly exchange: Exchange;
+  readonly exchange: SentRequest;
   readonly pending: PendingAnswer;
   readonly seqNo: number;
 }
 
 export class Requests {
   /** In the order in which they were sent. */
-  readonly exchanges: Exchange[] = [];
+  readonly exchanges: SentRequest[] = [];
   sentCount = 0;
   /** By address. Members take turns, so the first one has waited longest. */
   private readonly waiting = new Map<string, Request[]>();
-  private readonly pings = new Map<number, Exchange>();
+  private readonly pings = new Map<number, SentRequest>();
   private readonly streams = new Map<StreamId, OpenStream>();
   private readonly paces = new MemberPaces(1_000 / REQUESTS_PER_MEMBER_SECOND);
   private readonly allowance = new ReadingAllowance();
@@ -144,7 +144,7 @@ export class Requests {
     if (rest.length > 0) this.waiting.set(address, rest);
     this.nextSendAt = now + 1_000 / REQUESTS_PER_SECOND;
 
-    const exchange: Exchange = { request, sentAt: now, result: "silent" };
+    const exchange: SentRequest = { request, sentAt: now, result: "silent" };
     this.exchanges.push(exchange);
     this.sentCount += 1;
 

@@ -16,9 +16,9 @@ import {
   latestLists,
   listsAsActive,
   type KnownMember,
-  type MemberList,
+  type LiveMemberList,
 } from "../client/members/memberList.ts";
-import type { Exchange, Peer, Request } from "./requests.ts";
+import type { SentRequest, Peer, Request } from "./requests.ts";
 import { isOtherSide, withForgotten } from "./ringSides.ts";
 
 export interface Seed extends Address {
@@ -52,7 +52,7 @@ export interface CheckedPair {
 }
 
 /** Another agent may have taken over a member's address. Its list isn't of this pool. */
-function listsIn(exchanges: readonly Exchange[]): MemberList[] {
+function listsIn(exchanges: readonly SentRequest[]): LiveMemberList[] {
   return exchanges.flatMap(({ request, list }) => {
     if (list === undefined) return [];
     const { name } = request.to;
@@ -63,7 +63,7 @@ function listsIn(exchanges: readonly Exchange[]): MemberList[] {
 }
 
 export class Results {
-  readonly lists: readonly MemberList[];
+  readonly lists: readonly LiveMemberList[];
   /** They joined during the check, so no list counts as lacking them. */
   readonly newcomers: readonly KnownMember[];
   /** Without those that left. */
@@ -73,17 +73,17 @@ export class Results {
   /** The lists show a WAN pool even if the user hasn't said that it is one. */
   readonly poolType: PoolType;
   private readonly probeTimeoutMs: number;
-  private readonly byAddress = new Map<string, Exchange[]>();
+  private readonly byAddress = new Map<string, SentRequest[]>();
 
   constructor(
     readonly target: CheckTarget,
     private readonly transport: GuestTransport,
-    readonly exchanges: readonly Exchange[],
+    readonly exchanges: readonly SentRequest[],
     readonly raft: readonly RaftAnswer[] = [],
     readonly trials: readonly LinkTrial[] = [],
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
-    const isRepeated = ({ request }: Exchange): boolean => "againAt" in request;
+    const isRepeated = ({ request }: SentRequest): boolean => "againAt" in request;
     const { lists: latest, newcomers } = latestLists(
       listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
       listsIn(exchanges.filter(isRepeated)),
@@ -107,7 +107,7 @@ export class Results {
   }
 
   /** The lists that may differ from the others only because they were read at another time. */
-  get unsettledLists(): readonly MemberList[] {
+  get unsettledLists(): readonly LiveMemberList[] {
     return doListsDiffer(this.lists) ? this.lists.filter(({ isSettled }) => !isSettled) : [];
   }
 
@@ -118,7 +118,7 @@ export class Results {
   }
 
   /** The requests that went to the member's address. */
-  sentTo({ endpoint }: Peer): readonly Exchange[] {
+  sentTo({ endpoint }: Peer): readonly SentRequest[] {
     return this.byAddress.get(endpoint.text) ?? [];
   }
 
@@ -164,7 +164,7 @@ export class Results {
     return list.members.get(to.name)?.state === "failed" ? "listedAsFailed" : "notListed";
   }
 
-  listOf({ name }: Peer): MemberList | undefined {
+  listOf({ name }: Peer): LiveMemberList | undefined {
     return this.lists.find(({ reporter }) => reporter === name);
   }
 
@@ -181,14 +181,14 @@ export class Results {
    * asked to ping a member that it pings anyway.
    */
   mayPing(helper: Peer, target: Peer): boolean {
-    const has = (list: MemberList, { name, endpoint }: Peer): boolean =>
+    const has = (list: LiveMemberList, { name, endpoint }: Peer): boolean =>
       listsAsActive(list, name, endpoint.text);
     const own = this.listOf(helper);
     const lists = own === undefined ? this.lists : [own];
     return helper !== target && lists.some((list) => has(list, helper) && has(list, target));
   }
 
-  outcomeOf({ request, result, rttMs = 0 }: Exchange): Probe["outcome"] {
+  outcomeOf({ request, result, rttMs = 0 }: SentRequest): Probe["outcome"] {
     if (result === "notReached") return "silent";
     const isLate = result === "answered" && request.kind !== "indirect" && rttMs > this.probeTimeoutMs;
     return isLate ? "late" : result;

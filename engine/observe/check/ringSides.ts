@@ -9,12 +9,12 @@ import {
   type RingReadings,
 } from "../../view/pool/ringCopy.ts";
 import { isTransient } from "../client/connection/problems.ts";
-import type { MemberList } from "../client/members/memberList.ts";
+import type { LiveMemberList } from "../client/members/memberList.ts";
 import { copyOf } from "../client/rings/ringSummary.ts";
-import type { Exchange } from "./requests.ts";
+import type { SentRequest } from "./requests.ts";
 
 /** The instances at whose address no list has a member, with the gossip port of the member whose ring has them. */
-export function lostInstances(lists: readonly MemberList[]): Pick<RingEntry, "name" | "ip" | "port">[] {
+export function lostInstances(lists: readonly LiveMemberList[]): Pick<RingEntry, "name" | "ip" | "port">[] {
   const listedIps = new Set(lists.flatMap(({ members }) => [...members.values()].map(({ ip }) => ip)));
   const lost = lists.flatMap(({ members, reporter, rings }) => {
     const port = members.get(reporter)?.port;
@@ -25,7 +25,11 @@ export function lostInstances(lists: readonly MemberList[]): Pick<RingEntry, "na
 }
 
 /** Whether the member at a lost instance's address still runs that instance, and isn't of another product. */
-export function isOtherSide(list: MemberList, instance: string, exchanges: readonly Exchange[]): boolean {
+export function isOtherSide(
+  list: LiveMemberList,
+  instance: string,
+  exchanges: readonly SentRequest[],
+): boolean {
   const [first] = exchanges.flatMap((exchange) => copyIn(exchange.list));
   const [copy] = copyIn(list);
   if (first === undefined || copy === undefined || areOtherProducts(first, copy)) return false;
@@ -35,7 +39,7 @@ export function isOtherSide(list: MemberList, instance: string, exchanges: reado
 }
 
 /** Adds to each list, as failed, the members that it once had and that still run. Serf's lists have those by themselves. */
-export function withForgotten(lists: readonly MemberList[]): readonly MemberList[] {
+export function withForgotten(lists: readonly LiveMemberList[]): readonly LiveMemberList[] {
   const settled = lists.filter(({ isSettled, rings }) => isSettled && rings !== undefined);
   return lists.map((list) => {
     if (!settled.includes(list)) return list;
@@ -48,16 +52,16 @@ export function withForgotten(lists: readonly MemberList[]): readonly MemberList
   });
 }
 
-function knows(list: MemberList, { reporter }: MemberList): boolean {
+function knows(list: LiveMemberList, { reporter }: LiveMemberList): boolean {
   return list.members.has(reporter) || entriesIn(list).some(({ name }) => name === hostOf(reporter));
 }
 
-function entriesIn({ rings }: MemberList): RingEntry[] {
+function entriesIn({ rings }: LiveMemberList): RingEntry[] {
   return [...(rings?.instances.values() ?? [])].flat();
 }
 
 /** Each address's last copy of the rings, or why it gave none. */
-export function ringsRead(exchanges: readonly Exchange[]): RingReadings {
+export function ringsRead(exchanges: readonly SentRequest[]): RingReadings {
   const byAddress = [...groupBy(exchanges, ({ request }) => request.to.endpoint.text).values()];
   const copies = byAddress.flatMap((asked) => asked.flatMap(({ list }) => copyIn(list)).slice(-1));
 
@@ -78,6 +82,6 @@ export function ringsRead(exchanges: readonly Exchange[]): RingReadings {
   };
 }
 
-function copyIn(list: MemberList | undefined): RingCopy[] {
+function copyIn(list: LiveMemberList | undefined): RingCopy[] {
   return list?.rings?.isAlertmanager === false ? [copyOf(list.from, list.reporter, list.rings)] : [];
 }

@@ -42,7 +42,7 @@ import {
   supersedes,
   transition,
   type Belief,
-  type MemberEvent,
+  type BeliefEvent,
   type MemberReport,
 } from "./members/belief.ts";
 import { addForgotten } from "./members/forgotten.ts";
@@ -289,7 +289,7 @@ export class Observer {
     nowMs: number,
     id: MemberId,
     by: string,
-    { kind, detail, accuser }: MemberEvent,
+    { kind, detail, accuser }: BeliefEvent,
     suspectedBy?: string,
   ): PoolEvent {
     const event: PoolEvent = {

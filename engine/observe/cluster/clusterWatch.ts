@@ -17,7 +17,7 @@ import { isFromRpcPort } from "../../view/pool/raft.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, meantIn, rangesLeftOut } from "./clusterFinder.ts";
-import { FederatedPools, type Unread } from "./federatedPools.ts";
+import { FederatedPools, type UnreadPool } from "./federatedPools.ts";
 import {
   isNamed,
   isReachedAlike,
@@ -28,7 +28,7 @@ import {
   type SessionHost,
 } from "./session.ts";
 import { ringsOf } from "./sharedRings.ts";
-import { readingsOf, type Source } from "./sources.ts";
+import { readingsOf, type ClusterSource } from "./sources.ts";
 
 export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> {
   /** The input of its report. */
@@ -86,7 +86,7 @@ export class ClusterWatch<Own extends Session> {
     const readings = readingsOf(this.sourceOf(main, group), [
       ...parts.map((session) => this.sourceOf(session, group)),
       ...sessions.flatMap((session) => this.federatedPools.missingSourcesOf(session)),
-      ...failedReaders.map((reader): Source => ({ ...reader, state: "failed", check: "leader" })),
+      ...failedReaders.map((reader): ClusterSource => ({ ...reader, state: "failed", check: "leader" })),
       ...strangers.map((session) => ofAnotherCluster(session, main)),
     ]);
     const background = this.host.backgroundOf?.(namedIn(group));
@@ -94,7 +94,7 @@ export class ClusterWatch<Own extends Session> {
   }
 
   /** The pools of this cluster that aren't read. */
-  unreadOf(named: Own): Unread[] {
+  unreadOf(named: Own): UnreadPool[] {
     return this.federatedPools.unreadOf(named);
   }
 
@@ -146,7 +146,7 @@ export class ClusterWatch<Own extends Session> {
     return api === undefined ? own : { configurations: [], answers: forwardedFor(view, api) };
   }
 
-  private sourceOf(session: Own, { main, compared = [] }: SessionGroup<Own>): Source {
+  private sourceOf(session: Own, { main, compared = [] }: SessionGroup<Own>): ClusterSource {
     const { pool, view, problem, hasEnded, aheadMs } = session;
     const isFailing = problem !== undefined || hasEnded;
     if (view === undefined)
@@ -175,7 +175,7 @@ export class ClusterWatch<Own extends Session> {
   }
 }
 
-function ofAnotherCluster({ pool }: Session, main: Session): Source {
+function ofAnotherCluster({ pool }: Session, main: Session): ClusterSource {
   const message = t`${pool.name} isn't in the cluster of ${main.pool.name}.`;
   const problem = { kind: "refused", message, advice: t`Check it by itself.` } as const;
   return { state: "failed", pool, problem, check: "members" };

@@ -47,7 +47,7 @@ interface Search<Own> {
 }
 
 /** A pool of the cluster that isn't read. */
-export interface Unread {
+export interface UnreadPool {
   readonly poolType: PoolType;
   /** `notOffered`: the API is a client's. */
   readonly cause: "failed" | "outOfRange" | "notOffered";
@@ -126,7 +126,7 @@ export class FederatedPools<Own extends Session> {
   }
 
   /** Skips datacenters outside the allowed IP ranges: the verdict says that only their servers are seen. */
-  unreadOf(named: Own): Unread[] {
+  unreadOf(named: Own): UnreadPool[] {
     return this.withoutReader(named).flatMap((search) => this.whyUnread(search) ?? []);
   }
 
@@ -138,7 +138,7 @@ export class FederatedPools<Own extends Session> {
       );
   }
 
-  private whyUnread(search: Search<Own>): Unread | undefined {
+  private whyUnread(search: Search<Own>): UnreadPool | undefined {
     const { problem, wanted } = search;
     const { poolType, api, confirmedCidrs } = wanted.pool;
 
@@ -246,7 +246,7 @@ export class FederatedPools<Own extends Session> {
   }
 }
 
-function whyNotAsked({ ranges }: Unread): PoolProblem {
+function whyNotAsked({ ranges }: UnreadPool): PoolProblem {
   return ranges === undefined
     ? { kind: "notAgent", message: t`Only a server's API lists it.`, advice: t`Give the URL of a server.` }
     : {

@@ -11,7 +11,7 @@ import { isTransient } from "../client/connection/problems.ts";
 import { isNamed, type PoolAddress } from "./session.ts";
 
 /** A source that has answered once stays `read`. Its view then says how old that answer is. */
-export type Source = ({ readonly state: "read" } & ObservedPool) | UnreadSource;
+export type ClusterSource = ({ readonly state: "read" } & ObservedPool) | UnreadSource;
 
 export type UnreadSource =
   | { readonly state: "awaited"; readonly pool: PoolAddress }
@@ -24,7 +24,7 @@ export type UnreadSource =
     };
 
 /** The first source is the cluster's main pool. */
-export function readingsOf(main: Source, others: readonly Source[]): LiveReadings {
+export function readingsOf(main: ClusterSource, others: readonly ClusterSource[]): LiveReadings {
   if (main.state === "awaited") return {};
   if (main.state === "failed") return { isFailing: true, cause: main.problem };
 

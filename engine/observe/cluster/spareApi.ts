@@ -8,7 +8,7 @@ import { isLeaderRead } from "../../view/pool/raft.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
 
 /** The product whose servers haven't said who leads, and may need TLS for it. Nomad's tags don't say whether they do. */
-export function productBehindTls(view: PoolView): RaftKind | undefined {
+export function productThatMayNeedTls(view: PoolView): RaftKind | undefined {
   if (!isByGossip(view) || leadershipIn(view).some(isLeaderRead)) return undefined;
 
   for (const { tags } of serversOf(view)) {

@@ -38,7 +38,7 @@ const LABEL_LENGTH_MAX = 128;
 const SHOWN_STATES = MEMBER_STATES.filter((state) => state !== "reaped");
 
 /** A pool that has a view, with its label. */
-interface Seen {
+interface ShownReading {
   readonly labels: Labels;
   readonly view: PoolView;
   /** Its share of the cluster's report. */
@@ -90,7 +90,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   ];
 }
 
-function checkFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
+function checkFamily(pools: readonly Omit<ShownReading, "view">[]): MetricFamily {
   return family(
     "lanekeeper_check",
     "gauge",
@@ -103,7 +103,7 @@ function checkFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
   );
 }
 
-function problemFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
+function problemFamily(pools: readonly Omit<ShownReading, "view">[]): MetricFamily {
   const samplesOf = ({ check, status, subject }: Problem, labels: Labels): Sample[] => {
     const places = subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
     return (places.length === 0 ? [""] : places).map((dc) =>
@@ -121,7 +121,7 @@ function problemFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
   );
 }
 
-function infoFamily(seen: readonly Seen[]): MetricFamily {
+function infoFamily(seen: readonly ShownReading[]): MetricFamily {
   return family(
     "lanekeeper_pool",
     "info",
@@ -135,7 +135,7 @@ function infoFamily(seen: readonly Seen[]): MetricFamily {
 }
 
 /** Who is in the pool, and what is wrong with it. */
-function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
+function stateFamilies(seen: readonly ShownReading[]): MetricFamily[] {
   return [
     family(
       "lanekeeper_members",
@@ -164,7 +164,7 @@ function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
   ];
 }
 
-function findingFamily(seen: readonly Seen[]): MetricFamily {
+function findingFamily(seen: readonly ShownReading[]): MetricFamily {
   return family(
     "lanekeeper_findings",
     "gauge",
@@ -174,7 +174,7 @@ function findingFamily(seen: readonly Seen[]): MetricFamily {
 }
 
 /** Who was asked, and when somebody last answered. */
-function answerFamilies(seen: readonly Seen[]): MetricFamily[] {
+function answerFamilies(seen: readonly ShownReading[]): MetricFamily[] {
   return [
     family(
       "lanekeeper_seen_whole",
@@ -204,7 +204,7 @@ function answerFamilies(seen: readonly Seen[]): MetricFamily[] {
   ];
 }
 
-function raftFamily(seen: readonly Seen[]): MetricFamily {
+function raftFamily(seen: readonly ShownReading[]): MetricFamily {
   return family(
     "lanekeeper_raft_peers",
     "gauge",
@@ -215,7 +215,7 @@ function raftFamily(seen: readonly Seen[]): MetricFamily {
   );
 }
 
-function trafficFamilies(seen: readonly Seen[]): MetricFamily[] {
+function trafficFamilies(seen: readonly ShownReading[]): MetricFamily[] {
   const directed = (of: (view: PoolView) => readonly [out: number, into: number]): Sample[] =>
     seen.flatMap(({ labels, view }) => {
       const [out, into] = of(view);
@@ -292,7 +292,7 @@ function eventFamilies(pools: readonly { labels: Labels; counters: PoolCounters 
   ];
 }
 
-function memberFamilies(seen: readonly Seen[]): MetricFamily[] {
+function memberFamilies(seen: readonly ShownReading[]): MetricFamily[] {
   const rows = seen.flatMap(({ labels, view }) =>
     Array.from({ length: view.count }, (_, id) => memberRow(view, id))
       .filter(({ state }) => state !== "reaped")
@@ -329,7 +329,7 @@ function distinct(samples: readonly Sample[]): Sample[] {
  * Members by state, for each of the largest datacenters and for all others together. A state without members
  * is 0.
  */
-function memberCounts({ labels, view }: Seen): Sample[] {
+function memberCounts({ labels, view }: ShownReading): Sample[] {
   const byDatacenter = new Map<string, number[]>();
   for (let id = 0; id < view.count; id += 1) {
     const code = view.columns.state[id] ?? 0;
@@ -349,7 +349,7 @@ function memberCounts({ labels, view }: Seen): Sample[] {
   );
 }
 
-function findingCounts({ labels, view, report }: Seen): Sample[] {
+function findingCounts({ labels, view, report }: ShownReading): Sample[] {
   // What another pool of the cluster overrules isn't in the report, and must not fire an alert.
   const found = liveAmong(report.problems)
     .filter(

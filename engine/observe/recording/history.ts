@@ -23,7 +23,7 @@ const EVENTS_SHARE = 1 / 8;
 const SEGMENT_BYTES_MIN = 65_536;
 const SEGMENT_DELTAS_MAX = 2_000;
 
-export class History implements UpdateSink {
+export class PoolHistory implements UpdateSink {
   private readonly segments: Segment[] = [];
   private fold: ViewFold | undefined;
   private kept: PoolEvent[] = [];

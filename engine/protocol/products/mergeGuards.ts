@@ -5,7 +5,7 @@
  * IsConsulServer.
  */
 import { type Cidr, cidrContains } from "../../base/address.ts";
-import type { Candidate, MergeGuard, MergeRefusal } from "../serf/mergeGuard.ts";
+import type { IncomingMember, MergeGuard, MergeRefusal } from "../serf/mergeGuard.ts";
 import { tagValue, type Tags } from "../serf/tags.ts";
 import { nodeOfWanName } from "./wanNames.ts";
 import { isObserver } from "./tags.ts";
@@ -113,7 +113,7 @@ export function laneGuard(lane: PoolLane): MergeGuard {
   };
 }
 
-function misfit(lane: PoolLane, candidate: Candidate): string | undefined {
+function misfit(lane: PoolLane, candidate: IncomingMember): string | undefined {
   const { name, ip } = candidate;
   if (lane.ranges.length > 0 && !lane.ranges.some((range) => cidrContains(range, ip))) {
     return `lives at ${ip}, outside of this pool's addresses`;
@@ -122,11 +122,14 @@ function misfit(lane: PoolLane, candidate: Candidate): string | undefined {
   return lane.product === "consul" ? consulMisfit(lane, candidate) : serfMisfit(candidate);
 }
 
-function serfMisfit({ tags }: Candidate): string | undefined {
+function serfMisfit({ tags }: IncomingMember): string | undefined {
   return isConsulServer(tags) ? "is a Consul server; this is a pool of plain Serf" : undefined;
 }
 
-function consulMisfit({ poolType, datacenter }: PoolLane, { name, tags }: Candidate): string | undefined {
+function consulMisfit(
+  { poolType, datacenter }: PoolLane,
+  { name, tags }: IncomingMember,
+): string | undefined {
   const role = tagValue(tags, "role");
   if (poolType === "lan" && isObserver(tags)) return undefined;
   if (role !== "consul" && role !== "node") return "is no Consul agent";
@@ -141,7 +144,7 @@ function consulMisfit({ poolType, datacenter }: PoolLane, { name, tags }: Candid
 
 function idRefusal(
   own: LanIdentity,
-  candidate: Candidate,
+  candidate: IncomingMember,
   ids: Map<string, string>,
 ): MergeRefusal | undefined {
   const id = tagValue(candidate.tags, "id") ?? "";
@@ -156,14 +159,14 @@ function idRefusal(
 }
 
 /** Checks only clients and servers: a member without a role passes, whatever its datacenter. */
-function datacenterRefusal(own: LanIdentity, candidate: Candidate): MergeRefusal | undefined {
+function datacenterRefusal(own: LanIdentity, candidate: IncomingMember): MergeRefusal | undefined {
   const datacenter = tagValue(candidate.tags, "dc") ?? "";
   const isAgent = tagValue(candidate.tags, "role") === "node" || isConsulServer(candidate.tags);
   if (!isAgent || datacenter === own.datacenter) return undefined;
   return refuse(candidate, `part of wrong datacenter '${datacenter}'`);
 }
 
-function refuse({ name }: Candidate, reason: string): MergeRefusal {
+function refuse({ name }: IncomingMember, reason: string): MergeRefusal {
   return { member: name, reason: `Member '${name}' ${reason}` };
 }
 

@@ -2,7 +2,7 @@
 import type { Address } from "../../base/address.ts";
 import type { ExchangeFailure, SwimEvent } from "../swim/events.ts";
 import type { VivaldiCoordinate } from "./coordinate.ts";
-import type { MemberEvent } from "./members.ts";
+import type { SerfMemberEvent } from "./members.ts";
 import type { MergeRefusal } from "./mergeGuard.ts";
 import type { Query, UserEvent } from "./messages.ts";
 import type { Tags } from "./tags.ts";
@@ -37,7 +37,7 @@ export type SerfCommand =
   | { readonly kind: "shutdown" };
 
 export type SerfEvent =
-  | MemberEvent
+  | SerfMemberEvent
   | ({ readonly kind: "userEvent" } & UserEvent)
   /** A query from another member. No application here answers it. */
   | ({ readonly kind: "query" } & Query)

@@ -35,7 +35,7 @@ export interface SerfMember {
   readonly statusTime: LamportTime;
 }
 
-export interface MemberEvent {
+export interface SerfMemberEvent {
   readonly kind: "memberJoined" | "memberLeft" | "memberFailed" | "memberUpdated" | "memberReaped";
   readonly name: string;
   readonly member: SerfMember;
@@ -47,7 +47,7 @@ export interface MemberEvent {
 export interface IntentOutcome {
   /** Whether the intent is new and must be passed on. */
   readonly isNew: boolean;
-  readonly events: readonly MemberEvent[];
+  readonly events: readonly SerfMemberEvent[];
 }
 
 export interface ReapTimeouts {
@@ -103,7 +103,7 @@ export class SerfMembers {
   }
 
   /** memberlist has a new member, or one that it had given up. */
-  joined(node: Identity): MemberEvent {
+  joined(node: Identity): SerfMemberEvent {
     const known = this.idOf(node.name);
     if (known < 0) return this.event("memberJoined", this.adopt(node));
     for (const list of [this.failed, this.left, this.pruned]) list.delete(known);
@@ -113,7 +113,7 @@ export class SerfMembers {
   }
 
   /** memberlist reports a member as dead. Only a leave intent shows whether it failed or left. */
-  gone(now: Instant, name: string): MemberEvent | undefined {
+  gone(now: Instant, name: string): SerfMemberEvent | undefined {
     const id = this.idOf(name);
     if (id < 0 || this.status.get(id) > LEAVING) return undefined;
     const isLeft = this.status.get(id) === LEAVING;
@@ -123,7 +123,7 @@ export class SerfMembers {
   }
 
   /** memberlist has received new tags, a new address or new versions. */
-  updated(node: Identity): MemberEvent | undefined {
+  updated(node: Identity): SerfMemberEvent | undefined {
     const id = this.idOf(node.name);
     if (id < 0) return undefined;
     this.identify(id, node);
@@ -166,12 +166,12 @@ export class SerfMembers {
   }
 
   /** Erases pruned members whose delay is over. */
-  finishPruning(now: Instant): MemberEvent[] {
+  finishPruning(now: Instant): SerfMemberEvent[] {
     return [...this.pruned].flatMap(([id, erasesAt]) => (erasesAt <= now ? [this.erase(id, true)] : []));
   }
 
   /** Erases members that failed or left too long ago, and old intents. */
-  reap(now: Instant): MemberEvent[] {
+  reap(now: Instant): SerfMemberEvent[] {
     const { reconnectTimeoutMs, tombstoneTimeoutMs, recentIntentTimeoutMs } = this.timeouts;
     const old = [
       ...[...this.failed].filter(([id, since]) => this.isOver(id, now - since, reconnectTimeoutMs)),
@@ -264,7 +264,7 @@ export class SerfMembers {
     this.identities.releaseIdentity(id, old);
   }
 
-  private handleLeave(now: Instant, id: number): MemberEvent[] {
+  private handleLeave(now: Instant, id: number): SerfMemberEvent[] {
     if (this.status.get(id) === ALIVE) this.status.set(id, LEAVING);
     if (this.status.get(id) !== FAILED) return [];
     this.status.set(id, LEFT);
@@ -277,7 +277,7 @@ export class SerfMembers {
    * Differs from serf, where an agent holds its member lock and sleeps while a pruned member is leaving. Here
    * only the row waits, for the same time.
    */
-  private prune(now: Instant, id: number): MemberEvent[] {
+  private prune(now: Instant, id: number): SerfMemberEvent[] {
     if (this.status.get(id) !== LEAVING) return [this.erase(id, true)];
     this.pruned.set(id, now + this.timeouts.pruneDelayMs);
     return [];
@@ -290,7 +290,7 @@ export class SerfMembers {
     return goneMs > (allowedMs ?? timeoutMs);
   }
 
-  private erase(id: number, isForced: boolean): MemberEvent {
+  private erase(id: number, isForced: boolean): SerfMemberEvent {
     const erased = this.event("memberReaped", id, isForced);
     for (const list of [this.failed, this.left, this.pruned]) list.delete(id);
     this.identities.releaseIdentity(id, this.identity.get(id));
@@ -300,7 +300,7 @@ export class SerfMembers {
     return erased;
   }
 
-  private event(kind: MemberEvent["kind"], id: number, isForced = false): MemberEvent {
+  private event(kind: SerfMemberEvent["kind"], id: number, isForced = false): SerfMemberEvent {
     const member = this.member(id);
     return { kind, name: member.name, member, isForced };
   }

@@ -7,7 +7,7 @@ import { NEVER, type Instant } from "../../base/time.ts";
 import type { Identities } from "../swim/identities.ts";
 import type { SerfConfig } from "./config.ts";
 import { LamportClock } from "./lamport.ts";
-import { SerfMembers, type MemberEvent } from "./members.ts";
+import { SerfMembers, type SerfMemberEvent } from "./members.ts";
 import { encodeSerfMessage, type JoinIntent, type LeaveIntent } from "./messages.ts";
 import type { StepContext } from "./events.ts";
 
@@ -92,7 +92,7 @@ export class SerfMembership {
     return undefined;
   }
 
-  notify(...events: readonly (MemberEvent | undefined)[]): void {
+  notify(...events: readonly (SerfMemberEvent | undefined)[]): void {
     for (const event of events) {
       if (event === undefined) continue;
       if (event.kind === "memberReaped") this.onReaped(event.name);

@@ -6,7 +6,7 @@ import type { ReceivedAlive, PushPullNode, Versions } from "../wire/messages.ts"
 import { decodeTags, type Tags } from "./tags.ts";
 
 /** A member as the other side describes it. */
-export interface Candidate {
+export interface IncomingMember {
   readonly name: string;
   readonly ip: string;
   readonly port: number;
@@ -26,9 +26,9 @@ export interface MergeRefusal {
 }
 
 /** Checks all members that would come in at once; undefined lets them in. */
-export type MergeGuard = (candidates: readonly Candidate[]) => MergeRefusal | undefined;
+export type MergeGuard = (candidates: readonly IncomingMember[]) => MergeRefusal | undefined;
 
-export function candidateOf(node: PushPullNode | ReceivedAlive): Candidate {
+export function candidateOf(node: PushPullNode | ReceivedAlive): IncomingMember {
   const tags = decodeTags(node.meta);
   const { ip, port, versions } = node;
   const name = "kind" in node ? node.node : node.name;

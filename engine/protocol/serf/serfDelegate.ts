@@ -5,7 +5,7 @@
 import { unreachable } from "../../base/assert.ts";
 import { EMPTY_BYTES, sameBytes } from "../../base/bytes.ts";
 import type { SwimDelegate } from "../swim/delegate.ts";
-import type { Member } from "../swim/members.ts";
+import type { SwimMember } from "../swim/members.ts";
 import type { ReceivedAlive, PushPullNode } from "../wire/messages.ts";
 import type { SerfConfig } from "./config.ts";
 import { decodeCoordinate, encodeCoordinate, type VivaldiClient } from "./coordinate.ts";
@@ -103,7 +103,7 @@ export class SerfDelegate implements SwimDelegate {
     return alive.node === this.node.options.name ? undefined : this.refusal([alive], false);
   }
 
-  notifyConflict(existing: Member): void {
+  notifyConflict(existing: SwimMember): void {
     this.node.nameContested(existing.name);
   }
 
@@ -112,7 +112,7 @@ export class SerfDelegate implements SwimDelegate {
     return config.disableCoordinates ? EMPTY_BYTES : encodeCoordinate(this.node.vivaldi.coordinate);
   }
 
-  notifyPingComplete(member: Member, rttMs: number, payload: Uint8Array): void {
+  notifyPingComplete(member: SwimMember, rttMs: number, payload: Uint8Array): void {
     if (this.node.options.config.disableCoordinates) return;
     const received = decodeCoordinate(payload);
     if (!received.ok) return this.dropped(received.error.message);

@@ -26,7 +26,7 @@ export interface ReceivedMessage {
 }
 
 /** A message that is ready for a packet. */
-export interface Part extends ReceivedMessage {
+export interface EncodedMessage extends ReceivedMessage {
   /** Type byte first. */
   readonly bytes: Uint8Array;
   readonly length: number;
@@ -49,8 +49,8 @@ export interface DuplicateFilter {
 export interface SwimCodec {
   /** Only a codec that numbers rumours has it. */
   createDuplicateFilter?(): DuplicateFilter;
-  encode(message: SentMessage): Part;
-  seal(parts: readonly Part[], sealing: PacketSealing): Uint8Array;
+  encode(message: SentMessage): EncodedMessage;
+  seal(parts: readonly EncodedMessage[], sealing: PacketSealing): Uint8Array;
   open(packet: Uint8Array, security: PacketSecurity): Result<ReceivedPacket, WireError>;
   sealStream(message: StreamMessage, sealing: StreamSealing): Uint8Array;
   /** Gives the next bytes of a stream to its reader; undefined until the message is complete. */
@@ -79,7 +79,7 @@ export const WIRE_CODEC: SwimCodec = {
   readStream: (piece, reader) => reader.push(piece),
 };
 
-export function partOf(message: SentMessage, number = 0): Part {
+export function partOf(message: SentMessage, number = 0): EncodedMessage {
   const bytes = encodeMessage(message);
   return { message, type: MESSAGE_TYPE[message.kind], number, bytes, length: bytes.length };
 }

@@ -7,7 +7,7 @@
 import type { Address } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import type { ReceivedAlive, PushPullNode } from "../wire/messages.ts";
-import type { Member } from "./members.ts";
+import type { SwimMember } from "./members.ts";
 
 export interface SwimDelegate {
   /** Our own meta, at most `limitBytes` long; asked at the start and on `updateNode`. */
@@ -35,11 +35,11 @@ export interface SwimDelegate {
   /** Why an alive message must be ignored; undefined if it may be believed. */
   notifyAlive(alive: ReceivedAlive): string | undefined;
   /** Two addresses claim one name; the table keeps the existing one. */
-  notifyConflict(existing: Member, other: ReceivedAlive): void;
+  notifyConflict(existing: SwimMember, other: ReceivedAlive): void;
   /** Sent along in our acks to direct pings; Serf puts a coordinate here. */
   ackPayload(): Uint8Array;
   /** A direct ping was acknowledged in time. `payload` is the other side's `ackPayload`. */
-  notifyPingComplete(member: Member, rttMs: number, payload: Uint8Array): void;
+  notifyPingComplete(member: SwimMember, rttMs: number, payload: Uint8Array): void;
 }
 
 /** For a node with no layer above: accepts everything and sends nothing. */

@@ -5,7 +5,7 @@
 import type { Address } from "../../base/address.ts";
 import type { Instant } from "../../base/time.ts";
 import type { WireError } from "../wire/error.ts";
-import type { Member } from "./members.ts";
+import type { SwimMember } from "./members.ts";
 
 export type SwimCommand =
   /**
@@ -38,11 +38,11 @@ export type AccusationKind = "suspect" | "dead" | "alive";
 
 export type SwimEvent =
   /** A member is alive that was unknown, dead or left before. Upstream's NotifyJoin. */
-  | { readonly kind: "memberJoined"; readonly member: Member }
+  | { readonly kind: "memberJoined"; readonly member: SwimMember }
   /** A member died, or left on purpose (`member.state`). Upstream's NotifyLeave. */
-  | { readonly kind: "memberDead"; readonly member: Member; readonly from: string }
+  | { readonly kind: "memberDead"; readonly member: SwimMember; readonly from: string }
   /** A member's meta changed. Upstream's NotifyUpdate. */
-  | { readonly kind: "memberUpdated"; readonly member: Member }
+  | { readonly kind: "memberUpdated"; readonly member: SwimMember }
   /** A member became suspect. It is dead at `until`, or earlier with more accusers, unless it refutes. */
   | {
       readonly kind: "memberSuspected";
@@ -71,7 +71,7 @@ export type SwimEvent =
       readonly from: string;
       readonly incarnation: number;
     }
-  | { readonly kind: "addressConflict"; readonly existing: Member; readonly other: Address }
+  | { readonly kind: "addressConflict"; readonly existing: SwimMember; readonly other: Address }
   | { readonly kind: "aliveRefused"; readonly name: string; readonly reason: string }
   | { readonly kind: "awarenessChanged"; readonly score: number }
   | { readonly kind: "probeFinished"; readonly target: string; readonly outcome: ProbeOutcome }

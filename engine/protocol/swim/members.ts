@@ -17,7 +17,7 @@ import { SharedColumn } from "./column.ts";
 import { Identities, type Identity } from "./identities.ts";
 
 /** A member as the layers above see it: a value, made on request. */
-export interface Member extends Identity {
+export interface SwimMember extends Identity {
   readonly incarnation: number;
   readonly state: NodeState;
 }
@@ -100,7 +100,7 @@ export class MemberTable {
     return now - (this.goneSince.get(id) ?? now);
   }
 
-  member(id: number): Member {
+  member(id: number): SwimMember {
     // Copied field by field: a spread would take a tenth of a node's whole running time.
     const { name, address, meta, versions } = this.identity(id);
     return { name, address, meta, versions, incarnation: this.incarnation(id), state: this.state(id) };

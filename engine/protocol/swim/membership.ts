@@ -16,7 +16,7 @@ import type { Instant } from "../../base/time.ts";
 import type { Alive, Dead, ReceivedAlive, PushPullNode, Suspect, Versions } from "../wire/messages.ts";
 import type { Awareness } from "./awareness.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
-import type { DuplicateFilter, Part, SwimCodec } from "./codec.ts";
+import type { DuplicateFilter, EncodedMessage, SwimCodec } from "./codec.ts";
 import { suspicionTimeoutMs, type SwimConfig } from "./config.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { AccusationKind, SwimEvent } from "./events.ts";
@@ -29,7 +29,7 @@ type Out = Outbox<SwimEvent>;
 
 interface MembershipParts {
   readonly delegate: SwimDelegate;
-  readonly broadcasts: TransmitLimitedQueue<Part>;
+  readonly broadcasts: TransmitLimitedQueue<EncodedMessage>;
   readonly awareness: Awareness;
   readonly random: Random;
   readonly codec: SwimCodec;

@@ -15,16 +15,16 @@ import { Acks, Pings } from "./pings.ts";
 import { Announcements } from "./announcements.ts";
 import { Awareness } from "./awareness.ts";
 import { TransmitLimitedQueue } from "./broadcasts.ts";
-import { WIRE_CODEC, type Part, type SwimCodec } from "./codec.ts";
+import { WIRE_CODEC, type EncodedMessage, type SwimCodec } from "./codec.ts";
 import type { SwimConfig } from "./config.ts";
 import { SILENT_DELEGATE, OPEN_UPLINK, type SwimDelegate, type Uplink } from "./delegate.ts";
 import type { PacketProblem, SwimCommand, SwimEvent } from "./events.ts";
-import { Exchange, PushPulls } from "./pushPull.ts";
+import { StateExchange, PushPulls } from "./pushPull.ts";
 import { Gossip } from "./gossip.ts";
 import { Handoff, Packets, userMessage, type PacketOutbox } from "./packets.ts";
 import { Membership, type JoinGossip } from "./membership.ts";
 import type { Identities } from "./identities.ts";
-import { MemberTable, type Member } from "./members.ts";
+import { MemberTable, type SwimMember } from "./members.ts";
 import { Prober } from "./probe.ts";
 import { Server } from "./server.ts";
 import { Streams } from "./streams.ts";
@@ -98,11 +98,11 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
 
     const table = new MemberTable(options.identities);
     const awareness = new Awareness(config.awarenessMaxMultiplier);
-    const broadcasts = new TransmitLimitedQueue<Part>(config.retransmitMult, table);
+    const broadcasts = new TransmitLimitedQueue<EncodedMessage>(config.retransmitMult, table);
     const parts = { delegate, broadcasts, awareness, random, codec, joinGossip };
     const membership = new Membership(name, table, config, parts);
     const packets = new Packets(config, table, broadcasts, delegate, this.security, codec, this.tally);
-    const exchange = new Exchange(address.port, config, membership, delegate);
+    const exchange = new StateExchange(address.port, config, membership, delegate);
     const server = new Server(name, exchange, delegate, (stream, message, out) =>
       this.streams.write(stream, message, out),
     );
@@ -184,13 +184,13 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   }
 
   /** One member, ourselves included. */
-  member(name: string): Member | undefined {
+  member(name: string): SwimMember | undefined {
     const id = this.table.find(name);
     return id < 0 ? undefined : this.table.member(id);
   }
 
   /** All members of the table in no particular order; the dead and left too. */
-  *members(): IterableIterator<Member> {
+  *members(): IterableIterator<SwimMember> {
     for (const id of this.table.ids()) yield this.table.member(id);
   }
 

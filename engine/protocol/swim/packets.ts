@@ -12,7 +12,7 @@ import { ENCRYPTION_OVERHEAD_BYTES } from "../wire/encryption.ts";
 import type { Dead, ReceivedAlive, Suspect, User, Versions } from "../wire/messages.ts";
 import type { MessageTally } from "../wire/tally.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
-import { partOf, type Part, type SentMessage, type SwimCodec } from "./codec.ts";
+import { partOf, type EncodedMessage, type SentMessage, type SwimCodec } from "./codec.ts";
 import type { SwimConfig } from "./config.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { SwimEvent } from "./events.ts";
@@ -46,7 +46,7 @@ export class Packets {
   constructor(
     private readonly config: SwimConfig,
     private readonly table: MemberTable,
-    private readonly broadcasts: TransmitLimitedQueue<Part>,
+    private readonly broadcasts: TransmitLimitedQueue<EncodedMessage>,
     private readonly delegate: SwimDelegate,
     private readonly security: PacketSecurity,
     readonly codec: SwimCodec,
@@ -81,7 +81,7 @@ export class Packets {
   }
 
   /** Sends exactly these messages, in as few packets as compounds allow. */
-  sendParts(to: Recipient, parts: readonly Part[], out: PacketOutbox): void {
+  sendParts(to: Recipient, parts: readonly EncodedMessage[], out: PacketOutbox): void {
     for (const part of parts) this.tally.countSent(part.type);
     const sealing = this.understandsCrc(to) ? this.checkedSealing : this.plainSealing;
 
@@ -108,7 +108,7 @@ export class Packets {
   }
 
   /** Takes our own broadcasts first; the delegate's get the room that is left. */
-  private takeBroadcasts(limitBytes: number): Part[] {
+  private takeBroadcasts(limitBytes: number): EncodedMessage[] {
     const messages = this.broadcasts.getBroadcasts(COMPOUND_PART_BYTES, limitBytes);
     if (!this.delegate.hasBroadcasts()) return messages;
     let spare = limitBytes;
@@ -121,7 +121,7 @@ export class Packets {
 }
 
 /** A message of the layer above as it stands in a packet. */
-export function userMessage(payload: Uint8Array): Part {
+export function userMessage(payload: Uint8Array): EncodedMessage {
   return partOf({ kind: "user", payload });
 }
 

@@ -17,7 +17,7 @@ import type { Awareness } from "./awareness.ts";
 import type { SwimConfig } from "./config.ts";
 import type { SwimDelegate, Uplink } from "./delegate.ts";
 import type { ProbeOutcome, SwimEvent } from "./events.ts";
-import type { Member } from "./members.ts";
+import type { SwimMember } from "./members.ts";
 import type { Membership } from "./membership.ts";
 import type { Packets } from "./packets.ts";
 import type { Conversation, OpenStream, Streams } from "./streams.ts";
@@ -55,7 +55,7 @@ class Round implements AckHandler, Conversation {
   constructor(
     private readonly prober: Prober,
     /** The target as it was when the round began. */
-    readonly target: Member,
+    readonly target: SwimMember,
     readonly sentAt: Instant,
     public directUntil: Instant,
     public until: Instant,

@@ -33,7 +33,7 @@ export class PushPulls implements Sleeper {
     private readonly name: string,
     private readonly config: SwimConfig,
     private readonly table: MemberTable,
-    private readonly exchange: Exchange,
+    private readonly exchange: StateExchange,
     private readonly streams: Streams,
     private readonly random: Random,
     private readonly uplink: Uplink,
@@ -168,7 +168,7 @@ const END_REASONS: Readonly<Record<StreamEnd, string>> = {
 };
 
 /** The state that we send, and whether and how we merge the state that we receive. */
-export class Exchange {
+export class StateExchange {
   constructor(
     private readonly ownPort: number,
     private readonly config: SwimConfig,

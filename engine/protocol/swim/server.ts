@@ -9,7 +9,7 @@ import type { WireError } from "../wire/error.ts";
 import type { PushPull, StreamMessage } from "../wire/messages.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { SwimEvent } from "./events.ts";
-import { outcomeOf, type Exchange } from "./pushPull.ts";
+import { outcomeOf, type StateExchange } from "./pushPull.ts";
 import type { Conversation, OpenStream } from "./streams.ts";
 
 type Out = Outbox<SwimEvent>;
@@ -18,7 +18,7 @@ type Write = (stream: OpenStream, message: StreamMessage, out: Out) => void;
 export class Server implements Conversation {
   constructor(
     private readonly name: string,
-    private readonly exchange: Exchange,
+    private readonly exchange: StateExchange,
     private readonly delegate: SwimDelegate,
     private readonly write: Write,
   ) {}

@@ -12,7 +12,7 @@ import { GOSSIP_ONLY, portGroups, type PortChoice } from "./ports.ts";
 import { isRaftUndecided, refusalOf, type PolicyRefusal } from "./refusal.ts";
 import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
-import type { Policy, PolicyOptions, Side, Statement } from "./policy.ts";
+import type { Policy, PolicyOptions, Side, DropRule } from "./policy.ts";
 import { warningsOf } from "./warnings.ts";
 
 export function buildPolicy(
@@ -92,7 +92,7 @@ function neededPorts(
   };
 }
 
-function statementsOn(here: Side, there: Side): Omit<Statement, "number">[] {
+function statementsOn(here: Side, there: Side): Omit<DropRule, "number">[] {
   return here.ports.flatMap(({ purpose, traffic }) =>
     ([4, 6] as const).flatMap((family) => {
       const isOfFamily = (range: Cidr): boolean => familyOf(range) === family;

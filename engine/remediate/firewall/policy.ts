@@ -2,7 +2,7 @@
 import { cidrContains, type Cidr } from "../../base/address.ts";
 import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
 import type { Widening } from "./cidrs.ts";
-import type { PortChoice, PortGroup, Traffic } from "./ports.ts";
+import type { PortChoice, PortGroup, DroppedTraffic } from "./ports.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 
@@ -29,7 +29,7 @@ export interface PolicyOptions {
 }
 
 /** One rule: on the hosts of side `on`, or on the routers before them, drop this traffic from `from`. */
-export interface Statement {
+export interface DropRule {
   /** Counted from 1. */
   readonly number: number;
   readonly on: SideKey;
@@ -37,7 +37,7 @@ export interface Statement {
   readonly from: readonly Cidr[];
   /** Addresses of side `on`. Only routers need to match them: a host has one of them itself. */
   readonly to: readonly Cidr[];
-  readonly traffic: Traffic;
+  readonly traffic: DroppedTraffic;
   /** One sentence for people. */
   readonly reason: string;
 }
@@ -66,7 +66,7 @@ export interface Policy {
   readonly poolType: PoolType;
   readonly a: Side;
   readonly b: Side;
-  readonly statements: readonly Statement[];
+  readonly statements: readonly DropRule[];
   readonly warnings: readonly string[];
   readonly confirmWithinSeconds: number;
   /** Printable; "" if not given. */
@@ -89,7 +89,7 @@ export interface Packet {
 export function droppedBy(
   { statements }: Policy,
   { at, from, protocol, port }: Packet,
-): Statement | undefined {
+): DropRule | undefined {
   return statements.find(
     (statement) =>
       statement.on === at &&
@@ -108,7 +108,7 @@ export interface ClosedPorts {
   readonly udp: readonly number[];
 }
 
-export function closedPorts(statements: readonly Statement[]): ClosedPorts | "all" {
+export function closedPorts(statements: readonly DropRule[]): ClosedPorts | "all" {
   const closed = { tcp: new Set<number>(), udp: new Set<number>() };
   for (const { traffic } of statements) {
     if (traffic === "everything") return "all";
@@ -125,7 +125,7 @@ export function closedPorts(statements: readonly Statement[]): ClosedPorts | "al
 export interface RuleTarget {
   /** What the script calls `$side`. */
   readonly key: "A" | "B" | "R";
-  readonly statements: readonly Statement[];
+  readonly statements: readonly DropRule[];
 }
 
 export function hostTargets({ statements }: Policy): readonly RuleTarget[] {

@@ -16,7 +16,7 @@ export interface PortChoice {
 export const GOSSIP_ONLY: PortChoice = { wan: false, serverRpc: false, everything: false };
 
 /** Which traffic from an address is dropped. */
-export type Traffic = PortTraffic | "everything";
+export type DroppedTraffic = PortTraffic | "everything";
 
 export interface PortTraffic {
   readonly protocols: readonly ("tcp" | "udp")[];
@@ -27,7 +27,7 @@ export interface PortTraffic {
 export interface PortGroup {
   /** Such as "LAN gossip". */
   readonly purpose: string;
-  readonly traffic: Traffic;
+  readonly traffic: DroppedTraffic;
   /** No member reported the port, so it is the product's default. */
   readonly isDefault: boolean;
 }
@@ -77,12 +77,12 @@ export function portGroups(
 }
 
 /** The ports that the traffic names; none for `everything`. */
-export function portsOf(traffic: Traffic): readonly number[] {
+export function portsOf(traffic: DroppedTraffic): readonly number[] {
   return traffic === "everything" ? [] : traffic.ports;
 }
 
 /** `tcp+udp to port 8301, 8302`, or `everything`. */
-export function trafficText(traffic: Traffic): string {
+export function trafficText(traffic: DroppedTraffic): string {
   return traffic === "everything"
     ? traffic
     : `${traffic.protocols.join("+")} to port ${traffic.ports.join(", ")}`;

@@ -32,7 +32,7 @@ import {
   type MemberState,
   type PoolView,
 } from "../../view/pool/poolView.ts";
-import { stateAt, type Place, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView } from "../firewall/roster.ts";
 import { partitionsOf } from "./leavePlan.ts";
@@ -112,7 +112,7 @@ function summaryOf(removable: number, considered: number, isTest: boolean): stri
 function refusalOf({ pools }: WholeCluster, report: Report): string | undefined {
   if (pools.every(({ isStale }) => isStale))
     return t`No agent gives a current member list, so nothing is known to have failed.`;
-  if (!hasForceLeave(report.seen.kind))
+  if (!hasForceLeave(report.survey.kind))
     return t`This pool has no force-leave. It forgets failed members by itself.`;
   return undefined;
 }
@@ -130,7 +130,7 @@ function notYet({ sentence }: Problem): string {
 }
 
 function failedRows(whole: WholeCluster): MemberId[] {
-  const isFailed = ({ view, id }: Place): boolean =>
+  const isFailed = ({ view, id }: MemberRef): boolean =>
     stateAt({ view, id }) === "failed" ||
     (stateAt({ view, id }) !== "left" &&
       view.reporters.some(({ states }) => stateOf(states[id]) === "failed"));
@@ -163,7 +163,7 @@ function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Ma
 function whyLeftOut(
   row: MemberId,
   whole: WholeCluster,
-  { seen }: Report,
+  { survey }: Report,
   trouble: Problem | undefined,
 ): string | undefined {
   const { view } = whole;
@@ -179,13 +179,13 @@ function whyLeftOut(
     isServer: places.some((place) => isServer(place.view, place.id)),
     isClient: roleOf(view, row) === "client",
   };
-  if (hasRaft(seen.kind) && member.isServer)
+  if (hasRaft(survey.kind) && member.isServer)
     return t`Removing a server changes Raft, so use ${CLI.leaveOne} for one server at a time.`;
   if (states.length > 0 && !states.includes("failed")) return t`A member that has left needs no force-leave.`;
   if (places.every((place) => isOnlyInCatalog(place.view, place.id)))
     return t`Only Consul's catalog has them, and no agent that was asked. Ask a server of their datacenter.`;
   if (listersOf(row, whole).length === 0) return t`No agent that lists them answers now.`;
-  if (hasRaft(seen.kind) && !isKnownClient(member, seen))
+  if (hasRaft(survey.kind) && !isKnownClient(member, survey))
     return t`Gossip has forgotten which are servers. Add the URL of an agent that lists them.`;
 
   if (trouble !== undefined) return t`Settle this first: ${trouble.sentence}`;
@@ -194,7 +194,7 @@ function whyLeftOut(
 }
 
 /** What a pool and each of its agents say about a member, without the lists that are behind. */
-function currentStates(place: Place): MemberState[] {
+function currentStates(place: MemberRef): MemberState[] {
   const lists = withCurrentLists(place.view, place.id).reporters.filter(
     ({ problem }) => problem === undefined,
   );
@@ -205,7 +205,7 @@ function listersOf(row: MemberId, whole: WholeCluster): string[] {
   return [...new Set(placesToAsk(row, whole).flatMap(agentsThatList))];
 }
 
-function placesToAsk(row: MemberId, whole: WholeCluster): Place[] {
+function placesToAsk(row: MemberId, whole: WholeCluster): MemberRef[] {
   return whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view) && !view.info.isForwarded);
 }
 
@@ -247,17 +247,17 @@ function commandsInTest(
   return [{ where: t`In ${lineText(datacenter)}`, lines: [line], forceLeave: { agent, members } }];
 }
 
-function aboutUnread({ pools }: WholeCluster, { seen }: Report): string[] {
+function aboutUnread({ pools }: WholeCluster, { survey }: Report): string[] {
   const lans = pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
   const hasAskedClient = (view: PoolView): boolean =>
     view.info.attach !== "api" &&
     view.reporters.some(({ member }) => member !== undefined && !isServer(view, member));
   const hasLivingClient = (view: PoolView): boolean =>
     idsWith(view, view.columns.state, stateCode("alive")).some((id) => !isServer(view, id));
-  const { withoutClients = [] } = seen;
+  const { withoutClients = [] } = survey;
   const notes: string[] = [];
 
-  if (hasWanPool(seen.kind) && lans.some(hasLivingClient) && !lans.some(hasAskedClient))
+  if (hasWanPool(survey.kind) && lans.some(hasLivingClient) && !lans.some(hasAskedClient))
     notes.push(
       t`Clients may remember more failed members, because a server forgets them when it restarts. To ask them, add a gossip address with ${CLI.memberRanges}.`,
     );

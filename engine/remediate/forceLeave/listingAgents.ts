@@ -11,19 +11,19 @@ import {
   type MemberId,
   type PoolView,
 } from "../../view/pool/poolView.ts";
-import { stateAt, type Place } from "../../view/cluster/wholeCluster.ts";
+import { stateAt, type MemberRef } from "../../view/cluster/wholeCluster.ts";
 import { isDown } from "../../view/members/memberStates.ts";
 import { lineText } from "../firewall/plainText.ts";
 
 /** The running agents that list this failed member, each as `fra-1 (10.1.0.4)`. Servers come first. */
-export function agentsThatList(place: Place): string[] {
+export function agentsThatList(place: MemberRef): string[] {
   return listersOf(place).map(({ member, address }) =>
     member === undefined ? t`the agent at ${address}` : agentText(place.view, member),
   );
 }
 
 /** The names of those agents, where they are known. */
-export function membersThatList(place: Place): string[] {
+export function membersThatList(place: MemberRef): string[] {
   return listersOf(place).flatMap(({ member }) =>
     member === undefined ? [] : memberName(place.view, member),
   );
@@ -32,7 +32,7 @@ export function membersThatList(place: Place): string[] {
 function listersOf({
   view,
   id,
-}: Place): { readonly member?: MemberId | undefined; readonly address: string }[] {
+}: MemberRef): { readonly member?: MemberId | undefined; readonly address: string }[] {
   const answering = view.reporters.filter(
     ({ problem, answeredAtMs }) => problem === undefined && answeredAtMs > 0,
   );

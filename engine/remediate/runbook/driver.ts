@@ -5,7 +5,7 @@
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
-import type { Answer } from "../../view/separation/runbookPage.ts";
+import type { RunbookAnswer } from "../../view/separation/runbookPage.ts";
 import { isLabelRunbook, isShortCure, withKind, type RunbookCase } from "./state/case.ts";
 import { correctClockSetback } from "./state/clockSetback.ts";
 import { commandsId, commandsOf, type ShownCommands } from "./commands/commands.ts";
@@ -32,20 +32,20 @@ import { readReports } from "./state/serverReport.ts";
 import { withReports } from "./shortCure/steps.ts";
 import { removableStray } from "./shortCure/stray.ts";
 import { judgeData } from "./shortCure/sideData.ts";
-import { actionKey, type Action, type Context } from "./state/step.ts";
+import { actionKey, type Action, type RunbookContext } from "./state/step.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 
 /** A runbook at one moment, with all that a screen shows of it. */
-export interface RunbookState extends Context {
+export interface RunbookState extends RunbookContext {
   readonly status: RunbookStatus;
   /** What the user can answer about the open step now. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly RunbookAnswer[];
   /** Whether it waits for the user, not for the pool. */
   readonly needsPerson: boolean;
 }
 
 /** What an agent printed. `agent` is its name, or "" if the user didn't say. */
-export interface Pasted {
+export interface AgentOutput {
   readonly text: string;
   /** What to call it in messages. */
   readonly name: string;
@@ -58,7 +58,7 @@ export interface AllowedCommands {
   readonly commands: ShownCommands;
 }
 
-export class RunbookDriver implements Context {
+export class RunbookDriver implements RunbookContext {
   private current: Journal;
   private readonly fresh: Observation[];
   private isAnswered = false;
@@ -84,7 +84,7 @@ export class RunbookDriver implements Context {
   state(): RunbookState {
     const { journal, seen, nowMs } = this;
     const status = runbookStatus(journal, seen, nowMs);
-    const answers: Answer[] = usefulStatements(journal, seen, nowMs);
+    const answers: RunbookAnswer[] = usefulStatements(journal, seen, nowMs);
     if (status.check.strayQuestion !== undefined) answers.push("unwanted");
     if (status.check.firewallReason !== undefined) answers.push("firewall");
     const needsPerson = status.alarm !== "" || status.actions.length + answers.length > 0;
@@ -98,7 +98,7 @@ export class RunbookDriver implements Context {
   }
 
   /** Returns warnings about lines that weren't understood. The error says why the text is of no use. */
-  paste({ text, name, agent, atMs }: Pasted): Result<string[], string> {
+  paste({ text, name, agent, atMs }: AgentOutput): Result<string[], string> {
     const runbookCase = this.current.case;
     if (isShortCure(runbookCase)) {
       const reports = readReports(text, runbookCase);
@@ -143,7 +143,7 @@ export class RunbookDriver implements Context {
    * `step` is the one that the user saw. False if it is no longer open, or doesn't take this answer now. Call
    * `advance` after the next reading, so that no older one closes the steps after it.
    */
-  answer(step: string, answer: Answer): boolean {
+  answer(step: string, answer: RunbookAnswer): boolean {
     const { status, answers } = this.state();
     if (status.current?.id !== step || !answers.includes(answer)) return false;
 
@@ -264,7 +264,7 @@ function whatCounts(runbookCase: RunbookCase): string {
 }
 
 /** Gossip doesn't show Raft, so a runbook may start as the wrong kind. Undefined if it is right, or too late. */
-function correctedCase(context: Context): RunbookCase | undefined {
+function correctedCase(context: RunbookContext): RunbookCase | undefined {
   const { case: runbookCase, verified } = context.journal;
   if (runbookCase.kind === "pools" && verified.isolate === undefined && isMerged(context, 0))
     return withKind({ ...runbookCase, hasForeignPeers: false }, "raft");

@@ -16,17 +16,24 @@ import {
   addToLog,
   withOffer,
   type Journal,
-  type Statement,
+  type UserStatement,
   type StepId,
 } from "./state/journal.ts";
 import { NOTHING_SEEN, type IsolationRow, type Observation } from "./state/observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
-import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "./state/step.ts";
+import {
+  actionKey,
+  type Action,
+  type StepCheck,
+  type RunbookContext,
+  type Relapse,
+  type RunbookStep,
+} from "./state/step.ts";
 import { waitText } from "../waitTimes.ts";
 
 export interface StepProgress {
-  readonly step: Step;
+  readonly step: RunbookStep;
   readonly state: "done" | "current" | "ahead";
   readonly verifiedAtMs: number | undefined;
 }
@@ -35,9 +42,9 @@ export interface StepProgress {
 export interface RunbookStatus {
   readonly steps: readonly StepProgress[];
   /** Undefined once all steps are done. */
-  readonly current: Step | undefined;
+  readonly current: RunbookStep | undefined;
   /** The result of the current step's check. */
-  readonly check: Check;
+  readonly check: StepCheck;
   /** The actions that may be run now. */
   readonly actions: readonly Action[];
   /** "" when all is well. */
@@ -46,7 +53,7 @@ export interface RunbookStatus {
 
 const STATEMENTS_MAX = 500;
 const VERIFIED_PAIRS_MAX = 20_000;
-const FINISHED: Check = { isDone: true, progress: msg`all steps are done`, missing: [] };
+const FINISHED: StepCheck = { isDone: true, progress: msg`all steps are done`, missing: [] };
 
 /** Closes the steps that the observation shows to be done, or reopens those that it disproves. */
 export function observe(journal: Journal, seen: Observation, nowMs: number): Journal {
@@ -83,12 +90,12 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
 /** An election, or a member that refutes its failure, takes less than this. */
 const SECOND_READING_MS = 10_000;
 
-function isProven({ backTo, mayPass = false }: Relapse, context: Context): boolean {
+function isProven({ backTo, mayPass = false }: Relapse, context: RunbookContext): boolean {
   return (backTo !== undefined && !mayPass) || isProblemSeenAgain(context);
 }
 
 /** Whether the problem is also in readings that were taken well after the first one that showed it. */
-function isProblemSeenAgain({ journal, seen, nowMs }: Context): boolean {
+function isProblemSeenAgain({ journal, seen, nowMs }: RunbookContext): boolean {
   if (journal.alarm !== "") return true;
   const isLater = ({ atMs }: { readonly atMs: number }): boolean =>
     atMs >= (journal.doubt?.sinceMs ?? Infinity) + SECOND_READING_MS;
@@ -106,7 +113,7 @@ const OPENING_READING_MS_MAX = 300_000;
  * The start time of the next step, which counts only newer readings. It is backdated so that the readings that
  * closed this step count again, but never to before the last time that somebody may have changed the pool.
  */
-function nextStepSinceMs({ journal, seen, nowMs }: Context): number {
+function nextStepSinceMs({ journal, seen, nowMs }: RunbookContext): number {
   const earliestMs = Math.max(journal.stepSinceMs, lastChangeMs(journal), nowMs - OPENING_READING_MS_MAX);
   return [...seen.lists, ...seen.raft, ...(seen.wan?.lists ?? [])]
     .filter(({ atMs }) => atMs > earliestMs)
@@ -124,8 +131,8 @@ export function reconsider(journal: Journal, remembered: Observation, nowMs: num
 }
 
 /** Records a person's statement. `done` and `kept` count only for the step that is open now. */
-export function recordStatement(journal: Journal, said: Omit<Statement, "atMs">, nowMs: number): Journal {
-  const known: Statement = { ...said, atMs: nowMs };
+export function recordStatement(journal: Journal, said: Omit<UserStatement, "atMs">, nowMs: number): Journal {
+  const known: UserStatement = { ...said, atMs: nowMs };
   const who = said.member === undefined ? "" : ` (${journal.case.members[said.member]?.name ?? "?"})`;
   return addToLog(
     { ...journal, said: [...journal.said, known].slice(-STATEMENTS_MAX) },
@@ -184,7 +191,7 @@ export function resume(journal: Journal, nowMs: number): Journal {
 export function runbookStatus(journal: Journal, seen: Observation, nowMs: number): RunbookStatus {
   const { steps, relapse } = runbookOf(journal.case);
   const current = currentStep(journal);
-  const context: Context = { journal, seen, nowMs };
+  const context: RunbookContext = { journal, seen, nowMs };
 
   const problem = relapse(context);
   const isCertain = problem !== undefined && isProven(problem, context);
@@ -210,7 +217,7 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
   };
 }
 
-function inDoubt(reason: Message): Check {
+function inDoubt(reason: Message): StepCheck {
   return {
     isDone: false,
     progress: msg`one reading showed a problem, so a second one is needed`,
@@ -218,7 +225,7 @@ function inDoubt(reason: Message): Check {
   };
 }
 
-export function currentStep({ case: runbookCase, verified }: Journal): Step | undefined {
+export function currentStep({ case: runbookCase, verified }: Journal): RunbookStep | undefined {
   return runbookOf(runbookCase).steps.find(({ id }) => verified[id] === undefined);
 }
 

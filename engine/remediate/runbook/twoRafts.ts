@@ -10,20 +10,20 @@ import type { Journal, OwnLeader } from "./state/journal.ts";
 import type { RaftReading } from "./state/observation.ts";
 import { placedReading, raftSince, serversOf, stateOfReadings } from "./readings/raftChecks.ts";
 import { runningServers, savedReports } from "./shortCure/members.ts";
-import type { Check, Context } from "./state/step.ts";
+import type { StepCheck, RunbookContext } from "./state/step.ts";
 import { waitText } from "../waitTimes.ts";
 
 /** Without a time, a reading can't be told from a copy of an earlier one. */
 type Reading = Pick<RaftReading, "peers"> & { readonly server: number; readonly atMs: number | undefined };
 
 /** Whether every server has a leader of its own side, and lists no peer of the other. */
-export function hasOwnPeersOnly(context: Context): boolean {
+export function hasOwnPeersOnly(context: RunbookContext): boolean {
   const readings = withOwnLeaders(context);
   return readings !== undefined && stateOfReadings(context.journal.case, readings) === "apart";
 }
 
 /** Keeps each server's first reading for as long as it names the same leader. */
-export function noteOwnLeaders(context: Context): Journal {
+export function noteOwnLeaders(context: RunbookContext): Journal {
   const { journal } = context;
   const ownLeaders = new Map(journal.ownLeaders?.map((first) => [first.server, first]));
 
@@ -40,7 +40,7 @@ export function noteOwnLeaders(context: Context): Journal {
 }
 
 /** Undefined unless each side has its own leader and voters. Done once a second reading has shown the same. */
-export function secondReading(context: Context): Check | undefined {
+export function secondReading(context: RunbookContext): StepCheck | undefined {
   const { journal } = context;
   const readings = withOwnLeaders(context);
   if (readings === undefined) return undefined;
@@ -75,7 +75,7 @@ export function secondReading(context: Context): Check | undefined {
 }
 
 /** Whether every server showed its peers, and in no list both sides take part. A side may only be holding an election. */
-export function mayBeTwoRafts(context: Context): boolean {
+export function mayBeTwoRafts(context: RunbookContext): boolean {
   const readings = newestReadings(context);
   const isAllRead = readings.length > 0 && readings.every(({ peers }) => peers.length > 0);
   return isAllRead && stateOfReadings(context.journal.case, readings) !== "merged";
@@ -92,7 +92,7 @@ function confirms(journal: Journal, first: OwnLeader, second: Reading): boolean 
 }
 
 /** The readings, if every running server gave one, and each names a leader of its own side. */
-function withOwnLeaders(context: Context): Reading[] | undefined {
+function withOwnLeaders(context: RunbookContext): Reading[] | undefined {
   const { journal } = context;
   const readings = newestReadings(context);
   const servers = isShortCure(journal.case) ? runningServers(journal) : serversOf(context);
@@ -122,7 +122,7 @@ function unreadPeers({ case: { members } }: Journal, readings: readonly Reading[
 }
 
 /** A report of `cure.sh` is dated by its new snapshot, so that saving the same output again proves nothing. */
-function newestReadings(context: Context): Reading[] {
+function newestReadings(context: RunbookContext): Reading[] {
   const { journal } = context;
   if (!isRaftInQuestion(journal)) return [];
   if (!isShortCure(journal.case))

@@ -14,7 +14,7 @@ import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
 import { medianRun, simulate, type JoinResult } from "./simulate.ts";
 
 /** What kept two pools apart although one contacted the other. */
-export type Barrier =
+export type MergeBarrier =
   | "datacenter name"
   | "segment"
   | "server role"
@@ -41,7 +41,7 @@ export interface SimulatedJoin {
   /** Whether the merge needs `by` and `target` to meet first, because a merge guard would refuse the other members. */
   readonly isEarly: boolean;
   /** For a `held` join: the barriers that stopped it, and the result without any barriers. */
-  readonly barriers: readonly Barrier[];
+  readonly barriers: readonly MergeBarrier[];
   readonly unguarded: JoinResult | undefined;
 }
 
@@ -197,7 +197,7 @@ function sampleOf(
 }
 
 /** The barrier that each refusal of Consul or memberlist shows. It stays English, since JSON has it. */
-const REFUSALS: readonly (readonly [RegExp, Barrier])[] = [
+const REFUSALS: readonly (readonly [RegExp, MergeBarrier])[] = [
   [/wrong datacenter/, "datacenter name"],
   [/wrong segment/, "segment"],
   [/is not a server/, "server role"],
@@ -207,8 +207,8 @@ const REFUSALS: readonly (readonly [RegExp, Barrier])[] = [
 ];
 
 /** Reads the barriers from the refusals. A peer that just hangs up gives no reason, so labels are compared too. */
-function barriersIn(refusals: readonly string[], { from, to }: PlannedContact): Barrier[] {
-  const found = new Set<Barrier>();
+function barriersIn(refusals: readonly string[], { from, to }: PlannedContact): MergeBarrier[] {
+  const found = new Set<MergeBarrier>();
   for (const refusal of refusals)
     for (const [words, barrier] of REFUSALS) if (words.test(refusal)) found.add(barrier);
   if (from.label !== to.label) found.add("label");

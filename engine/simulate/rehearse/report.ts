@@ -14,7 +14,7 @@ import { toTerminal } from "../../base/terminal.ts";
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import type { PlannedPool } from "./plan.ts";
-import type { Barrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
+import type { MergeBarrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
 
 const SKIPPED_SHOWN = 10;
 const PLACES_SHOWN = 3;
@@ -167,7 +167,7 @@ function reasonsOf({ refusals }: SimulatedJoin["result"]): string {
   return refusals.length === 0 ? "" : ` (${refusals.slice(0, 2).join("; ")})`;
 }
 
-const BARRIER_WORDS: Readonly<Record<Barrier, Message>> = {
+const BARRIER_WORDS: Readonly<Record<MergeBarrier, Message>> = {
   "datacenter name": msg`the datacenter names differ`,
   segment: msg`the segments differ`,
   "server role": msg`that pool accepts only its servers`,

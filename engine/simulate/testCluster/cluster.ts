@@ -21,14 +21,14 @@ import type { PoolType } from "../../view/pool/poolView.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { FaultNote } from "../../view/pool/event.ts";
 import { ClusterAgent, nodeOptions } from "./agent.ts";
-import { ClusterPool } from "./clusterPool.ts";
+import { TestClusterPool } from "./clusterPool.ts";
 import { BuiltInFaults, type FaultTarget } from "./builtInFaults.ts";
 import { Faults } from "./faults.ts";
 import { Gathering } from "./gathering.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 import { planExtraAgent, type AgentPlan, type Addressing, type Topology } from "./topology.ts";
 
-export interface ClusterOptions {
+export interface TestClusterOptions {
   readonly spec: ClusterSpec;
   readonly topology: Topology;
   readonly addressing: Addressing;
@@ -47,7 +47,7 @@ const WAN = "wan";
 
 export class Cluster implements FaultTarget {
   readonly agents: ClusterAgent[];
-  readonly pools = new Map<string, ClusterPool>();
+  readonly pools = new Map<string, TestClusterPool>();
   /** Shared by all nodes to save memory: their tables mostly hold the same names, addresses and tags. */
   private readonly identities = new Identities();
   private readonly joinGossip: JoinGossip = { isMuted: true };
@@ -58,7 +58,7 @@ export class Cluster implements FaultTarget {
   private wrongKey: Secret | undefined;
   private readonly aead = new NodeAead();
 
-  constructor(private readonly make: ClusterOptions) {
+  constructor(private readonly make: TestClusterOptions) {
     const { spec, topology } = make;
     this.agents = topology.agents.map((plan) => new ClusterAgent(plan, lanKey(plan.datacenter)));
     // Stays English: it is the name of the pool.
@@ -89,7 +89,7 @@ export class Cluster implements FaultTarget {
   gather(onDone: (isComplete: boolean) => void): void {
     const apart = new Set([...this.pools.values()].filter(({ running }) => running.length > 0));
     let isComplete = true;
-    const settled = (pool: ClusterPool, isWhole: boolean): void => {
+    const settled = (pool: TestClusterPool, isWhole: boolean): void => {
       isComplete &&= isWhole;
       pool.settled();
       apart.delete(pool);
@@ -243,13 +243,13 @@ export class Cluster implements FaultTarget {
     return poolType === "wan" ? WAN : agent.lanPool;
   }
 
-  private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): ClusterPool {
+  private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): TestClusterPool {
     const { spec, runtime } = this.make;
     const { isEncrypted: encrypted, runs, hidesAccusers = false } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
     const info = { id: `${spec.name}/${key}`, name, kind, poolType, attach, encrypted };
     const security = { label: spec.label, keyring: this.keyring() };
-    const pool = new ClusterPool(
+    const pool = new TestClusterPool(
       key,
       { ...info, environment: "development" },
       runtime,

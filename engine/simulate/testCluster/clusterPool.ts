@@ -41,7 +41,7 @@ const FOLLOW_UP_MS = 2_000;
 /** A paused member counts as silent after this many runtime ms. */
 const ANSWER_MS_MAX = 4_000;
 
-export class ClusterPool extends FedPool implements PoolSource {
+export class TestClusterPool extends FedPool implements PoolSource {
   private readonly members = new Map<string, RunningNode>();
   private readonly tap: WireTap;
   private isTapped = false;

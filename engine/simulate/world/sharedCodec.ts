@@ -9,7 +9,7 @@ import {
   WIRE_CODEC,
   type DuplicateFilter,
   type ReceivedPacket,
-  type Part,
+  type EncodedMessage,
   type SentMessage,
   type SwimCodec,
 } from "../../protocol/swim/codec.ts";
@@ -20,14 +20,16 @@ import type { StreamReader, StreamSealing } from "../../protocol/wire/stream.ts"
 import { RecentNumbers } from "./recentNumbers.ts";
 
 /** The encoded bytes, with a reference to their messages. A copy loses the reference and is decoded as usual. */
-type SharedPacket = Uint8Array & { parts?: readonly Part[] };
+type SharedPacket = Uint8Array & { parts?: readonly EncodedMessage[] };
 type SharedPiece = Uint8Array & { message?: StreamMessage };
 
 const NO_PROBLEMS: never[] = [];
 
 export class SharedCodec implements SwimCodec {
-  private readonly rumours = new WeakMap<PacketMessage, Part>();
-  private last: { parts: readonly Part[]; sealing: PacketSealing; packet: SharedPacket } | undefined;
+  private readonly rumours = new WeakMap<PacketMessage, EncodedMessage>();
+  private last:
+    | { parts: readonly EncodedMessage[]; sealing: PacketSealing; packet: SharedPacket }
+    | undefined;
   private numbers = 0;
   /** The numbers of declared deaths, by incarnation and name. */
   private readonly deaths = new Map<string, number>();
@@ -36,7 +38,7 @@ export class SharedCodec implements SwimCodec {
     return new RecentNumbers();
   }
 
-  encode(message: SentMessage): Part {
+  encode(message: SentMessage): EncodedMessage {
     const isRumour = message.kind === "alive" || message.kind === "suspect" || message.kind === "dead";
     if (!isRumour) return partOf(message);
     const known = this.rumours.get(message);
@@ -46,7 +48,7 @@ export class SharedCodec implements SwimCodec {
     return part;
   }
 
-  seal(parts: readonly Part[], sealing: PacketSealing): Uint8Array {
+  seal(parts: readonly EncodedMessage[], sealing: PacketSealing): Uint8Array {
     if (!isPlain(sealing)) return WIRE_CODEC.seal(parts, sealing);
     // A round of gossip mostly sends the same packet to each member.
     if (this.last?.sealing === sealing && sameParts(this.last.parts, parts)) return this.last.packet;
@@ -96,7 +98,7 @@ function isPlain({ keyring, label }: PacketSecurity): boolean {
   return keyring === undefined && label === "";
 }
 
-function sameParts(a: readonly Part[], b: readonly Part[]): boolean {
+function sameParts(a: readonly EncodedMessage[], b: readonly EncodedMessage[]): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i += 1) if (a[i] !== b[i]) return false;
   return true;

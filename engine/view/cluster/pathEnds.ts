@@ -2,7 +2,7 @@
 import { msg, t, textOf } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { HERE, isOneWay, type ClosedPath, type SavedBlock, type Traffic } from "../kinds/closedPath.ts";
+import { HERE, isOneWay, type ClosedPath, type SavedBlock, type PathTraffic } from "../kinds/closedPath.ts";
 import { isServer, shownDatacenter } from "../members/datacenters.ts";
 import { isActive } from "../members/memberStates.ts";
 import { hasCrashed } from "../members/poolFacts.ts";
@@ -64,7 +64,7 @@ function rowsAt(name: string, rows: readonly MemberId[], whole: WholeCluster): M
 function peersOf(
   near: readonly MemberId[],
   rows: readonly MemberId[],
-  traffic: Traffic,
+  traffic: PathTraffic,
   whole: WholeCluster,
 ): MemberId[] {
   const { view } = whole;
@@ -90,7 +90,7 @@ function hasLeftInOrder(row: MemberId, { view }: WholeCluster): boolean {
 }
 
 /** A server may have another address in the WAN pool. What an agent tells of other datacenters has none. */
-function isAddressKnown(row: MemberId, traffic: Traffic, whole: WholeCluster): boolean {
+function isAddressKnown(row: MemberId, traffic: PathTraffic, whole: WholeCluster): boolean {
   return whole.placesOf(row).some(({ view, id }) => {
     const { kind, poolType } = view.info;
     const carries = traffic === "rpc" || !hasWanPool(kind) || (poolType === "wan") === (traffic === "wan");

@@ -5,7 +5,7 @@ import type { Federated } from "../pool/otherDatacenters.ts";
 import { compareNames } from "../members/nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
 
-export interface Seen {
+export interface Survey {
   readonly kind: PoolKind;
   /** The pools of which it has a member list. */
   readonly poolTypes: readonly PoolType[];
@@ -84,7 +84,7 @@ export interface DownMember {
   readonly isOnlyInCatalog?: boolean;
 }
 
-export const NOTHING_SEEN: Seen = {
+export const EMPTY_SURVEY: Survey = {
   kind: "memberlist",
   poolTypes: [],
   clusters: [],
@@ -102,34 +102,36 @@ export const NOTHING_SEEN: Seen = {
 export function placesOf(
   listed: readonly string[],
   servers: readonly Leadership[],
-): Pick<Seen, "clusters" | "remote"> {
+): Pick<Survey, "clusters" | "remote"> {
   const named = (names: readonly string[]): string[] =>
     [...new Set(names)].filter((name) => name !== "").sort();
   const remote = servers.map(({ cluster }) => cluster).filter((name) => !listed.includes(name));
   return { clusters: named(listed), remote: named(remote) };
 }
 
-export function placeOf({ clusters, unlistedAt }: Pick<Seen, "clusters" | "unlistedAt">): Message {
+export function placeOf({ clusters, unlistedAt }: Pick<Survey, "clusters" | "unlistedAt">): Message {
   if (clusters.length > 0) return listed(clusters);
   return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
 }
 
 /** Serf remembers its dead, so one address is enough there, and only several are taken for a list of its members. */
-export function peerCount(kind: PoolKind, named: number, unnamed: number): Seen["peers"] {
+export function peerCount(kind: PoolKind, named: number, unnamed: number): Survey["peers"] {
   return hasRaft(kind) || (hasForceLeave(kind) && named < 2) ? undefined : { named, unnamed };
 }
 
 /** Whether the running members are exactly those that the user has named. One address names no cluster. */
-export function areAllNamed({ peers }: Seen): boolean {
+export function areAllNamed({ peers }: Survey): boolean {
   return peers !== undefined && peers.named > 1 && peers.unnamed === 0;
 }
 
-export function ownServers(seen: Seen): Leadership[] {
-  return (seen.clusters.length === 0 ? [""] : seen.clusters).map((cluster) => leadershipOf(cluster, seen));
+export function ownServers(survey: Survey): Leadership[] {
+  return (survey.clusters.length === 0 ? [""] : survey.clusters).map((cluster) =>
+    leadershipOf(cluster, survey),
+  );
 }
 
 /** One list may have the leader, and another the count. */
-export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
+export function leadershipOf(cluster: string, { servers }: Survey): Leadership {
   const all = servers.filter((each) => each.cluster === cluster);
   const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
   // An answer that was forwarded has the number of peers, but no list that shows which of them run.
@@ -145,31 +147,31 @@ export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
 }
 
 /** Gossip, the RPC port and pasted text may name a leader. Only an API shows that an agent's requests reach it. */
-export function hasUntriedLeader(seen: Seen): boolean {
-  const tried = seen.servers.filter(({ proof = "unchecked" }) => proof !== "unchecked");
-  return ownServers(seen).some(
+export function hasUntriedLeader(survey: Survey): boolean {
+  const tried = survey.servers.filter(({ proof = "unchecked" }) => proof !== "unchecked");
+  return ownServers(survey).some(
     ({ cluster, leader }) => Boolean(leader) && !tried.some((each) => each.cluster === cluster),
   );
 }
 
 /** Whether only a leader was asked to reach itself, although other agents depend on reaching it. */
-export function isLeaderOwnWitness(seen: Seen): boolean {
+export function isLeaderOwnWitness(survey: Survey): boolean {
   return (
-    seen.alive > 1 &&
-    ownServers(seen).some(({ isProofOwn, proof }) => isProofOwn === true && proof === "reached")
+    survey.alive > 1 &&
+    ownServers(survey).some(({ isProofOwn, proof }) => isProofOwn === true && proof === "reached")
   );
 }
 
 /** Gossip forgets a failed member's tags. It is still a client if every server of its datacenter is accounted for. */
 export function isKnownClient(
   { cluster: datacenter, isClient, isServer }: Omit<DownMember, "name" | "state">,
-  seen: Seen,
+  survey: Survey,
 ): boolean {
-  const isFederated = seen.federated?.datacenters.some(({ name }) => name === datacenter) === true;
-  if (isServer || !(seen.clusters.includes(datacenter) || (isFederated && isClient === true))) return false;
+  const isFederated = survey.federated?.datacenters.some(({ name }) => name === datacenter) === true;
+  if (isServer || !(survey.clusters.includes(datacenter) || (isFederated && isClient === true))) return false;
   if (isClient === true) return true;
 
-  const { size = 0, running = 0, gone = [] } = leadershipOf(datacenter, seen);
+  const { size = 0, running = 0, gone = [] } = leadershipOf(datacenter, survey);
   return size > 0 && running + gone.length >= size;
 }
 

@@ -53,7 +53,7 @@ export interface ClusterPool extends Required<ObservedPool> {
 }
 
 /** A member in the view of one pool. */
-export interface Place {
+export interface MemberRef {
   readonly view: PoolView;
   readonly id: MemberId;
 }
@@ -87,7 +87,7 @@ export class WholeCluster {
   /** The servers that are alive in their LAN pool, but not in the WAN pool. */
   readonly offWan: readonly MemberId[];
   /** Each row's places in the pools; the first decides its state. No entry for rows that only `own` lists. */
-  private readonly places = new Map<MemberId, Place[]>();
+  private readonly places = new Map<MemberId, MemberRef[]>();
   /** For each other pool, by pool id: maps its member ids to rows of the combined list. */
   private readonly rows = new Map<string, readonly (MemberId | undefined)[]>();
 
@@ -108,27 +108,27 @@ export class WholeCluster {
   }
 
   /** The member in each pool that lists it. The first decides its state. */
-  placesOf(row: MemberId): readonly Place[] {
+  placesOf(row: MemberId): readonly MemberRef[] {
     return this.places.get(row) ?? [this.placeOf(row)];
   }
 
   /** The same member in the pools that know its state better. */
-  betterPlaces(place: Place): Place[] {
+  betterPlaces(place: MemberRef): MemberRef[] {
     const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
     return all.filter((other) => this.rankOf(other) < this.rankOf(place));
   }
 
-  placeOf(row: MemberId): Place {
+  placeOf(row: MemberId): MemberRef {
     return this.places.get(row)?.[0] ?? { view: this.own, id: row };
   }
 
   /** The row that shows this member, from whichever pool; undefined if it is gone. */
-  rowOf({ view, id }: Place): MemberId | undefined {
+  rowOf({ view, id }: MemberRef): MemberId | undefined {
     return view.info.id === this.own.info.id ? id : this.rows.get(view.info.id)?.[id];
   }
 
   /** The same server in its other pool, LAN or WAN. */
-  otherPlaces(place: Place): Place[] {
+  otherPlaces(place: MemberRef): MemberRef[] {
     const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
     return all.filter(
       ({ view: { info } }) => info.poolType !== place.view.info.poolType && !info.isForwarded,
@@ -263,7 +263,7 @@ export class WholeCluster {
   }
 
   /** Adds a place to a row, and returns whether it now decides the state. If the pools agree, the first still does. */
-  private addPlace(row: MemberId, place: Place): boolean {
+  private addPlace(row: MemberId, place: MemberRef): boolean {
     const known = this.placeOf(row);
     const all = this.places.get(row) ?? [known];
     const isNews = stateAt(place) !== stateAt(known) || this.rankOf(known) === RANKS.silent;
@@ -272,7 +272,7 @@ export class WholeCluster {
     return decides;
   }
 
-  private rankOf({ view, id }: Place): number {
+  private rankOf({ view, id }: MemberRef): number {
     if (this.pools.some((pool) => pool.view === view && pool.isStale)) return RANKS.silent;
     if (view.info.isForwarded) return RANKS.forwarded;
     if (view.info.poolType === "wan") return RANKS.wan;
@@ -301,7 +301,7 @@ export class WholeCluster {
   private isOffWan(row: MemberId): boolean {
     const [place, ...others] = this.places.get(row) ?? [];
     // A server that restarts just after Autopilot's force-leave stays "leaving" there. Out of reach, it would be "left".
-    const isOff = (other: Place): boolean =>
+    const isOff = (other: MemberRef): boolean =>
       this.rankOf(other) === RANKS.wan && !["alive", "leaving"].includes(stateAt(other));
     return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
   }
@@ -342,7 +342,7 @@ const listedIn = memoize((view: PoolView) =>
 );
 
 /** Whether two members with one name may be the same agent. Prefers node ids: a server's WAN address may differ. */
-function mayBeSame(a: Place, b: Place): boolean {
+function mayBeSame(a: MemberRef, b: MemberRef): boolean {
   const idA = tagRecord(a.view, a.id)["id"];
   const idB = tagRecord(b.view, b.id)["id"];
   if (idA !== undefined && idB !== undefined) return idA === idB;
@@ -354,7 +354,7 @@ function mayBeSame(a: Place, b: Place): boolean {
   return addressA === "" || addressB === "" || addressA === addressB;
 }
 
-export function stateAt({ view, id }: Place): MemberState {
+export function stateAt({ view, id }: MemberRef): MemberState {
   return stateOf(view.columns.state[id]);
 }
 

@@ -12,10 +12,10 @@ import { splitList } from "../../base/shell.ts";
 
 /** `udp` and `tcp` are gossip that doesn't arrive. The others may be missing in either direction. */
 export const TRAFFIC = ["udp", "tcp", "gossip", "rpc", "wan"] as const;
-export type Traffic = (typeof TRAFFIC)[number];
+export type PathTraffic = (typeof TRAFFIC)[number];
 
 export interface ClosedPath {
-  readonly traffic: Traffic;
+  readonly traffic: PathTraffic;
   /** Members, or datacenters, which stand for their servers. If it is empty, all members are meant. */
   readonly at: readonly string[];
   /** The other end, in the same way. If it is empty, that is all who exchange this traffic with `at`. */

@@ -6,7 +6,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import type { KindRow } from "./kindRow.ts";
 
-export { CERTAINTIES, type Certainty, type Facts, type KindRow } from "./kindRow.ts";
+export { CERTAINTIES, type Certainty, type StepFacts, type KindRow } from "./kindRow.ts";
 
 /** Firewall rules through a shared Raft would cost both sides their quorum. */
 const RAFT_AT_RISK = [
@@ -49,9 +49,9 @@ export const KINDS = {
       detail: msg`Two pools have become one. Each side still has its own Raft cluster.`,
     },
     when: [
-      { mayBe: "namedTwice", step: "ifTwoPools" },
-      { mayBe: "intended", step: "askOwners" },
-      { mayBe: "misnamed", step: "readRings" },
+      { otherExplanation: "namedTwice", step: "ifTwoPools" },
+      { otherExplanation: "intended", step: "askOwners" },
+      { otherExplanation: "misnamed", step: "readRings" },
       { program: "ring", certainty: "possible", step: "readRings" },
       { program: "ring", step: "labelRings" },
       { program: "alertmanager", certainty: "possible", step: "readRings" },
@@ -96,7 +96,7 @@ export const KINDS = {
       detail: msg`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
     },
     when: [
-      { mayBe: "oneAgent", step: "readWan" },
+      { otherExplanation: "oneAgent", step: "readWan" },
       { certainty: "possible", step: "confirm" },
     ],
     step: "stopTogether",
@@ -151,8 +151,8 @@ export const KINDS = {
     check: "merges",
     nature: "fault",
     when: [
-      { mayBe: "scraper", step: "findSender" },
-      { mayBe: "otherKey", step: "compareKeys" },
+      { otherExplanation: "scraper", step: "findSender" },
+      { otherExplanation: "otherKey", step: "compareKeys" },
       { program: "ring", step: "removeRingJoin" },
       { program: "alertmanager", step: "removeRingJoin" },
     ],
@@ -349,7 +349,7 @@ export const KINDS = {
     check: "network",
     when: [
       { platform: "kubernetes", step: "checkPolicies" },
-      { mayBe: "thisMachine", step: "checkUdpAtBothEnds" },
+      { otherExplanation: "thisMachine", step: "checkUdpAtBothEnds" },
     ],
     step: "openUdp",
   },

@@ -45,7 +45,7 @@ export interface ProblemRow {
 export type Refused = "label" | "key";
 
 /** All that a first step may depend on. */
-export interface Facts {
+export interface StepFacts {
   readonly certainty: Certainty;
   /** In `when`, `ring` stands for Loki, Mimir and Tempo too. */
   readonly program: ProductId;
@@ -96,7 +96,7 @@ export interface Facts {
   /** The peer refuses the label or the key that the others accept. */
   readonly refuses?: Refused;
   /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
-  readonly mayBe?:
+  readonly otherExplanation?:
     | "intended"
     | "misnamed"
     | "namedTwice"
@@ -122,7 +122,7 @@ export interface KindRow<Step extends string = string> extends ProblemRow {
   /** `diagnose/health` finds it. */
   readonly isAboutHealth?: true;
   /** The first entry whose facts all match decides the step. */
-  readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
+  readonly when?: readonly (Partial<StepFacts> & { readonly step: Step })[];
   /** The step if no entry of `when` matches. */
   readonly step: Step;
 }

@@ -70,7 +70,7 @@ export const ORIGINS = [
   "brought",
   "ahead",
 ] as const;
-export type Origin = (typeof ORIGINS)[number];
+export type MemberOrigin = (typeof ORIGINS)[number];
 
 type ColumnName = keyof typeof COLUMNS;
 

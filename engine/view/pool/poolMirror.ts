@@ -6,7 +6,7 @@ import { groupBy } from "../../base/collections.ts";
 import { applyDelta, follows, type ViewDelta } from "./delta.ts";
 import { EventRing, type EventLog, type PoolEvent, type StateBefore } from "./event.ts";
 import { idsWith, memberDatacenter, stateCode, type PoolView } from "./poolView.ts";
-import { addVitals, type RoundTrips, type Vitals, type VitalsSample } from "./vitals.ts";
+import { addVitals, type DatacenterRoundTrips, type Vitals, type VitalsSample } from "./vitals.ts";
 
 export type PoolUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
@@ -88,7 +88,7 @@ export class PoolMirror {
   }
 }
 
-function roundTripsIn(view: PoolView): RoundTrips[] {
+function roundTripsIn(view: PoolView): DatacenterRoundTrips[] {
   const { state, rttMs } = view.columns;
   const measured = idsWith(view, state, stateCode("alive")).filter((id) => Number.isFinite(rttMs[id]));
 

@@ -39,7 +39,7 @@ export type MemberId = number;
 export type StringId = number;
 
 export type { PoolKind, PoolType, RaftPeer };
-export type Attach = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
+export type AttachMode = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
 /** What the pool is and how it is watched. */
 export interface PoolInfo {
@@ -49,7 +49,7 @@ export interface PoolInfo {
   readonly name: string;
   readonly kind: PoolKind;
   readonly poolType: PoolType;
-  readonly attach: Attach;
+  readonly attach: AttachMode;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
   /** Set if a server's API says that its datacenter reaches the others through mesh gateways. Gossip doesn't show that. */

@@ -44,7 +44,7 @@ export interface Vitals {
 }
 
 /** How long the alive members of a datacenter took to answer their latest pings. */
-export interface RoundTrips {
+export interface DatacenterRoundTrips {
   readonly datacenter: string;
   readonly medianMs: number;
   readonly slowestMs: number;
@@ -54,7 +54,7 @@ export interface RoundTripSample {
   /** ms since 1970. */
   readonly atMs: number;
   /** Absent if no ping was answered since the sample before. */
-  readonly roundTrips?: readonly RoundTrips[] | undefined;
+  readonly roundTrips?: readonly DatacenterRoundTrips[] | undefined;
 }
 
 export interface VitalsSample extends Vitals, RoundTripSample {}
@@ -138,7 +138,7 @@ export function addVitals(
   samples: readonly VitalsSample[],
   atMs: number,
   vitals: Vitals | undefined,
-  measure?: () => readonly RoundTrips[],
+  measure?: () => readonly DatacenterRoundTrips[],
 ): readonly VitalsSample[] {
   if (vitals === undefined) return samples;
   const last = samples.at(-1);

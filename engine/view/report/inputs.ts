@@ -4,7 +4,7 @@ import type { Background } from "./background.ts";
 import type { SavedBlock } from "../kinds/closedPath.ts";
 import type { Refused } from "../kinds/kindRow.ts";
 import type { ProblemKind } from "../kinds/problemKinds.ts";
-import type { Seen } from "../cluster/survey.ts";
+import type { Survey } from "../cluster/survey.ts";
 import type { Subject } from "../kinds/subject.ts";
 import type { FindingRow, NamedHost, PoolProblem } from "../pool/poolView.ts";
 import type { WholeCluster } from "../cluster/wholeCluster.ts";
@@ -48,13 +48,13 @@ export interface Gap {
 export interface Examined {
   /** In the order in which to act on them. */
   readonly findings: readonly PlainFinding[];
-  readonly seen: Seen;
+  readonly survey: Survey;
   readonly gaps: readonly Gap[];
-  readonly pasted?: Pasted;
+  readonly pasted?: PastedSummary;
   readonly testCluster?: TestClusterInfo;
 }
 
-export interface Pasted {
+export interface PastedSummary {
   /** Without a member list, the text shows only what single agents saw. */
   readonly hasList: boolean;
   /** What the text proves if it has no problem: `Nothing wrong in these 80 lines.` */

@@ -1,7 +1,7 @@
 /** What the report says about the link between two datacenters. A link is good only if something was seen to cross it. */
 import { t } from "../../base/message.ts";
 import { hasNature } from "../kinds/problemKinds.ts";
-import { leadershipOf, type Seen } from "../cluster/survey.ts";
+import { leadershipOf, type Survey } from "../cluster/survey.ts";
 import { placesOf } from "./places.ts";
 import { hasProblem, toneOf, type Problem, type Report, type Tone } from "./report.ts";
 
@@ -23,7 +23,7 @@ export function linkMark(report: Report, ends: Ends): LinkMark {
   if (report.accepted.some((each) => each.problems.some((problem) => isOnLink(problem, ends))))
     return { tone: "known", word: t`accepted`, problems, proofs: [] };
 
-  const proofs = hasProblem(report, "silent") ? [] : proofsOf(report.seen, ends);
+  const proofs = hasProblem(report, "silent") ? [] : proofsOf(report.survey, ends);
   return proofs.length > 0
     ? { tone: "well", word: t`good`, problems, proofs }
     : { tone: "doubt", word: t`not checked`, problems, proofs };
@@ -46,14 +46,14 @@ function wordFor(problems: readonly Problem[]): string {
   return worst.status === "error" ? t`broken` : t`broken?`;
 }
 
-function proofsOf(seen: Seen, ends: Ends): LinkMark["proofs"] {
-  const { wan, home = [] } = seen;
+function proofsOf(survey: Survey, ends: Ends): LinkMark["proofs"] {
+  const { wan, home = [] } = survey;
   const far = ends.filter((name) => !home.includes(name));
   const doBothRun = wan !== undefined && ends.every((name) => wan.alive.includes(name));
 
   const crossed = {
     pings: doBothRun && wan.passing.some((between) => ends.every((name) => between.includes(name))),
-    requests: home.length === 1 && far.length === 1 && leadershipOf(far.join(), seen).proof === "reached",
+    requests: home.length === 1 && far.length === 1 && leadershipOf(far.join(), survey).proof === "reached",
     // With a third datacenter, gossip could go around the link.
     gossip: doBothRun && wan.alive.length === 2,
   };

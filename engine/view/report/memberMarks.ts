@@ -18,7 +18,7 @@ import {
   type MemberState,
   type PoolView,
 } from "../pool/poolView.ts";
-import { stateAt, type Place, type WholeCluster } from "../cluster/wholeCluster.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
 import { rowsNamedBy } from "./places.ts";
 import {
   forbidsOpening,
@@ -126,7 +126,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
 
 const halvesOf = memoize((view: PoolView) => opposingReporters(view, view.atMs) ?? []);
 
-function runsOnItsSide({ view, id }: Place): boolean {
+function runsOnItsSide({ view, id }: MemberRef): boolean {
   return halvesOf(view).some(({ states }) => states[id] === ALIVE);
 }
 

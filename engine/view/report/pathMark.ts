@@ -95,8 +95,8 @@ function arePingedByMembers({ at }: ClosedPath, { notes }: Report): boolean {
   return at.length > 0 && at.every((name) => reached.includes(name));
 }
 
-function reachesLeader(row: MemberId, { view }: WholeCluster, { seen }: Report): boolean {
-  const servers = leadershipOf(shownDatacenter(view, row), seen);
+function reachesLeader(row: MemberId, { view }: WholeCluster, { survey }: Report): boolean {
+  const servers = leadershipOf(shownDatacenter(view, row), survey);
   return isServer(view, row) ? areFollowersKnown(servers) : servers.proof === "reached";
 }
 

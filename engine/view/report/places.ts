@@ -1,6 +1,6 @@
 /** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
 import { ownDatacenter } from "../members/datacenters.ts";
-import type { Seen } from "../cluster/survey.ts";
+import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, whereIs, type Subject } from "../kinds/subject.ts";
 import { shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
@@ -9,7 +9,7 @@ import { divisionsIn, problemsIn, shareOf, type Problem, type Report } from "./r
 
 /** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */
 export function problemsAt(report: Report, datacenter: string, view: PoolView): Problem[] {
-  const { clusters, remote } = report.seen;
+  const { clusters, remote } = report.survey;
   const takesUnplaced = datacenter === "" || clusters.length + remote.length <= 1;
   const placed = problemsIn(report, datacenter);
   return [
@@ -64,7 +64,7 @@ export function unreadIn(report: Report, view: PoolView): Problem[] {
 }
 
 /** Trouble with the servers of a datacenter that this one is only federated with stands in the WAN row. */
-export function rowFor(check: Check, subject: Subject | undefined, { remote }: Seen): Check {
+export function rowFor(check: Check, subject: Subject | undefined, { remote }: Survey): Check {
   const places = subject === undefined ? [] : datacentersIn(subject);
   const isElsewhere = places.length > 0 && places.every((name) => remote.includes(name));
   return isElsewhere && ["members", "servers", "leader"].includes(check) ? "wan" : check;

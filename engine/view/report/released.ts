@@ -57,8 +57,8 @@ export interface Assessment {
 }
 
 export function toAssessment(report: Report): Assessment {
-  const { status, headline, rows, seen } = report;
-  const unchecked = uncheckedBy(seen);
+  const { status, headline, rows, survey } = report;
+  const unchecked = uncheckedBy(survey);
   return {
     outcome: outcomeOf(report),
     reasons: kindsOf(reasonsOf(report)),
@@ -123,11 +123,11 @@ export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "me
   if (verdict !== undefined) return OBSERVE_CODES[verdict];
 
   // In an outage, an API may say who leads, but give no members.
-  return report.seen.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;
+  return report.survey.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;
 }
 
 /** Whether the federation was asked for, and neither the WAN pool nor all its datacenters have answered. */
-export function isWanUnreached({ problems, seen: { federated, poolTypes } }: Report): boolean {
+export function isWanUnreached({ problems, survey: { federated, poolTypes } }: Report): boolean {
   const isAnyUnread = federated?.areClientsCounted && federated.datacenters.some(({ unread }) => unread);
   if (isAnyUnread && !poolTypes.includes("wan")) return true;
   return problems.some(({ kind, check }) => kind === "unreached" && check === "wan");

@@ -22,7 +22,7 @@ import type { Condition } from "./background.ts";
 import type { ClosedPath } from "../kinds/closedPath.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
 import { hasNature, isKind, type ProblemKind } from "../kinds/problemKinds.ts";
-import type { Seen } from "../cluster/survey.ts";
+import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, type Subject } from "../kinds/subject.ts";
 import type { PoolProblem, PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
@@ -54,7 +54,7 @@ export interface Report {
   readonly steps: ReadonlyMap<Problem, Step>;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
-  readonly seen: Seen;
+  readonly survey: Survey;
   /** The lists of a live cluster, in which an incident looks up its members. */
   readonly whole?: WholeCluster;
   /** For a cluster of several pools, the part of this report that concerns each, by its id. */
@@ -133,7 +133,7 @@ export const CHECK_TITLES: Readonly<Record<Check, Message>> = {
 };
 
 /** Nomad has regions, but no WAN pool. */
-export function checkTitle(check: Check, { kind }: Seen): Message {
+export function checkTitle(check: Check, { kind }: Survey): Message {
   return check === "wan" && PRODUCTS[kind].clusterNoun === "region" ? msg`Regions` : CHECK_TITLES[check];
 }
 
@@ -229,11 +229,11 @@ export function shareOf(report: Report, { info }: PoolView): Report {
 }
 
 /** The report for a terminal, a pipe, an assistant or a page. */
-export function reportDocument({ status, headline, rows, backgroundLines, step, seen }: Report): Document {
+export function reportDocument({ status, headline, rows, backgroundLines, step, survey }: Report): Document {
   return [
     marked(status, headline),
     rows.flatMap(({ check, status, facts, moreErrors }) =>
-      [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, seen))),
+      [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, survey))),
     ),
     BACKGROUND_LINES.map((name) => backgroundLines[name])
       .filter((line) => line !== "")

@@ -1,10 +1,10 @@
 /** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import { areAllNamed, hasUntriedLeader, isLeaderOwnWitness, type Seen } from "../cluster/survey.ts";
+import { areAllNamed, hasUntriedLeader, isLeaderOwnWitness, type Survey } from "../cluster/survey.ts";
 import { isLeaderRead } from "../pool/raft.ts";
 
-function unreadLeaders({ kind, servers }: Seen): Message | false {
+function unreadLeaders({ kind, servers }: Survey): Message | false {
   if (!hasRaft(kind)) return false;
   const command = term(raftProductOf(kind).raft.listPeers);
   const read = servers.filter(isLeaderRead).map(({ cluster }) => cluster);
@@ -21,20 +21,21 @@ const PARTS = {
   followers: ({ servers }) =>
     servers.some((each) => isLeaderRead(each) && !each.areFollowersRead) &&
     msg`whether every server follows the leader`,
-  requests: (seen) =>
-    hasUntriedLeader(seen)
+  requests: (survey) =>
+    hasUntriedLeader(survey)
       ? msg`whether requests reach the leader`
-      : isLeaderOwnWitness(seen) && msg`whether other agents reach the leader`,
+      : isLeaderOwnWitness(survey) && msg`whether other agents reach the leader`,
   clients: ({ kind, poolTypes }) =>
     PRODUCTS[kind].onlyServersGossip
       ? msg`the clients (\`nomad node status\`)`
       : hasWanPool(kind) && poolTypes.includes("wan") && !poolTypes.includes("lan") && msg`the clients`,
-  forgotten: (seen) =>
-    !hasForceLeave(seen.kind) &&
-    seen.poolTypes.length > 0 &&
-    !areAllNamed(seen) &&
+  forgotten: (survey) =>
+    !hasForceLeave(survey.kind) &&
+    survey.poolTypes.length > 0 &&
+    !areAllNamed(survey) &&
     msg`members that the pool has forgotten`,
-  strangers: (seen) => seen.isAnonymous && !areAllNamed(seen) && msg`whether all peers belong to one cluster`,
+  strangers: (survey) =>
+    survey.isAnonymous && !areAllNamed(survey) && msg`whether all peers belong to one cluster`,
   partitions: ({ mayHavePartitions = false }) =>
     mayHavePartitions && msg`whether each Kafka partition has an owner`,
   otherDatacenters: ({ kind, poolTypes, federated }) =>
@@ -45,7 +46,7 @@ const PARTS = {
       : msg`other datacenters`),
   probes: ({ hasProbes }) => !hasProbes && msg`blocked ports`,
   logs: ({ hasLogs }) => !hasLogs && msg`the logs`,
-} satisfies Record<string, (seen: Seen) => Message | false>;
+} satisfies Record<string, (survey: Survey) => Message | false>;
 
 export const UNCHECKED_PARTS = Object.keys(PARTS);
 
@@ -55,16 +56,16 @@ export interface Unchecked {
   readonly sentence: Message;
 }
 
-export function uncheckedBy(seen: Seen): Unchecked {
+export function uncheckedBy(survey: Survey): Unchecked {
   const open = Object.entries(PARTS).flatMap(([part, wordsFor]) => {
-    const words = wordsFor(seen);
+    const words = wordsFor(survey);
     return words === false ? [] : [{ part, words }];
   });
   const parts = open.map(({ part }) => part);
   const words = open.map((each) => each.words);
   const sentence = open.length === 0 ? "" : msg`Not checked: ${listed(words, Infinity)}.`;
 
-  const { withoutClients = [] } = seen;
+  const { withoutClients = [] } = survey;
   if (withoutClients.length === 0) return { parts, sentence };
   const onlyServers = msg`Of ${listed(withoutClients)}, only the servers are seen.`;
   return { parts: [...parts, "clients"], sentence: joinMessages([onlyServers, sentence]) };

@@ -8,7 +8,7 @@ import type { RaftKind } from "../../base/products.ts";
 import type { Via } from "../../base/via.ts";
 import type { Background } from "../report/background.ts";
 import type { PingResult } from "./checkResult.ts";
-import type { Origin } from "../pool/columns.ts";
+import type { MemberOrigin } from "../pool/columns.ts";
 import type { ViewDelta } from "../pool/delta.ts";
 import type { PoolEvent } from "../pool/event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
@@ -127,7 +127,10 @@ export interface PoolMemory {
   /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */
   readonly observers?: readonly string[];
   /** During a merge: where each member came from, by name and address. Expires at `untilMs`, ms since 1970. */
-  readonly sides?: { readonly untilMs: number; readonly origins: readonly (readonly [string, Origin])[] };
+  readonly sides?: {
+    readonly untilMs: number;
+    readonly origins: readonly (readonly [string, MemberOrigin])[];
+  };
 }
 
 /** Which pool to watch, how, and within which limits. */

@@ -82,7 +82,7 @@ export interface StepView {
  * `done`: the step is done. `kept`: the rules stay. `firewall`: the firewall runbook replaces the short cure.
  * `unwanted`: a stray server's data isn't wanted.
  */
-export type Answer = "done" | "kept" | "firewall" | "unwanted";
+export type RunbookAnswer = "done" | "kept" | "firewall" | "unwanted";
 
 /** The step that is open. */
 export interface NowView {
@@ -105,7 +105,7 @@ export interface NowView {
   /** The commands that were shown in this window and are still allowed. */
   readonly commands: readonly CommandsView[];
   /** What a person may confirm now. */
-  readonly statements: readonly Answer[];
+  readonly statements: readonly RunbookAnswer[];
   /** Whether the step waits for the output of its commands. */
   readonly needsOutput: boolean;
   /** Whether `missing` forbids going on. */

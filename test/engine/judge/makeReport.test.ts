@@ -6,12 +6,12 @@ import { rangesToType } from "../../../engine/observe/client/connection/ranges.t
 import type { Gap, Hints, PlainFinding } from "../../../engine/view/report/inputs.ts";
 import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/released.ts";
 import { reportDocument, type Report } from "../../../engine/view/report/report.ts";
-import { NOTHING_SEEN, type DownMember, type Seen } from "../../../engine/view/cluster/survey.ts";
+import { EMPTY_SURVEY, type DownMember, type Survey } from "../../../engine/view/cluster/survey.ts";
 
 const FRA = { cluster: "fra", size: 3, running: 3, leader: "srv-2", mayFail: 1, areFollowersRead: true };
 const PROVED = { ...FRA, proof: "reached", isAutopilotRead: true } as const;
-const HEALTHY: Seen = {
-  ...NOTHING_SEEN,
+const HEALTHY: Survey = {
+  ...EMPTY_SURVEY,
   kind: "consul",
   poolTypes: ["lan", "wan"],
   clusters: ["fra"],
@@ -20,14 +20,14 @@ const HEALTHY: Seen = {
 };
 
 function report(
-  seen: Partial<Seen>,
+  survey: Partial<Survey>,
   found: (Pick<PlainFinding, "kind" | "certainty"> & Partial<PlainFinding>)[] = [],
   gaps: Gap[] = [],
   hints: Hints = {},
 ): Report {
   const unsaid = { id: "", sentence: "", evidence: [], toBeCertain: "", firstStep: "", members: [] };
   const findings = found.map((finding) => ({ ...unsaid, ...finding }));
-  return makeReport({ examined: { findings, gaps, seen: { ...HEALTHY, ...seen } } }, hints);
+  return makeReport({ examined: { findings, gaps, survey: { ...HEALTHY, ...survey } } }, hints);
 }
 
 function printed(shown: Report): string {
@@ -75,7 +75,7 @@ it("takes a few failed clients for a warning", () => {
 });
 
 it("is as long for 1,000 members as for five, and suggests few ranges", () => {
-  const lines = (seen: Partial<Seen>): number => printed(report(seen)).split("\n").length;
+  const lines = (survey: Partial<Survey>): number => printed(report(survey)).split("\n").length;
   expect(lines({ alive: 900, down: failed(100) })).toBe(lines({ alive: 2, down: failed(3) }));
 
   const ips = (network: string): string[] => Array.from({ length: 48 }, (_, at) => `${network}.${at}.7`);

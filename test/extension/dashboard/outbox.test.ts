@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { Outbox } from "../../../extension/dashboard/outbox.ts";
+import { PushQueue } from "../../../extension/dashboard/outbox.ts";
 import type { Push } from "../../../webview/protocol.ts";
 
 const saying = (waitsFor: string) => (): Push[] => [{ kind: "waiting", waitsFor }];
 const tick = (): Promise<void> => Promise.resolve();
 
-function watched(): { outbox: Outbox; posted: string[] } {
+function watched(): { outbox: PushQueue; posted: string[] } {
   const posted: string[] = [];
-  const outbox = new Outbox((number, pushes) =>
+  const outbox = new PushQueue((number, pushes) =>
     posted.push(
       `${number}: ${pushes.map((push) => (push.kind === "waiting" ? push.waitsFor : "")).join(", ")}`,
     ),

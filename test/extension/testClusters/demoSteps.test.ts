@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { currentStep, WRONG_ADDRESS, type Seen } from "../../../extension/testClusters/demoSteps.ts";
+import { currentStep, WRONG_ADDRESS, type DemoProgress } from "../../../extension/testClusters/demoSteps.ts";
 
-const START: Seen = {
+const START: DemoProgress = {
   ownFault: undefined,
   isPaused: false,
   suspecting: 0,
@@ -13,14 +13,14 @@ const START: Seen = {
   hasMerged: false,
   runbook: undefined,
 };
-const at = (step: string | undefined, isReady: boolean, hasAlarm = false): Partial<Seen> => ({
+const at = (step: string | undefined, isReady: boolean, hasAlarm = false): Partial<DemoProgress> => ({
   runbook: { step, isReady, hasAlarm, untilMs: undefined },
 });
-const actionOf = (...changes: Partial<Seen>[]) =>
-  currentStep(changes.reduce<Seen>((seen, change) => ({ ...seen, ...change }), START)).action;
+const actionOf = (...changes: Partial<DemoProgress>[]) =>
+  currentStep(changes.reduce<DemoProgress>((seen, change) => ({ ...seen, ...change }), START)).action;
 
 it("leads from the first pause to separate pools, and never counts backwards", () => {
-  const story: readonly (readonly [Partial<Seen>, string | undefined])[] = [
+  const story: readonly (readonly [Partial<DemoProgress>, string | undefined])[] = [
     [{}, "pause"],
     [{ isPaused: true }, undefined],
     [{ wasSuspected: true, suspecting: 5 }, undefined],

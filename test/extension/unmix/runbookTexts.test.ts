@@ -8,13 +8,13 @@ import {
   barText,
   kindChoices,
   noticeOf,
-  type RunbookFacts,
+  type RunbookStanding,
 } from "../../../extension/unmix/runbookTexts.ts";
 import { OPENED_AT_MS, sampleJournal } from "./sampleJournal.ts";
 
 const now = OPENED_AT_MS + 1_000;
 
-function factsOf(journal: Journal): RunbookFacts {
+function factsOf(journal: Journal): RunbookStanding {
   return { ...new RunbookDriver(journal, now).state(), isAttached: true };
 }
 /** All steps before `id` are done. */

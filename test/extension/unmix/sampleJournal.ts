@@ -1,6 +1,6 @@
 /** A runbook of the sample pool, its datacenters on two sides. */
 import { RunbookDriver } from "../../../engine/remediate/runbook/driver.ts";
-import { runbookView, type RunbookFacts } from "../../../engine/remediate/runbook/screens/runbookView.ts";
+import { runbookView, type RunbookViewInput } from "../../../engine/remediate/runbook/screens/runbookView.ts";
 import type { RunbookView } from "../../../engine/view/separation/runbookPage.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { openCase } from "../../../engine/remediate/runbook/state/case.ts";
@@ -33,7 +33,7 @@ export function sampleJournal(kind: "pools" | "lan-wan" = "pools"): Journal {
 export function viewOfRunbook(
   journal: Journal,
   nowMs: number,
-  facts: Partial<RunbookFacts> = {},
+  facts: Partial<RunbookViewInput> = {},
 ): RunbookView {
   const state = new RunbookDriver(journal, nowMs, facts.seen).state();
   const idle = { isAttached: true, through: "", shown: [], canVerify: false, running: undefined };

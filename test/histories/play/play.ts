@@ -9,7 +9,7 @@ import { runCheckPool } from "../../../engine/cli/commands/checkPool/checkPool.t
 import { addCommand as addCheckPool } from "../../../engine/cli/commands/checkPool/index.ts";
 import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
 import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
-import { redirectedStreams, type Streams } from "../../../engine/cli/terminal.ts";
+import { redirectedStreams, type StandardStreams } from "../../../engine/cli/terminal.ts";
 import { assess, type Assessment } from "../../scenes/answer.ts";
 import { identify } from "../acts.ts";
 import type { History, Source } from "../draw.ts";
@@ -124,7 +124,7 @@ function urlOf({ asked }: Source): string {
   return `http://${identify(asked).ip}:8500`;
 }
 
-function streamsTo(stdout: PassThrough): Streams {
+function streamsTo(stdout: PassThrough): StandardStreams {
   return { stdin: new PassThrough(), stdout, stderr: new PassThrough().resume() };
 }
 

@@ -4,10 +4,10 @@
   import { layoutOf } from "./layout.ts";
   import { arrowPath, linesOf, type Box, type Seat } from "./lines.ts";
   import LinkLabel from "./LinkLabel.svelte";
-  import type { Link } from "./links.ts";
+  import type { GroupLink } from "./links.ts";
   import type { Picture } from "./picture.ts";
 
-  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: Link) => void } =
+  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: GroupLink) => void } =
     $props();
 
   let element: HTMLElement;

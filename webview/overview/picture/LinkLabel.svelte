@@ -2,11 +2,11 @@
   /** The state of a link, which opens its details. A merge also has the button that ends it. */
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS } from "../signs.ts";
-  import { linkText, type Link } from "./links.ts";
+  import { linkText, type GroupLink } from "./links.ts";
   import { roundTripText } from "./roundTrips.ts";
   import RulesButton from "./RulesButton.svelte";
 
-  let { link, onrules }: { link: Link; onrules: (link: Link) => void } = $props();
+  let { link, onrules }: { link: GroupLink; onrules: (link: GroupLink) => void } = $props();
 
   const { selection } = dashboard;
 </script>

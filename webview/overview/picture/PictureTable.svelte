@@ -6,11 +6,11 @@
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { dotText } from "./dots.ts";
   import LinkLabel from "./LinkLabel.svelte";
-  import { endsText, type Link } from "./links.ts";
+  import { endsText, type GroupLink } from "./links.ts";
   import { selectMember } from "./open.ts";
   import { countsText, type Picture } from "./picture.ts";
 
-  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: Link) => void } =
+  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: GroupLink) => void } =
     $props();
 </script>
 

@@ -5,10 +5,13 @@
   import MoreMenu from "../../controls/MoreMenu.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
-  import { endsText, isFederation, type Link } from "./links.ts";
+  import { endsText, isFederation, type GroupLink } from "./links.ts";
 
-  let { link, look, onrules }: { link: Link; look: "link" | "tool"; onrules: (link: Link) => void } =
-    $props();
+  let {
+    link,
+    look,
+    onrules,
+  }: { link: GroupLink; look: "link" | "tool"; onrules: (link: GroupLink) => void } = $props();
 
   const { whole, pool } = $derived(dashboard);
 </script>

@@ -15,13 +15,13 @@
   import { cardDetails, linkDetails, type PartDetails } from "./details.ts";
   import Evidence from "../report/Evidence.svelte";
   import { canPing } from "../report/findingActions.ts";
-  import type { Group } from "./groups.ts";
-  import { endsText, type Link } from "./links.ts";
+  import type { DrawnGroup } from "./groups.ts";
+  import { endsText, type GroupLink } from "./links.ts";
   import { openGroup } from "./open.ts";
   import type { Picture } from "./picture.ts";
   import RulesButton from "./RulesButton.svelte";
 
-  let { picture, onrules }: { picture: Picture; onrules: (link: Link) => void } = $props();
+  let { picture, onrules }: { picture: Picture; onrules: (link: GroupLink) => void } = $props();
 
   const { selection } = dashboard;
   const { report } = $derived(dashboard);
@@ -46,7 +46,11 @@
   });
 </script>
 
-{#snippet part({ reasons = [], facts, accounts, problems }: PartDetails, { view }: Group, action: Snippet)}
+{#snippet part(
+  { reasons = [], facts, accounts, problems }: PartDetails,
+  { view }: DrawnGroup,
+  action: Snippet,
+)}
   {#if reasons.length > 0}
     <h3>{t`Why Lanekeeper thinks so`}</h3>
     <ul>

@@ -4,8 +4,8 @@ import { listed, momentText } from "../../../engine/view/text/formatting.ts";
 import type { Problem } from "../../../engine/view/report/report.ts";
 import { shownName, stateOf, tagRecord, type Reporter } from "../../../engine/view/pool/poolView.ts";
 import { t, type Message } from "../../l10n.ts";
-import type { Group } from "./groups.ts";
-import type { Link } from "./links.ts";
+import type { DrawnGroup } from "./groups.ts";
+import type { GroupLink } from "./links.ts";
 import { countsText, type Card } from "./picture.ts";
 import { roundTripWords } from "./roundTrips.ts";
 
@@ -47,8 +47,8 @@ export function linkDetails({
   roundTripMs,
   proofs = [],
   problems = [],
-}: Link): PartDetails {
-  const saidBy = (end: Group, other: Group): string[] => {
+}: GroupLink): PartDetails {
+  const saidBy = (end: DrawnGroup, other: DrawnGroup): string[] => {
     const asked = end.view.reporters.filter(({ member = -1 }) => end.ids.includes(member));
     const accounts = accountsOf(other, asked);
     return accounts.length > 0 ? accounts : [t`Lanekeeper has no current member list from ${end.title}.`];
@@ -74,13 +74,13 @@ function reasonsFor({ live, finding, sentence }: Problem): readonly Message[] {
   return live !== undefined && evidence.length > 0 ? evidence : [sentence, ...evidence];
 }
 
-function lastChangeIn({ view, ids }: Group): string {
+function lastChangeIn({ view, ids }: DrawnGroup): string {
   const changedMs = ids.reduce((latest, id) => Math.max(latest, view.columns.stateSinceMs[id] ?? 0), 0);
   return changedMs === 0 ? t`none seen` : momentText(changedMs, view.atMs);
 }
 
 /** One sentence for all reporters that agree. */
-function accountsOf({ view, ids, title }: Group, reporters: readonly Reporter[]): string[] {
+function accountsOf({ view, ids, title }: DrawnGroup, reporters: readonly Reporter[]): string[] {
   const answering = reporters.filter(
     ({ answeredAtMs, problem }) => answeredAtMs > 0 && problem === undefined,
   );
@@ -99,7 +99,7 @@ function accountsOf({ view, ids, title }: Group, reporters: readonly Reporter[])
 }
 
 /** The ports that the servers advertise, which may not be the defaults. */
-function portsBetween(from: Group, { view, servers }: Group): Fact[] {
+function portsBetween(from: DrawnGroup, { view, servers }: DrawnGroup): Fact[] {
   const ids = [...from.servers, ...servers];
   const known = (ports: readonly number[]): string =>
     [...new Set(ports.filter((port) => port > 0))].join(", ");

@@ -16,10 +16,10 @@ import {
   type PoolView,
 } from "../../../engine/view/pool/poolView.ts";
 import { t } from "../../l10n.ts";
-import type { Group } from "./groups.ts";
+import type { DrawnGroup } from "./groups.ts";
 
 /** A group with the marks that the report gives its members, by the ids of its pool. */
-export interface MarkedGroup extends Group {
+export interface MarkedGroup extends DrawnGroup {
   readonly marks: ReadonlyMap<MemberId, MemberMark>;
   readonly wan: ReadonlyMap<MemberId, Tone>;
   /** The suspicions that are told beside their dots. */
@@ -93,7 +93,7 @@ export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
 }
 
 /** The members that have no dot with a name, servers first. */
-export function crowdOf({ view, ids, servers }: Group, dots: readonly Dot[]): MemberId[] {
+export function crowdOf({ view, ids, servers }: DrawnGroup, dots: readonly Dot[]): MemberId[] {
   const named = new Set(dots.map(({ id }) => id));
   const isPlaced = new Uint8Array(view.count);
   for (const id of [...named, ...servers]) isPlaced[id] = 1;

@@ -10,7 +10,7 @@ import type { ClusterPool } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
 import { datacenterText } from "../../words.ts";
 
-export interface Group extends Pick<ShownSide, "isUnnamed"> {
+export interface DrawnGroup extends Pick<ShownSide, "isUnnamed"> {
   /** The datacenter's name, followed by a number for its second and later groups. */
   readonly key: string;
   readonly datacenter: string;
@@ -26,7 +26,7 @@ export interface Group extends Pick<ShownSide, "isUnnamed"> {
   readonly states: Uint8Array;
 }
 
-type Side = Pick<Group, "by" | "title" | "ids" | "isUnnamed"> & Partial<Pick<Group, "states">>;
+type Side = Pick<DrawnGroup, "by" | "title" | "ids" | "isUnnamed"> & Partial<Pick<DrawnGroup, "states">>;
 
 const LEFT = stateCode("left");
 const REAPED = stateCode("reaped");
@@ -35,7 +35,10 @@ const REAPED = stateCode("reaped");
  * The pool's own datacenter first, then the others by name. A datacenter has several groups only if the report speaks of a
  * split or a merge. Without a report, it has all that its lists suggest.
  */
-export function groupsOf({ view, meant }: Pick<ClusterPool, "view" | "meant">, report?: Report): Group[] {
+export function groupsOf(
+  { view, meant }: Pick<ClusterPool, "view" | "meant">,
+  report?: Report,
+): DrawnGroup[] {
   const { datacenters, observers } = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
@@ -102,6 +105,6 @@ function withUnplaced(ids: readonly MemberId[], sides: readonly Side[]): Side[] 
 }
 
 /** Whether all its members have left, so that it is no longer part of the pool. */
-export function hasLeft({ ids, states }: Group): boolean {
+export function hasLeft({ ids, states }: DrawnGroup): boolean {
   return ids.every((id) => states[id] === LEFT);
 }

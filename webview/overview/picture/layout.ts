@@ -5,7 +5,7 @@
  *                    ╱   ╲         │ ╳  │
  *                  [b]───[c]      [c]──[d]
  */
-import type { Group } from "./groups.ts";
+import type { DrawnGroup } from "./groups.ts";
 
 export const BOXES_MAX = 4;
 
@@ -29,7 +29,7 @@ const GAP_PX = { min: 108, max: 200, share: 0.18 };
 const BOX_PX = { min: 370, withNames: 250, frame: 26, perRootOfMembers: 125 };
 const CROWD_HEIGHT_PX = { alone: 260, pair: 180, more: 70 };
 
-export function layoutOf(cards: readonly Group[], widthPx: number): Layout {
+export function layoutOf(cards: readonly DrawnGroup[], widthPx: number): Layout {
   const isAlone = cards.length === 1;
   const gapPx = Math.round(Math.min(GAP_PX.max, Math.max(GAP_PX.min, GAP_PX.share * widthPx)));
   const roomPx = isAlone ? widthPx : (widthPx - gapPx) / 2;

@@ -1,5 +1,5 @@
 /** The picture's links and suspicions as SVG paths between the laid-out boxes. */
-import { linksByPair, pairKey, type Link } from "./links.ts";
+import { linksByPair, pairKey, type GroupLink } from "./links.ts";
 import type { Picture } from "./picture.ts";
 
 export interface Box {
@@ -14,7 +14,7 @@ type Point = readonly [x: number, y: number];
 /** The straight line between two boxes. */
 interface Line {
   readonly key: string;
-  readonly links: readonly Link[];
+  readonly links: readonly GroupLink[];
   readonly path: string;
   readonly labelAt: Point;
 }

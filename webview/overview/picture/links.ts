@@ -10,16 +10,16 @@ import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts
 import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
 import type { RulesSubject } from "../../protocol.ts";
-import { hasLeft, splitsIn, type Group } from "./groups.ts";
-import { TONE_KINDS, type Kind } from "../signs.ts";
+import { hasLeft, splitsIn, type DrawnGroup } from "./groups.ts";
+import { TONE_KINDS, type SignKind } from "../signs.ts";
 import { roundTripText } from "./roundTrips.ts";
 
-export interface Link {
+export interface GroupLink {
   /** The same from both ends, because the pools of both sides of a merge show the same link. */
   readonly key: string;
-  readonly from: Group;
-  readonly to: Group;
-  readonly kind: Kind;
+  readonly from: DrawnGroup;
+  readonly to: DrawnGroup;
+  readonly kind: SignKind;
   /** A word or two on the line. */
   readonly label: string;
   /** Below the label; "" if there is nothing to add. */
@@ -32,13 +32,13 @@ export interface Link {
   readonly roundTripMs?: number | undefined;
 }
 
-type Described = Omit<Link, "key">;
+type Described = Omit<GroupLink, "key">;
 
 /**
  * Every two datacenters have a link, but those that came into a LAN pool are linked only to its own. A side is linked
  * to the first side of its datacenter.
  */
-export function linksOf(view: PoolView, groups: readonly Group[], report: Report): Link[] {
+export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: Report): GroupLink[] {
   const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));
   const datacenters = linked.filter(({ key, datacenter }) => key === datacenter);
 
@@ -54,7 +54,7 @@ export function linksOf(view: PoolView, groups: readonly Group[], report: Report
 }
 
 /** The links of the datacenters that no pool lists. They have the keys of the WAN pool's. */
-export function forwardedLinks(groups: readonly Group[], report: Report): Link[] {
+export function forwardedLinks(groups: readonly DrawnGroup[], report: Report): GroupLink[] {
   const datacenters = groups.filter(({ key, datacenter }) => key === datacenter);
   return datacenters.flatMap((to, at) =>
     datacenters
@@ -64,13 +64,13 @@ export function forwardedLinks(groups: readonly Group[], report: Report): Link[]
   );
 }
 
-export function pairKey({ key: one }: Group, { key: other }: Group): string {
+export function pairKey({ key: one }: DrawnGroup, { key: other }: DrawnGroup): string {
   return one < other ? `${one}\t${other}` : `${other}\t${one}`;
 }
 
 /** Two datacenters have two links if their LAN pools have merged. The one with a problem comes first. */
-export function linksByPair(links: readonly Link[]): Map<string, Link[]> {
-  const pairs = new Map<string, Link[]>();
+export function linksByPair(links: readonly GroupLink[]): Map<string, GroupLink[]> {
+  const pairs = new Map<string, GroupLink[]>();
   for (const link of links) {
     const key = pairKey(link.from, link.to);
     const others = pairs.get(key) ?? [];
@@ -80,31 +80,31 @@ export function linksByPair(links: readonly Link[]): Map<string, Link[]> {
 }
 
 /** `fra ↔ ams: good, 8 ms` */
-export function linkText(link: Link): string {
+export function linkText(link: GroupLink): string {
   const { label, detail, roundTripMs } = link;
   const more = roundTripMs === undefined ? detail : roundTripText(roundTripMs);
   return more === "" ? `${endsText(link)}: ${label}` : `${endsText(link)}: ${label}, ${more}`;
 }
 
-export function endsText({ from, to }: Link): string {
+export function endsText({ from, to }: GroupLink): string {
   return `${from.title} ↔ ${to.title}`;
 }
 
 /** Whether it links two datacenters over the WAN, and no finding of the cluster rules out firewall rules. */
-export function isFederation({ from, to }: Link, whole: WholeCluster): boolean {
+export function isFederation({ from, to }: GroupLink, whole: WholeCluster): boolean {
   return (
     to.view.info.poolType === "wan" && from.datacenter !== to.datacenter && offersRules(whole.view, undefined)
   );
 }
 
 /** The two sides of a merge, for firewall rules. */
-export function sidesOf({ from, to }: Link): RulesSubject {
+export function sidesOf({ from, to }: GroupLink): RulesSubject {
   const ends = [from.datacenter, to.datacenter].sort().join("\n");
   const edge = to.view.edges.find((each) => [each.from, each.to].sort().join("\n") === ends);
   return edge === undefined || edge.from === edge.to ? { members: to.ids } : { edge: edge.id };
 }
 
-function splitLink(from: Group, to: Group, report: Report): Described {
+function splitLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const splits = splitsIn(report, to.view);
   const [worst] = splits;
   return {
@@ -120,7 +120,7 @@ function splitLink(from: Group, to: Group, report: Report): Described {
 }
 
 /** Between two datacenters that are meant to share a pool. */
-function plainLink(from: Group, to: Group, report: Report): Described {
+function plainLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const { tone, word, problems, proofs } = linkMark(report, [from.datacenter, to.datacenter]);
   return {
     from,
@@ -135,7 +135,7 @@ function plainLink(from: Group, to: Group, report: Report): Described {
 }
 
 /** A merge that names no members is placed by its subject. */
-function mergeAbout({ view, ids, datacenter }: Group, merges: readonly Problem[]): Problem | undefined {
+function mergeAbout({ view, ids, datacenter }: DrawnGroup, merges: readonly Problem[]): Problem | undefined {
   const members = new Set(ids);
   return merges.find(({ live, subject }) =>
     live === undefined || live.finding.members.length === 0
@@ -144,13 +144,13 @@ function mergeAbout({ view, ids, datacenter }: Group, merges: readonly Problem[]
   );
 }
 
-function sidesLink(from: Group, to: Group, report: Report): Described {
+function sidesLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const ofSides = mergesIn(report).filter(({ finding }) => finding === undefined || hasTwoSides(finding));
   const merge = mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides);
   return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
 }
 
-function lanLink(from: Group, to: Group, report: Report): Described {
+function lanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const { view } = to;
   const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
   if (edge === undefined) return plainLink(from, to, report);
@@ -163,14 +163,14 @@ function lanLink(from: Group, to: Group, report: Report): Described {
 }
 
 /** Two sides that no merge names are in question, unless the report has nothing to say about merges. */
-function unmergedLink(from: Group, to: Group, report: Report): Described {
+function unmergedLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const isOpen = [...report.problems, ...report.notes].some(({ check }) => check === "merges");
   return isOpen
     ? { from, to, kind: "question", label: t`one pool?`, detail: "" }
     : plainLink(from, to, report);
 }
 
-function mergeLink(from: Group, to: Group, merge: Problem): Described {
+function mergeLink(from: DrawnGroup, to: DrawnGroup, merge: Problem): Described {
   const { kind, tone, finding, live } = merge;
   const ends = { from, to, finding: live?.finding, problems: [merge] };
   if (kind === "pastMerge")
@@ -181,7 +181,7 @@ function mergeLink(from: Group, to: Group, merge: Problem): Described {
   return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
 }
 
-function wanLink(from: Group, to: Group, report: Report): Described {
+function wanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const federations = mergesIn(report).filter(({ finding }) => finding?.kind === "federation");
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
   return merge === undefined ? plainLink(from, to, report) : mergeLink(from, to, merge);

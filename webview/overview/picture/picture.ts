@@ -16,14 +16,14 @@ import type { MemberId, PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { ClusterPool, WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
 import { crowdOf, dotKey, dotsOf, type Dot, type MarkedGroup } from "./dots.ts";
-import { groupsOf, hasLeft, type Group } from "./groups.ts";
+import { groupsOf, hasLeft, type DrawnGroup } from "./groups.ts";
 import { BOXES_MAX } from "./layout.ts";
-import { forwardedLinks, linksOf, type Link } from "./links.ts";
-import { RoundTrips } from "./roundTrips.ts";
+import { forwardedLinks, linksOf, type GroupLink } from "./links.ts";
+import { LinkRoundTrips } from "./roundTrips.ts";
 
 export interface DividedPool extends ClusterPool {
-  readonly groups: readonly Group[];
-  readonly links: readonly Link[];
+  readonly groups: readonly DrawnGroup[];
+  readonly links: readonly GroupLink[];
 }
 
 export interface Card extends MarkedGroup {
@@ -47,7 +47,7 @@ export interface Picture {
   readonly cards: readonly Card[];
   /** Groups beyond `CARDS_MAX`. */
   readonly hidden: number;
-  readonly links: readonly Link[];
+  readonly links: readonly GroupLink[];
   /** By the keys of their dots. */
   readonly suspicions: readonly { readonly from: string; readonly to: string }[];
 }
@@ -60,7 +60,7 @@ const ARROWS_MAX = 5;
 export function pictureOf(
   whole: WholeCluster,
   report: Report,
-  roundTrips = new RoundTrips(),
+  roundTrips = new LinkRoundTrips(),
   recent: readonly RecentSuspicion[] = [],
 ): Picture {
   const pools = whole.pools.map((pool) => divide(pool, report));
@@ -93,7 +93,7 @@ function cardOf(group: MarkedGroup, whole: WholeCluster, report: Report, isRow: 
 }
 
 function withMarks(
-  group: Group,
+  group: DrawnGroup,
   whole: WholeCluster,
   report: Report,
   told: ReadonlyMap<MemberId, RecentSuspicion>,
@@ -121,9 +121,9 @@ function withMarks(
 }
 
 /** Each link between the boxes once, from the first pool that has it. */
-function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], report: Report): Link[] {
+function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], report: Report): GroupLink[] {
   const keys = new Set(cards.map(({ key }) => key));
-  const byKey = new Map<string, Link>();
+  const byKey = new Map<string, GroupLink>();
   for (const link of [...pools.flatMap(({ links }) => links), ...forwardedLinks(cards, report)])
     if (!byKey.has(link.key) && keys.has(link.from.key) && keys.has(link.to.key)) byKey.set(link.key, link);
 
@@ -133,7 +133,7 @@ function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], repo
 }
 
 /** A merge replaces a question about the same sides, and the WAN pool's copy of a merge within one datacenter. */
-function isRedundant({ kind, from, to }: Link, allMerges: readonly Link[]): boolean {
+function isRedundant({ kind, from, to }: GroupLink, allMerges: readonly GroupLink[]): boolean {
   const merges = allMerges.filter((link) => link.from.key === from.key && link.to.key === to.key);
   if (kind === "question") return merges.length > 0;
   const isWanMerge = kind === "merge" && !isLan(to);
@@ -150,7 +150,7 @@ function divide(pool: ClusterPool, report: Report): DividedPool {
  * Takes each datacenter from the pool that shows most of it: its own LAN pool rather than the WAN pool. But
  * what is wrong in the page's own pool is never replaced.
  */
-function chooseGroups(pools: readonly DividedPool[]): Group[] {
+function chooseGroups(pools: readonly DividedPool[]): DrawnGroup[] {
   const [own, ...others] = pools;
   const preferred = [
     ...(own?.groups ?? []).filter((group) => !hasLeft(group) && (isLan(group) || group.by !== "datacenter")),
@@ -162,7 +162,7 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
 
   // No state changes the order. A WAN pool has no home: it is seen from whichever member runs.
   const home = own?.groups.find(isLan)?.datacenter;
-  const isHome = ({ datacenter }: Group): number => Number(datacenter === home);
+  const isHome = ({ datacenter }: DrawnGroup): number => Number(datacenter === home);
   return pools
     .flatMap(({ groups }) => groups)
     .filter(({ datacenter, view }) => sources.get(datacenter) === view)
@@ -170,8 +170,12 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
 }
 
 /** What an API tells of a datacenter has more than its list of the WAN pool. Only a guest there has suspicions too. */
-function withForwarded(groups: readonly Group[], { forwarded }: WholeCluster, report: Report): Group[] {
-  const isBetter = (group: Group): boolean =>
+function withForwarded(
+  groups: readonly DrawnGroup[],
+  { forwarded }: WholeCluster,
+  report: Report,
+): DrawnGroup[] {
+  const isBetter = (group: DrawnGroup): boolean =>
     isLan(group) ||
     isByGossip(group.view) ||
     groups.filter((each) => each.datacenter === group.datacenter).length > 1;
@@ -181,7 +185,7 @@ function withForwarded(groups: readonly Group[], { forwarded }: WholeCluster, re
   if (added.length === 0) return [...groups];
 
   const kept = groups.filter((group) => !added.some(({ datacenter }) => datacenter === group.datacenter));
-  const isHome = ({ datacenter }: Group): number => Number(datacenter === groups[0]?.datacenter);
+  const isHome = ({ datacenter }: DrawnGroup): number => Number(datacenter === groups[0]?.datacenter);
   return [...kept, ...added].sort(
     (a, b) => isHome(b) - isHome(a) || compareNames(a.datacenter, b.datacenter),
   );

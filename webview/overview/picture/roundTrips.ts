@@ -1,7 +1,7 @@
 /** The round-trip time of a link, where it is known. */
 import type { Coordinate } from "../../../engine/view/pool/poolView.ts";
 import { t } from "../../l10n.ts";
-import type { Group } from "./groups.ts";
+import type { DrawnGroup } from "./groups.ts";
 
 /** The maximum number of members sampled per group. */
 const SAMPLE = 24;
@@ -19,7 +19,7 @@ function estimatedMs(a: Coordinate, b: Coordinate): number {
 const CHANGE_MIN = 0.2;
 
 /** Remembers the time of each link, because Serf's coordinates keep moving, and come and go. */
-export class RoundTrips {
+export class LinkRoundTrips {
   private readonly shown = new Map<string, number>();
 
   /** In ms. Undefined until the coordinates have settled once. */
@@ -29,8 +29,8 @@ export class RoundTrips {
     to,
   }: {
     readonly key: string;
-    readonly from: Group;
-    readonly to: Group;
+    readonly from: DrawnGroup;
+    readonly to: DrawnGroup;
   }): number | undefined {
     const far = coordinatesOf(to);
     const estimate = median(coordinatesOf(from).flatMap((a) => far.map((b) => estimatedMs(a, b))));
@@ -60,7 +60,7 @@ export function roundTripWords(ms: number): string {
   return ms < 1 ? t`under 1 ms` : t`about ${roundTripText(ms)}`;
 }
 
-function coordinatesOf({ view, ids }: Group): Coordinate[] {
+function coordinatesOf({ view, ids }: DrawnGroup): Coordinate[] {
   return ids
     .slice(0, SAMPLE)
     .flatMap((id) => view.coordinates.get(id) ?? [])

@@ -12,7 +12,7 @@
   import Problems from "./Problems.svelte";
   import { checkMarks, type CheckAction } from "./checkMarks.ts";
   import { connectionNotes } from "../hints.ts";
-  import { KIND_SIGNS, type Kind } from "../signs.ts";
+  import { KIND_SIGNS, type SignKind } from "../signs.ts";
 
   let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
@@ -48,7 +48,7 @@
   }
 </script>
 
-{#snippet mark(key: string, title: string, kind: Kind, status: string)}
+{#snippet mark(key: string, title: string, kind: SignKind, status: string)}
   <button
     type="button"
     class="check-mark kind-{kind}"
@@ -100,7 +100,7 @@
 {#if row !== undefined}
   <div class="check-facts">
     {#if row.ownFacts !== ""}<p>
-        <strong>{textOf(checkTitle(row.check, report.seen))}</strong>
+        <strong>{textOf(checkTitle(row.check, report.survey))}</strong>
         <Sentence text={row.ownFacts} />
       </p>{/if}
     <Problems problems={row.problems} />

@@ -13,18 +13,18 @@ import { isTest } from "../../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { listed, t, textOf } from "../../l10n.ts";
 import { canPing } from "./findingActions.ts";
-import { TONE_KINDS, type Kind } from "../signs.ts";
+import { TONE_KINDS, type SignKind } from "../signs.ts";
 
 export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
 
 interface CheckMark extends Pick<CheckRow, "check" | "status"> {
   readonly title: string;
-  readonly kind: Kind;
+  readonly kind: SignKind;
   readonly action: CheckAction | undefined;
 }
 
 /** The colour and the sign of a headline or a check. */
-export function kindOf(judged: Report | CheckRow): Kind {
+export function kindOf(judged: Report | CheckRow): SignKind {
   return TONE_KINDS[overallTone(judged)];
 }
 
@@ -41,16 +41,16 @@ export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
 }
 
 /** A grey "Leader" would contradict a leader in the picture, and a green one a dead datacenter. So it says whose. */
-function titleOf({ check, status }: CheckRow, { seen }: Report): string {
-  const { clusters, remote } = seen;
+function titleOf({ check, status }: CheckRow, { survey }: Report): string {
+  const { clusters, remote } = survey;
   if (status === "ok" && remote.length > 0 && ["members", "servers", "leader"].includes(check))
     return clusters.length <= NAMED_MAX
       ? t`${CHECK_TITLES[check]} of ${listed(clusters)}`
       : t`${CHECK_TITLES[check]} outside ${listed(remote, NAMED_MAX)}`;
 
-  const all = check === "leader" && status === "unchecked" ? ownServers(seen) : [];
+  const all = check === "leader" && status === "unchecked" ? ownServers(survey) : [];
   const unread = all.filter((each) => !isLeaderRead(each)).map(({ cluster }) => cluster);
-  if (unread.length === 0 || unread.length === all.length) return textOf(checkTitle(check, seen));
+  if (unread.length === 0 || unread.length === all.length) return textOf(checkTitle(check, survey));
   return unread.length === 1 ? t`Leader of ${unread.join()}` : t`${unread.length} leaders`;
 }
 

@@ -23,7 +23,7 @@ export type FindingAction =
   | "members"
   | "timeline";
 
-export interface Situation {
+export interface ActionContext {
   /** False for a recording, and for a pool that is no longer observed: nothing acts on those. */
   readonly isObserved: boolean;
   /** Whether a runbook of this pool is unfinished. */
@@ -32,14 +32,18 @@ export interface Situation {
   readonly isOwn?: boolean;
 }
 
-export function actionsOf(view: PoolView, finding: FindingRow, situation: Situation): FindingAction[] {
+export function actionsOf(view: PoolView, finding: FindingRow, situation: ActionContext): FindingAction[] {
   const offered = isMerge(finding) ? ofMerge(view, finding, situation) : ofOther(view, finding, situation);
   return offered.filter((action) => action !== false);
 }
 
 type Offered = readonly (FindingAction | false)[];
 
-function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook, isOwn }: Situation): Offered {
+function ofMerge(
+  view: PoolView,
+  finding: FindingRow,
+  { isObserved, hasRunbook, isOwn }: ActionContext,
+): Offered {
   if (isOwn === false) return ["otherPool", isObserved && mayBeOnePool(finding) && "onePool"];
   if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
@@ -56,7 +60,7 @@ function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook, 
   ];
 }
 
-function ofOther(view: PoolView, finding: FindingRow, { isObserved }: Situation): Offered {
+function ofOther(view: PoolView, finding: FindingRow, { isObserved }: ActionContext): Offered {
   const check = isObserved && canPing(view) && isAboutHealth(finding) && "checkHealth";
   const members = finding.members.length > 0 && "members";
   // More pings can confirm a cause. Once it is certain, looking at the members is the better next step.

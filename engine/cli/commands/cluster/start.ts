@@ -6,7 +6,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { textOf } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { parseDatacenters } from "../../../simulate/testCluster/topology.ts";
-import type { ClusterPool } from "../../../simulate/testCluster/clusterPool.ts";
+import type { TestClusterPool } from "../../../simulate/testCluster/clusterPool.ts";
 import { SPEED } from "../../../simulate/testCluster/pacer.ts";
 import type { ClusterSpec } from "../../../view/testCluster/testCluster.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
@@ -115,7 +115,7 @@ function printIntroduction(run: ClusterRun, tookMs: number): void {
 }
 
 /** Prints a pool's events. Every pool reports every fault, so only one of them prints faults. */
-function printEvents(pool: ClusterPool, printsFaults: boolean, output: StartOptions["output"]): void {
+function printEvents(pool: TestClusterPool, printsFaults: boolean, output: StartOptions["output"]): void {
   pool.takeEvents();
   pool.onChange(() => {
     pool.takeDelta();

@@ -22,14 +22,14 @@ import { entryAgent } from "../../../view/pool/testClusterInfo.ts";
 import { addressTowards } from "../../../io/network/transport/addresses.ts";
 import { ALLOW_FORMATS, type AllowFormat } from "../../../view/separation/commandSheet.ts";
 
-export interface ShownPool {
+export interface DashboardPool {
   readonly view: PoolView;
   readonly words: PoolWords;
 }
 
 export interface PageHandlersOptions {
   /** A pool of the cluster; by default the main one. */
-  readonly poolOf: (id?: string) => ShownPool;
+  readonly poolOf: (id?: string) => DashboardPool;
   /** Those of the addresses that the user gave. The first that can answer a question does. */
   readonly readers: () => readonly PoolSource[];
   readonly cluster: () => ReadCluster;
@@ -95,15 +95,15 @@ export function pageHandlers({
   };
 }
 
-function from({ view, words }: ShownPool): string {
+function from({ view, words }: DashboardPool): string {
   return words.reading(view);
 }
 
-function referToRunbook(pool: ShownPool): Promise<never> {
+function referToRunbook(pool: DashboardPool): Promise<never> {
   return referToTerminal(`unmix plan ${likelySideArguments(pool.view) ?? "--a DC --b DC"} ${from(pool)}`);
 }
 
-function referToRecovery({ view, words }: ShownPool, datacenter: string): Promise<never> {
+function referToRecovery({ view, words }: DashboardPool, datacenter: string): Promise<never> {
   const { kind, poolType, testCluster } = view.info;
   if (testCluster?.real) return referToTerminal(`peers-json ${entryAgent(testCluster.real, datacenter).url}`);
 

@@ -18,7 +18,7 @@ import type { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
-import { pageHandlers, type ShownPool } from "./pageHandlers.ts";
+import { pageHandlers, type DashboardPool } from "./pageHandlers.ts";
 import { servePages, type PageServer } from "./pageServer.ts";
 
 /** How often the other pools and the statuses are sent, ms. */
@@ -76,7 +76,7 @@ export class PoolPages {
     return this.cluster.list().find(({ view }) => view?.info.id === id);
   }
 
-  private poolOf(id?: string): ShownPool {
+  private poolOf(id?: string): DashboardPool {
     const session = id === undefined ? this.main : this.sessionOf(id);
     assert(session?.view !== undefined, "this pool is no longer read");
     return { view: session.view, words: this.wordsFor(session) };

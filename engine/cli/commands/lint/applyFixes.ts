@@ -3,7 +3,7 @@ import { escapeControlChars } from "../../../base/controlChars.ts";
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { verbatim } from "../../secretGuard.ts";
-import type { Streams } from "../../terminal.ts";
+import type { StandardStreams } from "../../terminal.ts";
 import { fixAll, type FixedWorkspace } from "./fixes.ts";
 import type { LintArguments, LintRun } from "./prepareRun.ts";
 import { writeFixes } from "./writeFixes.ts";
@@ -12,7 +12,7 @@ import { writeFixes } from "./writeFixes.ts";
 export async function applyFixes(
   run: LintRun,
   { dryRun, format }: LintArguments,
-  { stdout, stderr }: Streams,
+  { stdout, stderr }: StandardStreams,
 ): Promise<{ readonly run: LintRun; readonly hasFailed: boolean }> {
   const { workspace } = run;
   const fixes = fixAll(run);

@@ -22,7 +22,7 @@ import { excerptOf, type Excerpt } from "../../../lint/report/excerpt.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { hasFollowedJoin } from "../../../lint/changes/referenceChains.ts";
-import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
+import { gapsOf, type LintCoverage } from "../../../lint/coverage.ts";
 import {
   lintVerdict,
   type LintFacts,
@@ -31,7 +31,7 @@ import {
 } from "../../../lint/report/verdict.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { uncheckedFiles } from "../../../lint/startAndJoin.ts";
-import type { Streams } from "../../terminal.ts";
+import type { StandardStreams } from "../../terminal.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import { render, pathFormatter } from "./render.ts";
@@ -41,7 +41,7 @@ import { verbatim } from "../../secretGuard.ts";
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
 
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
-export async function runLint(args: LintArguments, streams: Streams = process): Promise<number> {
+export async function runLint(args: LintArguments, streams: StandardStreams = process): Promise<number> {
   const prepared = await prepareRun(args, streams);
   if (!prepared.ok) return reportMisuse(streams, prepared.error);
 
@@ -91,7 +91,7 @@ async function compareWithLivePool(
   return findAgainst({ addresses: against, poolType, keyFile, label, via }, workspace.texts, options);
 }
 
-function reportMisuse({ stderr }: Pick<Streams, "stderr">, message: string): 2 {
+function reportMisuse({ stderr }: Pick<StandardStreams, "stderr">, message: string): 2 {
   stderr.write(`${message}\n`);
   return 2;
 }
@@ -101,7 +101,7 @@ async function report(
   session: FleetSession,
   run: LintRun,
   args: LintArguments,
-  { stdout, stderr }: Streams,
+  { stdout, stderr }: StandardStreams,
 ): Promise<number> {
   const { all, fresh, stale, fingerprints: prints, known, suppressed, base } = filtered;
   const { workspace } = run;
@@ -180,7 +180,7 @@ function whatIsUnchecked(
 
 /** Each line counts once, however many addresses it has. */
 function uncheckedPlaces(
-  coverage: Coverage,
+  coverage: LintCoverage,
   session: FleetSession,
   { unreadable }: Workspace,
   base: Base,

@@ -10,7 +10,7 @@ import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../../../lint/confi
 import { compileIgnore, createRefiner, type Refine } from "../../../lint/config/filterFindings.ts";
 import type { Severity } from "../../../lint/finding.ts";
 import { resolvableNames } from "../../../lint/model/fleet.ts";
-import { Source } from "../../../lint/model/source.ts";
+import { SourceText } from "../../../lint/model/source.ts";
 import { parseYaml } from "../../../lint/parse/yaml.ts";
 import { RULES } from "../../../lint/rules/index.ts";
 import { createSession, type SessionOptions } from "../../../lint/session.ts";
@@ -140,7 +140,7 @@ async function loadConfig(named: string | undefined, root: string): Promise<Resu
   if (file === undefined) return ok({ config: DEFAULT_CONFIG, folder: root });
   const text = await readFile(file, "utf8").catch((cause: unknown) => cause);
   if (typeof text !== "string") return fail(`cannot read ${file}: ${reasonOf(text)}`);
-  const source = new Source(file, text);
+  const source = new SourceText(file, text);
   const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
   const lines = problems.map(({ message, span }) => {
     const { line, column } = source.position(span.start);

@@ -8,7 +8,7 @@ import { alarmKind, fromPublicKind } from "../../../view/kinds/publicNames.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
-import type { Owner } from "./clusterIdentity.ts";
+import type { AlertOwner } from "./clusterIdentity.ts";
 
 export interface Alarm {
   readonly pool: string;
@@ -18,7 +18,7 @@ export interface Alarm {
   readonly incident?: Incident;
   /** They identify an alert in Alertmanager, so they never change. */
   readonly labels: Readonly<Record<string, string>>;
-  readonly owner?: Owner;
+  readonly owner?: AlertOwner;
   readonly startsAtMs: number;
   /** When a receiver that keeps alarms should end this one, unless it is sent again. */
   readonly endsAtMs: number;
@@ -92,7 +92,7 @@ export const ALARM_FORMATS = {
 const STORED_NAMES_MAX = 30;
 
 /** `earlierAlerts.ts` reads it back. People see it too, so of a wave it has only the latest count, and the first names. */
-function storedText(incident: Incident, owner: Owner | undefined): string {
+function storedText(incident: Incident, owner: AlertOwner | undefined): string {
   const wave = incident.symptoms.filter(({ kind }) => kind === "clientsDown").at(-1);
   const symptoms = incident.symptoms
     .filter((each) => each.kind !== "clientsDown" || each === wave)

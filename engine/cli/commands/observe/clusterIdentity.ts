@@ -16,7 +16,7 @@ import {
 } from "../../../view/pool/poolView.ts";
 
 /** What an alert says about its cluster. If the label has changed, a restarted watcher knows its alerts by the rest. */
-export interface Owner {
+export interface AlertOwner {
   /** The label `cluster`, such as `prod` or `dc1-3f2a9c1e`. */
   readonly label: string;
   /** The label that Consul's service mesh gives it. */
@@ -50,7 +50,7 @@ export class ClusterIdentity {
     return (this.name ?? this.ofMesh) !== undefined;
   }
 
-  get owner(): Owner {
+  get owner(): AlertOwner {
     // A name alone decides, because it must tell even two copies of one cluster apart.
     const { name, ofMesh, marks } = this;
     if (name !== undefined) return { label: name, marks: [] };
@@ -74,7 +74,7 @@ export class ClusterIdentity {
     this.marks = marks;
   }
 
-  owns({ label, ofMesh, marks }: Owner): boolean {
+  owns({ label, ofMesh, marks }: AlertOwner): boolean {
     if (label === this.owner.label || label === this.ofHost) return true;
     if (ofMesh !== undefined && this.ofMesh !== undefined) return ofMesh === this.ofMesh;
     return !this.isMerged && marks.some((mark) => this.marks.includes(mark));

@@ -7,11 +7,11 @@ import { FACTS } from "../../../incidents/recovery.ts";
 import { TOPICS } from "../../../incidents/symptom.ts";
 import { fromStoredKind } from "../../../view/kinds/publicNames.ts";
 import { ALERT_NAMES, type Alarm } from "./alarmFormats.ts";
-import type { Owner } from "./clusterIdentity.ts";
+import type { AlertOwner } from "./clusterIdentity.ts";
 
 export interface EarlierAlert extends Alarm {
   readonly incident: Incident;
-  readonly owner: Owner;
+  readonly owner: AlertOwner;
 }
 
 const texts = v.array(v.string());

@@ -21,12 +21,12 @@ import {
   ComparisonPrinter,
   PoolPrinter,
   printFirst,
-  type PrintOptions,
-  type ShownPool,
+  type PoolPrintOptions,
+  type PrintedPool,
 } from "./poolPrinter.ts";
 import { WatchedIncidents } from "./watchedIncidents.ts";
 
-export interface ObserveOptions extends PoolAccess, WebhookOptions, PrintOptions {
+export interface ObserveOptions extends PoolAccess, WebhookOptions, PoolPrintOptions {
   readonly attach?: "shadow" | "member";
   /** The name to join under; giving it is the user's consent. */
   readonly yesJoin?: string;
@@ -44,7 +44,7 @@ export interface ObserveOptions extends PoolAccess, WebhookOptions, PrintOptions
 }
 
 /** A pool as the user typed it. */
-export interface NamedPool {
+export interface RequestedPool {
   readonly name: string;
   readonly address?: string;
   readonly api?: ApiFlags;
@@ -64,7 +64,7 @@ const WORST_FIRST = [
   OBSERVE_CODES.unknown,
 ];
 
-export class Observation {
+export class ObserveRun {
   private readonly followed = new WeakSet<LocalSession>();
   private readonly warned = new Set<string>();
   private readonly reports: ClusterReports;
@@ -77,7 +77,7 @@ export class Observation {
   /** `given` has one entry for each of the cluster's named sessions. */
   constructor(
     private readonly cluster: WatchedCluster,
-    private readonly given: readonly NamedPool[],
+    private readonly given: readonly RequestedPool[],
     private readonly options: ObserveOptions,
     private readonly receivers: Receivers,
   ) {
@@ -155,7 +155,7 @@ export class Observation {
   }
 
   /** Returns false if the pool can't be recorded as asked. */
-  private showTable({ source }: LocalSession, pool: ShownPool): boolean {
+  private showTable({ source }: LocalSession, pool: PrintedPool): boolean {
     const { options } = this;
     if (options.record !== undefined && source !== undefined) {
       const recording = record(source, options.record, options.redact !== false, Date.now(), (text) =>
@@ -170,14 +170,18 @@ export class Observation {
     }
 
     const { whole, report } = pool.cluster();
-    if (options.federation === true && hasWanPool(report.seen.kind) && wanAddressesOf(whole.own).length === 0)
+    if (
+      options.federation === true &&
+      hasWanPool(report.survey.kind) &&
+      wanAddressesOf(whole.own).length === 0
+    )
       warn(t`No alive server of this pool advertises a WAN pool.`);
     printFirst(pool, options);
     if (options.once === true) this.codes.push(toObserveCode(report, options.alarmOn));
     return true;
   }
 
-  private describe(session: LocalSession): ShownPool {
+  private describe(session: LocalSession): PrintedPool {
     const { reports } = this;
     return {
       title: this.titleOf(session),

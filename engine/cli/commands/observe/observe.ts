@@ -13,7 +13,7 @@ import { exitWith, streams, warn } from "../../terminal.ts";
 import { alarmReceivers, sendTestAlarm } from "./alarmReceiver.ts";
 import { joinPool } from "./joining.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
-import { Observation, type NamedPool, type ObserveOptions, type Receivers } from "./observation.ts";
+import { ObserveRun, type RequestedPool, type ObserveOptions, type Receivers } from "./observation.ts";
 import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
 
 /** The options as they are typed, for all pools. */
@@ -59,7 +59,7 @@ export async function runObserve(
 }
 
 async function observe(
-  given: readonly NamedPool[],
+  given: readonly RequestedPool[],
   options: ObserveOptions,
   receivers: Receivers,
   stopped: Promise<void>,
@@ -84,7 +84,7 @@ async function observe(
 
   try {
     for (const note of cluster.notes) warn(note);
-    const observation = new Observation(
+    const observation = new ObserveRun(
       cluster,
       given,
       { ...options, hasOpenRunbook: await hasOpenRunbook() },
@@ -108,7 +108,7 @@ async function observe(
   }
 }
 
-function wrongUse(given: readonly NamedPool[], options: ObserveOptions): string | undefined {
+function wrongUse(given: readonly RequestedPool[], options: ObserveOptions): string | undefined {
   if (new Set(given.map(({ name }) => name)).size < given.length) return "the same address is given twice";
   if (options.attach !== "member" && options.yesJoin !== undefined) return "--yes-join needs --attach member";
   if (options.metricsMembers === true && options.metrics === undefined)
@@ -129,7 +129,7 @@ function wrongUse(given: readonly NamedPool[], options: ObserveOptions): string 
   return undefined;
 }
 
-function wrongFederation(given: readonly NamedPool[], options: ObserveOptions): string | undefined {
+function wrongFederation(given: readonly RequestedPool[], options: ObserveOptions): string | undefined {
   if (options.federation !== true) return undefined;
 
   const apis = given.filter(({ api }) => api !== undefined).length;
@@ -152,7 +152,7 @@ async function serve(metrics: PoolMetrics | undefined, text = ""): Promise<strin
   return undefined;
 }
 
-function namedPool(address: string): NamedPool {
+function namedPool(address: string): RequestedPool {
   const api = apiOf(address);
   return api === undefined ? { name: address, address } : { name: apiName(api), api };
 }

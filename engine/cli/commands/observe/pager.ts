@@ -7,7 +7,7 @@ import { endSentence, unreadSentence, withStep } from "../../../incidents/words.
 import type { Report } from "../../../view/report/report.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
-import type { Owner } from "./clusterIdentity.ts";
+import type { AlertOwner } from "./clusterIdentity.ts";
 import type { EarlierAlert } from "./earlierAlerts.ts";
 
 /** Pauses after the first failures in a row. */
@@ -27,8 +27,8 @@ const END_REPEATS = { count: 10, everyMs: 30_000 };
 const INHERITED_WAIT_MS = 120_000;
 
 /** Where and when an event happened. All pagers get the same, so that their alerts have the same labels. */
-export interface Origin {
-  readonly owner: Owner;
+export interface EventOrigin {
+  readonly owner: AlertOwner;
   /** The name of the pool that shows the event's problem. */
   readonly pool: string;
   readonly atMs: number;
@@ -60,7 +60,7 @@ export class Pager {
     private readonly clusterName?: string,
   ) {}
 
-  handle(event: IncidentEvent, report: Report, { owner, pool, atMs }: Origin): void {
+  handle(event: IncidentEvent, report: Report, { owner, pool, atMs }: EventOrigin): void {
     const { incident } = event;
     if (event.kind === "ended") return this.end(event);
     if (event.kind !== "opened" && event.kind !== "worsened") return;
@@ -90,7 +90,7 @@ export class Pager {
   }
 
   /** Gives an open incident's alerts their current words, and the current marks of their cluster. */
-  reword(incident: Incident, report: Report, owner: Owner): void {
+  reword(incident: Incident, report: Report, owner: AlertOwner): void {
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
       const problem = problemOf(incident, report);

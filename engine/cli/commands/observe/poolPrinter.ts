@@ -48,7 +48,7 @@ import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
 import type { ReportedCluster } from "./clusterReports.ts";
 import { HealthSummary } from "./healthSummary.ts";
 
-export interface PrintOptions {
+export interface PoolPrintOptions {
   readonly output: "json" | "text";
   readonly once?: boolean;
   readonly verbose?: boolean;
@@ -59,7 +59,7 @@ export interface PrintOptions {
   readonly rowsMax?: number;
 }
 
-export interface ShownPool {
+export interface PrintedPool {
   /** Printed in front of each line; "" if this is the only pool. */
   readonly title: string;
   readonly words: PoolWords;
@@ -79,8 +79,8 @@ export class PoolPrinter implements UpdateSink {
   private readonly warnings = new Set<string>();
 
   constructor(
-    private readonly pool: ShownPool,
-    private readonly options: PrintOptions,
+    private readonly pool: PrintedPool,
+    private readonly options: PoolPrintOptions,
   ) {
     const first = this.view();
     this.summary = new HealthSummary(first);
@@ -180,7 +180,7 @@ export function printIncident(
   event: IncidentEvent,
   report: Report,
   pool: string,
-  { output }: PrintOptions,
+  { output }: PoolPrintOptions,
 ): void {
   const { incident } = event;
   const problem = "problem" in event ? event.problem : undefined;
@@ -234,7 +234,7 @@ function printForPeople(event: PoolEvent, pool: string, finding: FindingRow | un
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
-function planCommand(view: PoolView, { words }: ShownPool): string {
+function planCommand(view: PoolView, { words }: PrintedPool): string {
   const { separate } = separation(view, words);
   if (separate === undefined) return "";
 
@@ -246,7 +246,7 @@ function planCommand(view: PoolView, { words }: ShownPool): string {
 export class ComparisonPrinter {
   private readonly printed = new Set<string>();
 
-  constructor(private readonly options: PrintOptions) {}
+  constructor(private readonly options: PoolPrintOptions) {}
 
   printNew(findings: readonly FindingRow[]): void {
     for (const found of findings) {
@@ -263,7 +263,7 @@ export class ComparisonPrinter {
 }
 
 /** JSON has a line for each pool. In text, the verdict comes last, because a terminal shows the end. */
-export function printFirst(shown: ShownPool, options: PrintOptions): void {
+export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void {
   const { whole, report } = shown.cluster();
   const { own, view, pools } = whole;
   for (const problem of new Set(pools.flatMap((pool) => pool.view.problems.map(problemText)))) warn(problem);
@@ -300,7 +300,7 @@ export function printFirst(shown: ShownPool, options: PrintOptions): void {
     printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(outcomeOf(report))}`)]);
 }
 
-function printReport({ title, words, isCompared, cluster }: ShownPool, options: PrintOptions): void {
+function printReport({ title, words, isCompared, cluster }: PrintedPool, options: PoolPrintOptions): void {
   const { whole, readings } = cluster();
   const { own } = whole;
   const wan = options.federation !== true && {
@@ -333,7 +333,7 @@ function print(line: string): void {
   streams().stdout.write(`${line}\n`);
 }
 
-function leaderText(view: PoolView, output: PrintOptions["output"]): string {
+function leaderText(view: PoolView, output: PoolPrintOptions["output"]): string {
   const { lastElected = -1 } = view;
   const name = isLastElected(view, lastElected) ? memberName(view, lastElected) : null;
   if (output === "json") return jsonText({ version: 1, lastElected: name });

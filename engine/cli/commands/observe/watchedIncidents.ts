@@ -13,7 +13,7 @@ import { warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterIdentity } from "./clusterIdentity.ts";
 import type { ClusterReports } from "./clusterReports.ts";
-import { printIncident, type PrintOptions } from "./poolPrinter.ts";
+import { printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
 import { Webhooks } from "./webhooks.ts";
 
 const LOOK_MS = 1_000;
@@ -33,7 +33,7 @@ export class WatchedIncidents {
     private readonly cluster: WatchedCluster,
     private readonly reports: ClusterReports,
     private readonly naming: Naming,
-    private readonly options: PrintOptions & WebhookOptions,
+    private readonly options: PoolPrintOptions & WebhookOptions,
     receivers: readonly AlarmReceiver[],
   ) {
     const pools = cluster.named.map((session) => naming.nameOf(session));

@@ -3,9 +3,9 @@ import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { warn } from "../../terminal.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
-import type { Owner } from "./clusterIdentity.ts";
+import type { AlertOwner } from "./clusterIdentity.ts";
 import { parseEarlierAlerts, poolsWithOldAlerts, type EarlierAlert } from "./earlierAlerts.ts";
-import { isSameAlert, Pager, type Origin } from "./pager.ts";
+import { isSameAlert, Pager, type EventOrigin } from "./pager.ts";
 
 /** Between two attempts to read the earlier alerts. */
 const LIST_AGAIN_MS = 60_000;
@@ -27,11 +27,11 @@ export class Webhooks {
     for (const receiver of receivers) if (receiver.ends === "resolved") void this.readEarlier(receiver, true);
   }
 
-  handle(event: IncidentEvent, report: Report, origin: Origin): void {
+  handle(event: IncidentEvent, report: Report, origin: EventOrigin): void {
     for (const pager of this.pagers) pager.handle(event, report, origin);
   }
 
-  reword(incident: Incident, report: Report, owner: Owner): void {
+  reword(incident: Incident, report: Report, owner: AlertOwner): void {
     for (const pager of this.pagers) pager.reword(incident, report, owner);
   }
 

@@ -18,7 +18,7 @@ import {
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
 import { ACTS } from "../../../simulate/rehearse/unmix/selection.ts";
-import type { Answer } from "../../../view/separation/runbookPage.ts";
+import type { RunbookAnswer } from "../../../view/separation/runbookPage.ts";
 import type { PlanOptions } from "./plan.ts";
 import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
@@ -84,7 +84,7 @@ function addRunbook(unmix: Command): void {
       ).choices(["done", "kept", "down", "firewall", "unwanted"]),
     )
     .option("--member <name>", "with down: name of the member")
-    .action(async (folder: string, what: Answer | "down", options: SayOptions) => {
+    .action(async (folder: string, what: RunbookAnswer | "down", options: SayOptions) => {
       const { unmixSay } = await import("./runbook.ts");
       process.exitCode = await unmixSay(folder, what, options);
     });

@@ -10,10 +10,10 @@ import { reasonOf } from "../../../io/files/fileReason.ts";
 import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/state/case.ts";
-import type { Pasted } from "../../../remediate/runbook/driver.ts";
+import type { AgentOutput } from "../../../remediate/runbook/driver.ts";
 import { readWhole } from "../../input/rosterSource.ts";
 
-export interface PastedOutput extends Pasted {
+export interface PastedOutput extends AgentOutput {
   /** Absent for standard input. */
   readonly file?: string;
 }

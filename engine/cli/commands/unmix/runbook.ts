@@ -13,7 +13,7 @@ import { isShortCure } from "../../../remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import { hasStatement, type Journal } from "../../../remediate/runbook/state/journal.ts";
 import { currentStep, stepNumber } from "../../../remediate/runbook/runbook.ts";
-import type { Answer } from "../../../view/separation/runbookPage.ts";
+import type { RunbookAnswer } from "../../../view/separation/runbookPage.ts";
 import { exitWith, warn } from "../../terminal.ts";
 import { confirmedTunnels, rememberAccess } from "./access.ts";
 import { exitCodeOf, offerCommands, printScreen, screenOf, type Screen } from "./screen.ts";
@@ -142,7 +142,7 @@ export function storedStatus(folder: string): number {
 /** Records a statement about the open step. Contacts nothing. */
 export async function unmixSay(
   folder: string,
-  what: Answer | "down",
+  what: RunbookAnswer | "down",
   { member }: SayOptions,
 ): Promise<number> {
   if ((what === "down") !== (member !== undefined))

@@ -37,13 +37,17 @@ export function exitCodeOf({ status }: Screen): number {
   return status.alarm === "" && status.check.isStopped !== true ? 0 : 1;
 }
 
-export interface PrintOptions {
+export interface StepPrintOptions {
   readonly why?: boolean | undefined;
   /** What live agents answered just now; undefined if none was asked. */
   readonly live?: Observation | undefined;
 }
 
-export function printScreen(folder: string, screen: Screen, { why = false, live }: PrintOptions = {}): void {
+export function printScreen(
+  folder: string,
+  screen: Screen,
+  { why = false, live }: StepPrintOptions = {},
+): void {
   const { status, commands } = screen;
   const terminal = terminalOf(streams().stdout);
   const pathOf = (name: string): string => quoteIfNeeded(path.join(folder, name));

@@ -7,7 +7,7 @@ import type { RunbookState } from "../../../remediate/runbook/driver.ts";
 import { offeredAt, type Journal } from "../../../remediate/runbook/state/journal.ts";
 import type { Observation } from "../../../remediate/runbook/state/observation.ts";
 import { currentStep, isOptional, neededReadings, stepNumber } from "../../../remediate/runbook/runbook.ts";
-import { actionKey, type Action, type Step } from "../../../remediate/runbook/state/step.ts";
+import { actionKey, type Action, type RunbookStep } from "../../../remediate/runbook/state/step.ts";
 import { progressText } from "../../../remediate/runbook/screens/stepText.ts";
 import { freshMs } from "../../../remediate/waitTimes.ts";
 import { warn } from "../../terminal.ts";
@@ -60,7 +60,7 @@ export class Wait {
     warn(t`waiting at step ${stepNumber(journal)} (${title}): ${progressText(status, nowMs)}`);
   }
 
-  private isUsersTurn({ journal, nowMs, status, answers }: RunbookState, step: Step): boolean {
+  private isUsersTurn({ journal, nowMs, status, answers }: RunbookState, step: RunbookStep): boolean {
     const { alarm, actions, check } = status;
     if (check.isStopped === true) return true;
     if (alarm !== "" || answers.includes("done") || step.report !== undefined) return true;
@@ -71,7 +71,7 @@ export class Wait {
   }
 }
 
-function estimateMs(step: Step, journal: Journal): number {
+function estimateMs(step: RunbookStep, journal: Journal): number {
   return step.window?.(journal).toMs ?? 0;
 }
 

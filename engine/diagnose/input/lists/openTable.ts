@@ -3,11 +3,11 @@
  * since a merged list in two halves looks like two healthy ones. Only what surely begins another table does.
  */
 import type { RaftPeer } from "../../../view/pool/poolView.ts";
-import type { Coverage, MemberList, TextLine } from "../../evidence/evidence.ts";
+import type { InputCoverage, MemberList, TextLine } from "../../evidence/evidence.ts";
 import type { Member } from "../../evidence/member.ts";
-import type { Row, Rows, TableForm, TableHead } from "../text/block.ts";
+import type { ParsedRow, ParsedRows, TableForm, TableHead } from "../text/block.ts";
 import { hasColumns, mayBeRow } from "../text/cells.ts";
-import type { Cursor, Line } from "../text/line.ts";
+import type { PartCursor, Line } from "../text/line.ts";
 
 const SHOWN_MAX = 200;
 
@@ -36,7 +36,7 @@ export const NO_HEAD = {
   isAligned: false,
 } as const;
 
-export type TableStart = Omit<Rows<unknown>, "rows">;
+export type TableStart = Omit<ParsedRows<unknown>, "rows">;
 
 export class OpenTable<Value> implements TableHead {
   form: TableForm;
@@ -65,7 +65,7 @@ export class OpenTable<Value> implements TableHead {
   constructor(
     private readonly kind: RowKind<Value>,
     head: TableStart,
-    first: Cursor,
+    first: PartCursor,
   ) {
     this.form = head.form;
     this.hasPartitions = head.hasPartitions;
@@ -79,7 +79,7 @@ export class OpenTable<Value> implements TableHead {
   }
 
   /** Whether these rows may belong to this table. `sort` moves a header between the rows. */
-  continuesWith({ form, hasHeader, column, rows }: Rows<Value>, { index }: Cursor): boolean {
+  continuesWith({ form, hasHeader, column, rows }: ParsedRows<Value>, { index }: PartCursor): boolean {
     if (form !== this.form && this.values.length > 0) return false;
     if (!hasHeader) return true;
     const isSorted = !this.hasHeader && this.next === index && this.column === column && column >= 0;
@@ -89,7 +89,7 @@ export class OpenTable<Value> implements TableHead {
   /** Takes over what a header between the rows says, or the first row below unread ones. */
   adopt(
     { form, hasPartitions, hasDatacenters, hasHeader, column, isAligned }: TableStart,
-    cursor: Cursor,
+    cursor: PartCursor,
   ): void {
     this.isAligned &&= isAligned && column === this.column;
     if (hasHeader) this.extendTo(cursor);
@@ -102,7 +102,7 @@ export class OpenTable<Value> implements TableHead {
   }
 
   /** Adds a row; false if its name shows that another table begins. */
-  add({ value, isTruncated }: Row<Value>, cursor: Cursor): boolean {
+  add({ value, isTruncated }: ParsedRow<Value>, cursor: PartCursor): boolean {
     const key = this.kind.key(value);
     const above = this.values.at(-1);
     if (this.keys.has(key) && (above === undefined || !this.kind.isCopy(value, above))) return false;
@@ -115,12 +115,12 @@ export class OpenTable<Value> implements TableHead {
   }
 
   /** Notes an empty line or a ruler. */
-  addEmpty({ index }: Cursor): void {
+  addEmpty({ index }: PartCursor): void {
     if (index === Math.max(this.next, this.reach)) this.reach = index + 1;
   }
 
   /** Notes a remark in place of rows. Further down, it is about this table only if another row follows. */
-  addLeftOut(cursor: Cursor): void {
+  addLeftOut(cursor: PartCursor): void {
     if (cursor.index === this.next || cursor.index === this.reach) {
       this.unread.push(cursor.quote());
       this.extendTo(cursor);
@@ -128,7 +128,7 @@ export class OpenTable<Value> implements TableHead {
   }
 
   /** Notes an unread line. Right below the rows it is one of them, unless it is a sentence. */
-  addUnread(cursor: Cursor, text: string): void {
+  addUnread(cursor: PartCursor, text: string): void {
     if (this.isSentence(text)) return;
     if (!mayBeRow(text, this.column >= 0 || this.values.length === 0 ? "columns" : "words")) return;
     // Hiding secrets takes time, and nobody is shown more than the first lines.
@@ -148,7 +148,7 @@ export class OpenTable<Value> implements TableHead {
     this.below = [];
   }
 
-  private extendTo({ index, line }: Cursor): void {
+  private extendTo({ index, line }: PartCursor): void {
     this.next = index + 1;
     this.lastNumber = line.number;
   }
@@ -163,7 +163,7 @@ export class OpenTable<Value> implements TableHead {
     return !this.hasHeader && this.values.length + this.unread.length === 0;
   }
 
-  get coverage(): Coverage {
+  get coverage(): InputCoverage {
     return { unread: this.unread, truncated: this.truncated };
   }
 }

@@ -2,7 +2,7 @@
 import { ALERTMANAGER, systemOfName } from "../../../view/members/ringRoles.ts";
 import type { MemberCount } from "../../evidence/evidence.ts";
 import type { Pod, PodAgent } from "../../evidence/pods.ts";
-import type { Block } from "../text/block.ts";
+import type { ParsedBlock } from "../text/block.ts";
 import { canonicalIps, releaseOf, usualPort } from "./podJson.ts";
 
 const HEADER = /^\s*(?:NAMESPACE\s+)?NAME\s+READY\s+STATUS\s+RESTARTS\s+AGE\b/;
@@ -25,7 +25,7 @@ const NO_AGENT =
 
 type Row = Readonly<Partial<Record<string, string>>>;
 
-export function readPodTable(lines: readonly string[], at: number): Block | undefined {
+export function readPodTable(lines: readonly string[], at: number): ParsedBlock | undefined {
   const first = (lines[at] ?? "").slice(0, LINE_CHARS_MAX);
   const columns = HEADER.test(first) ? undefined : customColumns(first);
   const rowAt = (index: number): Row | undefined => {

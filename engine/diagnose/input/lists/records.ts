@@ -17,7 +17,7 @@ import {
 } from "../../../view/members/ringRoles.ts";
 import type { MemberState, RaftPeer } from "../../../view/pool/poolView.ts";
 import type { Member } from "../../evidence/member.ts";
-import type { Command, Found, FoundMembers, FoundPeers } from "../text/block.ts";
+import type { TypedCommand, FoundRecords, FoundMembers, FoundPeers } from "../text/block.ts";
 import { isMasked, listedState, tagsOf } from "../text/cells.ts";
 import { readNotation } from "./notation.ts";
 
@@ -51,16 +51,16 @@ const ROLES = new Map<string, AgentFacts["role"]>([
 const RAFT_ADDRESS = /:(?:8300|4647)$/;
 const VAULT_RAFT_PORT = ":8201";
 
-export function findRecords(value: unknown, command: Command): Found {
+export function findRecords(value: unknown, command: TypedCommand): FoundRecords {
   const lists: FoundMembers[] = [];
   const raft: FoundPeers[] = [];
-  const counts: Found["counts"][number][] = [];
-  const stores: Found["stores"][number][] = [];
+  const counts: FoundRecords["counts"][number][] = [];
+  const stores: FoundRecords["stores"][number][] = [];
   let hasNoLeader = false;
   /** In the statistics of a server, these come before its peers. */
   let stats: Pick<FoundPeers, "leader" | "log"> = {};
 
-  const walk = (each: unknown, of: Command, key: string, depth: number): void => {
+  const walk = (each: unknown, of: TypedCommand, key: string, depth: number): void => {
     if (depth > DEPTH_MAX) return;
     const list = asList(each)?.map(nodeOfService);
     if (list !== undefined) {
@@ -161,7 +161,7 @@ function ringOf(key: string, first: Fields, members: readonly Member[]): Pick<Fo
 }
 
 /** Our own output names its pool, and says whether the list is complete. */
-function poolOf(record: JsonRecord, command: Command): Command {
+function poolOf(record: JsonRecord, command: TypedCommand): TypedCommand {
   const pool = asRecord(field(record, "pool"));
   const poolType = asText(field(pool, "plane"));
   const isPartial = command.isPartial || field(pool, "isWhole") === false;
@@ -228,7 +228,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
   };
 }
 
-function membersOf(values: readonly unknown[], command: Command, key: string): FoundMembers | undefined {
+function membersOf(values: readonly unknown[], command: TypedCommand, key: string): FoundMembers | undefined {
   // Alertmanager's `peers` field lists only members that are alive.
   const isOfPeers = key.toLowerCase() === "peers";
   const isUnderMembersKey = isOfPeers || /members$/i.test(key);

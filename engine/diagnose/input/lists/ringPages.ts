@@ -1,5 +1,5 @@
 /** Reads the status pages and the metrics of Loki, Tempo, Mimir and Alertmanager. */
-import type { Block, Command } from "../text/block.ts";
+import type { ParsedBlock, TypedCommand } from "../text/block.ts";
 import { findRecords } from "./records.ts";
 import { promptOf } from "../text/terminal.ts";
 
@@ -21,7 +21,11 @@ const PEER_ROW = /^(\S+:\d+) +(\S+) *$/;
 /** A peer of Alertmanager that is one machine or one pod. */
 const PEER_FLAG = /--cluster\.peer[= ]"?(?:\d+\.\d|[\w-]+-\d+[.:])/g;
 
-export function readRingPage(lines: readonly string[], at: number, command: Command): Block | undefined {
+export function readRingPage(
+  lines: readonly string[],
+  at: number,
+  command: TypedCommand,
+): ParsedBlock | undefined {
   const line = lines[at] ?? "";
   if (OWN_METRIC.test(line) && METRIC.test(line)) return readMetrics(lines, at);
   if (PAGE.test(line) && lines.slice(at, at + HEAD_LINES).some((each) => TITLE.test(each)))
@@ -35,7 +39,7 @@ export function readRingPage(lines: readonly string[], at: number, command: Comm
   return keys.length === 0 ? undefined : storeBlock(keys, "", at + keys.length);
 }
 
-function readInstances(lines: readonly string[], at: number, command: Command): Block | undefined {
+function readInstances(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
   const records: unknown[] = [];
   const unreadAt: number[] = [];
   let next = at + 1;
@@ -55,7 +59,7 @@ function readInstances(lines: readonly string[], at: number, command: Command): 
     : { kind: "found", next, ...findRecords(records, command), unreadAt };
 }
 
-function readPeers(lines: readonly string[], at: number, command: Command): Block | undefined {
+function readPeers(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
   const peers: unknown[] = [];
   let next = at + 1;
   for (; PEER_ROW.test(lines[next] ?? ""); next += 1) {
@@ -68,7 +72,7 @@ function readPeers(lines: readonly string[], at: number, command: Command): Bloc
     : { kind: "found", next, ...findRecords({ peers }, command), unreadAt };
 }
 
-function readDeployed(lines: readonly string[], at: number): Block | undefined {
+function readDeployed(lines: readonly string[], at: number): ParsedBlock | undefined {
   const countIn = (line = ""): number => line.match(PEER_FLAG)?.length ?? 0;
   let next = at;
   let count = 0;
@@ -79,7 +83,7 @@ function readDeployed(lines: readonly string[], at: number): Block | undefined {
   return { kind: "found", next, lists: [], raft: [], counts, stores: [], unreadAt: [] };
 }
 
-function readMetrics(lines: readonly string[], at: number): Block {
+function readMetrics(lines: readonly string[], at: number): ParsedBlock {
   const keys = new Set<string>();
   let system = "";
   let next = at;
@@ -97,11 +101,11 @@ function readMetrics(lines: readonly string[], at: number): Block {
   return storeBlock([...keys], system, next);
 }
 
-function storeBlock(keys: readonly string[], system: string, next: number): Block {
+function storeBlock(keys: readonly string[], system: string, next: number): ParsedBlock {
   return { kind: "found", next, lists: [], raft: [], counts: [], stores: [{ keys, system }], unreadAt: [] };
 }
 
-function readSource(lines: readonly string[], at: number, command: Command): Block | undefined {
+function readSource(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
   const tables: PageTable["records"][] = [];
   const isEnd = (line = "</html>"): boolean => line.includes("</html>") || promptOf(line)?.isSure === true;
   let end = at;
@@ -121,7 +125,13 @@ function readSource(lines: readonly string[], at: number, command: Command): Blo
     { ...command, isPartial: command.isPartial || isTruncated },
   );
   const keys = tables.flat().flatMap((record) => record["Key"] ?? []);
-  const block: Block = { kind: "found", next: end, ...found, stores: [{ keys, system: "" }], unreadAt: [] };
+  const block: ParsedBlock = {
+    kind: "found",
+    next: end,
+    ...found,
+    stores: [{ keys, system: "" }],
+    unreadAt: [],
+  };
   return rest === undefined ? block : { ...block, rest };
 }
 

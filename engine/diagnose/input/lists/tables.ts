@@ -16,7 +16,7 @@ import {
 } from "../../../protocol/products/agentFacts.ts";
 import type { RaftPeer } from "../../../view/pool/poolView.ts";
 import type { Member } from "../../evidence/member.ts";
-import type { BlockReader, Row, Rows, TableForm, TableHead } from "../text/block.ts";
+import type { BlockReader, ParsedRow, ParsedRows, TableForm, TableHead } from "../text/block.ts";
 import {
   cellsOf,
   columnOf,
@@ -68,7 +68,7 @@ interface Table<Value> {
   readonly rowOf: (
     line: string,
     head: TableHead | undefined,
-  ) => (Omit<Row<Value>, "at"> & { readonly form: TableForm }) | undefined;
+  ) => (Omit<ParsedRow<Value>, "at"> & { readonly form: TableForm }) | undefined;
 }
 
 const PLAIN_HEAD = { hasPartitions: false, hasDatacenters: true };
@@ -80,13 +80,13 @@ function readTable<Value>(
   lines: readonly string[],
   at: number,
   open: TableHead | undefined,
-): { readonly next: number; readonly rest?: string; readonly table: Rows<Value> } | undefined {
+): { readonly next: number; readonly rest?: string; readonly table: ParsedRows<Value> } | undefined {
   const first = (lines[at] ?? "").slice(0, 1_000);
   const hasHeader = header.test(first);
   const above = open !== undefined && forms.includes(open.form) ? open : undefined;
   const head = hasHeader ? headOf(first.trim().split(/\s+/)) : above;
 
-  const rows: Row<Value>[] = [];
+  const rows: ParsedRow<Value>[] = [];
   let form = hasHeader ? head?.form : undefined;
   let rest: string | undefined;
   let next = hasHeader ? at + 1 : at;
@@ -218,7 +218,7 @@ function agentOf(
   { name, ip, port, state: written }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
   rest: string,
   head: TableHead | undefined,
-): Omit<Row<Member>, "at"> & { readonly form: TableForm } {
+): Omit<ParsedRow<Member>, "at"> & { readonly form: TableForm } {
   const state = listedState(written);
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {

@@ -5,7 +5,7 @@
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
-import type { Block, BlockReader, Command, Found } from "../text/block.ts";
+import type { ParsedBlock, BlockReader, TypedCommand, FoundRecords } from "../text/block.ts";
 import { isFieldLine, readFieldLines } from "./fieldLines.ts";
 import { readNotation } from "./notation.ts";
 import { readChosenColumns, readHeadedTable, readPicked, readPrinted } from "./otherTables.ts";
@@ -54,7 +54,7 @@ class ValueReader {
   /** Lines before this index have been tried already, and aren't parsed again. */
   private untried = 0;
 
-  read(lines: readonly string[], at: number, command: Command): Block | undefined {
+  read(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
     const budgetBefore = this.charsLeft;
     const json = this.json(lines, at);
     const jsonBlock = json && this.block(this.stream(lines, json), command);
@@ -98,7 +98,7 @@ class ValueReader {
     return { ...read, value: values };
   }
 
-  private block({ value, next, rest, truncatedAt }: Read, command: Command): Block | undefined {
+  private block({ value, next, rest, truncatedAt }: Read, command: TypedCommand): ParsedBlock | undefined {
     const block = blockOfValue(value, next, command, truncatedAt === undefined ? [] : [truncatedAt]);
     // After an output without a final newline, the shell's prompt follows in the same line.
     if (block === undefined || rest.trim() === "" || rest.trim() === "%") return block;
@@ -106,7 +106,7 @@ class ValueReader {
   }
 
   /** What programs print of their values, and JSON that was truncated. */
-  private notation(lines: readonly string[], at: number, command: Command): Block | undefined {
+  private notation(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
     const line = lines[at] ?? "";
     if (this.charsLeft <= 0 || !/[[{(]/.test(line)) return undefined;
     const beginning = lines.slice(at, at + FIELD_LINES_MAX).join("\n");
@@ -123,7 +123,7 @@ class ValueReader {
     return blockOfValue(value, next, command, isTruncated ? [next - 1] : []);
   }
 
-  private lines(lines: readonly string[], at: number, command: Command): Block | undefined {
+  private lines(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
     const table = readHeadedTable(lines, at);
     if (table?.isOfNomadClients === true) return { kind: "prompt", next: table.next };
     if (table !== undefined) return blockOf(findRecords(table.records, command), table.next, table.unread);
@@ -164,7 +164,7 @@ class ValueReader {
   }
 }
 
-function blockOf(found: Found, next: number, unreadAt: readonly number[]): Block | undefined {
+function blockOf(found: FoundRecords, next: number, unreadAt: readonly number[]): ParsedBlock | undefined {
   if (found.lists.length + found.raft.length + found.counts.length === 0 && found.hasNoLeader !== true)
     return undefined;
   return { kind: "found", next, ...found, unreadAt };
@@ -173,9 +173,9 @@ function blockOf(found: Found, next: number, unreadAt: readonly number[]): Block
 function blockOfValue(
   value: unknown,
   next: number,
-  command: Command,
+  command: TypedCommand,
   unreadAt: readonly number[],
-): Block | undefined {
+): ParsedBlock | undefined {
   const name = asText(field(asRecord(field(asRecord(value), "Config")), "NodeName"));
   if (name !== undefined) return { kind: "self", name, next };
   // The pod that matters may be in the part that was cut off.

@@ -6,8 +6,8 @@ import type { BareFact } from "../../catalog/entry.ts";
 import type { BareSymptom } from "../../catalog/symptoms.ts";
 import type { TextLine } from "../../evidence/evidence.ts";
 import type { AgentLog, LogFact, RaftStart } from "../../evidence/logFact.ts";
-import type { Block } from "../text/block.ts";
-import type { Cursor, LogLine } from "../text/line.ts";
+import type { ParsedBlock } from "../text/block.ts";
+import type { PartCursor, LogLine } from "../text/line.ts";
 import { timeIn } from "./logLine.ts";
 import type { ParsedMessage } from "./logMessage.ts";
 
@@ -82,7 +82,7 @@ export class AgentLogs {
   }
 
   /** `agent`: the agent named earlier in the text, or "". `isPartial`: a command filtered the lines. */
-  add(message: LogLine, parsed: ParsedMessage, cursor: Cursor, agent: string, isPartial: boolean): void {
+  add(message: LogLine, parsed: ParsedMessage, cursor: PartCursor, agent: string, isPartial: boolean): void {
     const { host, product, poolType } = message;
     const { number, text } = cursor.line;
     if (isNextStart(this.logOf(host, agent), message, parsed)) {
@@ -136,7 +136,7 @@ export class AgentLogs {
     if (this.size > this.compactAt || this.logs.length > LOGS_MAX) this.shorten();
   }
 
-  addBanner({ name, ip, nodeId, started }: Block & { readonly kind: "banner" }, agent: string): void {
+  addBanner({ name, ip, nodeId, started }: ParsedBlock & { readonly kind: "banner" }, agent: string): void {
     const log = this.logOf("", agent);
     log.hasStart ||= started !== undefined;
     if (started !== undefined && started !== "serf") log.product = started;

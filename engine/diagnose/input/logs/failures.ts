@@ -8,14 +8,14 @@ import {
   OF_TLS,
   roleOf,
   roleOfPort,
-  type Attempt,
+  type FailedAttempt,
   type Failure,
   type FailureError,
 } from "../../evidence/failure.ts";
 import { endpointsIn, senderIn } from "./endpoints.ts";
 import type { LogLine } from "../text/line.ts";
 import { splitMessage } from "./logMessage.ts";
-import type { Place, RunRecorder } from "./runs.ts";
+import type { MessagePosition, RunRecorder } from "./runs.ts";
 
 const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
 const UNRESOLVED = /[Ff]ailed to resolve ([\w.-]+)(?::\d+)?: /;
@@ -30,7 +30,11 @@ const PURPOSES = [
 ] as const;
 
 /** Undefined if the line's error has nothing to do with a pool, like that of a health check. */
-function attemptIn(line: string, error: FailureError, { logger, level, text }: LogLine): Attempt | undefined {
+function attemptIn(
+  line: string,
+  error: FailureError,
+  { logger, level, text }: LogLine,
+): FailedAttempt | undefined {
   const purpose = purposeIn(line) ?? purposeIn(`${logger} ${text}`);
   const attempt = { error, from: "", to: "", port: 0, purpose };
   if (error === "tooFewInstances" || error === "emptyRing") return { ...attempt, ringPage: ringPageIn(text) };
@@ -62,7 +66,7 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   return to === "" || isIncoming || isOptional ? undefined : found;
 }
 
-function purposeIn(text: string): Attempt["purpose"] {
+function purposeIn(text: string): FailedAttempt["purpose"] {
   return PURPOSES.find(([, pattern]) => pattern.test(text))?.[0];
 }
 
@@ -97,9 +101,9 @@ export class FailureCounter {
   add(
     message: LogLine,
     { match, causes }: Meaning,
-    place: Place,
+    place: MessagePosition,
     hide: (text: string) => string,
-  ): Attempt | undefined {
+  ): FailedAttempt | undefined {
     if (causes.length === 0 && match?.of.fails === undefined) return undefined;
 
     const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
@@ -110,8 +114,8 @@ export class FailureCounter {
     // "Error getting peers: …" is the answer of a command, not a line of a log.
     const isOfCommand = message.level === "" && /^(?:Error|Failed to (?:retrieve|query))\b/.test(text);
     const isProse = message.isProse === true;
-    let last: Attempt | undefined;
-    const record = (attempt: Attempt, line: string, words: RegExp): void => {
+    let last: FailedAttempt | undefined;
+    const record = (attempt: FailedAttempt, line: string, words: RegExp): void => {
       // `join` also prints "Error joining" if it can't reach its own agent, so there only the reason counts.
       const isCurrent = isOfCommand && attempt.error !== "notJoined";
       const key = JSON.stringify([attempt, isCurrent, isProse]);

@@ -6,11 +6,11 @@ import type { ProductId } from "../../../base/products.ts";
 import type { CatalogEntry, Cause, Match } from "../../catalog/entry.ts";
 import { findEntry, type Meaning } from "../../catalog/lookup.ts";
 import type { TextLine } from "../../evidence/evidence.ts";
-import type { Attempt } from "../../evidence/failure.ts";
+import type { FailedAttempt } from "../../evidence/failure.ts";
 import { FailureCounter, inOneLine, type LoggedFailure } from "./failures.ts";
-import type { Cursor, LogLine } from "../text/line.ts";
+import type { PartCursor, LogLine } from "../text/line.ts";
 import { splitMessage, type ParsedMessage } from "./logMessage.ts";
-import { RunRecorder, type Place, type Run } from "./runs.ts";
+import { RunRecorder, type MessagePosition, type Run } from "./runs.ts";
 import { hideRefusedValues, mayRepeatConfig } from "./startErrors.ts";
 import { StartWatcher } from "./starts.ts";
 import { IPV4 } from "../text/tokens.ts";
@@ -27,7 +27,7 @@ export interface LogMessage extends Pick<LogLine, "host" | "level" | "logger" | 
 }
 
 /** Messages with the same entry and the same causes; unknown ones with the same level and the same words. */
-export interface MessageGroup extends Meaning {
+export interface LogMessageGroup extends Meaning {
   readonly key: string;
   readonly first: LogMessage;
   readonly count: number;
@@ -40,14 +40,14 @@ export interface MessageGroup extends Meaning {
   readonly isFrame: boolean;
   readonly isProse: boolean;
   /** The first failed attempt that its messages report, if any. */
-  readonly failure: Attempt | undefined;
+  readonly failure: FailedAttempt | undefined;
   /** The program that wrote the surrounding text, inferred from all of its lines. */
   readonly program?: ProductId | undefined;
 }
 
 export interface MessageSummary {
   /** In the order in which they first appear. */
-  readonly groups: readonly MessageGroup[];
+  readonly groups: readonly LogMessageGroup[];
   readonly failures: readonly LoggedFailure[];
   readonly runs: readonly Run[];
   readonly count: number;
@@ -79,9 +79,9 @@ const MEMBERS_MAX = 9;
 /** Unknown messages are grouped by this many leading characters. */
 const KEY_CHARS = 200;
 
-interface OpenGroup extends MessageGroup {
+interface OpenGroup extends LogMessageGroup {
   count: number;
-  failure: Attempt | undefined;
+  failure: FailedAttempt | undefined;
   readonly lines: TextLine[];
   readonly members: string[];
 }
@@ -105,7 +105,7 @@ export class MessageCounter {
   add(
     message: LogLine,
     parsed: ParsedMessage,
-    cursor: Cursor,
+    cursor: PartCursor,
     below: number,
     run: number,
     section: string,
@@ -165,14 +165,14 @@ export class MessageCounter {
     };
   }
 
-  private hasNewAddress({ key, match }: MessageGroup, { level, text }: LogLine): boolean {
+  private hasNewAddress({ key, match }: LogMessageGroup, { level, text }: LogLine): boolean {
     const { size } = this.addresses;
     if (match !== undefined || level !== "" || size >= ADDRESSES_MAX) return false;
     for (const ip of text.match(ADDRESS) ?? []) this.addresses.add(copyText(`${key} ${ip}`));
     return this.addresses.size > size;
   }
 
-  private open(key: string, message: LogLine, { match, causes }: Meaning, cursor: Cursor, below: number) {
+  private open(key: string, message: LogLine, { match, causes }: Meaning, cursor: PartCursor, below: number) {
     const { host, level, logger, product } = message;
     const { text, more } = splitMessage(message.text);
     const isAboutPool = POOL_WORDS.test([logger, text, ...more, match?.of.saidBy].join(" "));
@@ -239,8 +239,8 @@ function placeOf(
   { match }: Meaning,
   line: number,
   run: number,
-  start: Place["start"],
-): Place {
+  start: MessagePosition["start"],
+): MessagePosition {
   const { id, call = "gossip", isOnlyCounted } = match?.of ?? {};
   let waitedMs = id === "udp-broken-tcp-works" ? PROBE_MS : 0;
   if (call !== "gossip" && TIMED_OUT.test(text)) waitedMs = TIMEOUT_MS;
@@ -249,7 +249,7 @@ function placeOf(
   return { run, line, waitedMs, start, time: isOnlyCounted ? time : copyText(time) };
 }
 
-function hiderFor(message: LogLine, cursor: Cursor): (text: string) => string {
+function hiderFor(message: LogLine, cursor: PartCursor): (text: string) => string {
   const { text, more } = splitMessage(message.text);
   const hide = hideSecretsOf([[cursor.above(), text, ...more].join("\n  ")]);
   return mayRepeatConfig(text) ? (part) => hide(hideRefusedValues(part)) : hide;
@@ -257,7 +257,7 @@ function hiderFor(message: LogLine, cursor: Cursor): (text: string) => string {
 
 /** The messages of several texts together. */
 export function joinSummaries(summaries: readonly MessageSummary[]): MessageSummary {
-  const groups = new Map<string, MessageGroup>();
+  const groups = new Map<string, LogMessageGroup>();
   for (const group of summaries.flatMap((summary) => summary.groups)) {
     const before = groups.get(group.key);
     groups.set(group.key, before === undefined ? group : joinGroups(before, group));
@@ -272,7 +272,7 @@ export function joinSummaries(summaries: readonly MessageSummary[]): MessageSumm
   };
 }
 
-function joinGroups(one: MessageGroup, other: MessageGroup): MessageGroup {
+function joinGroups(one: LogMessageGroup, other: LogMessageGroup): LogMessageGroup {
   return {
     ...one,
     count: one.count + other.count,

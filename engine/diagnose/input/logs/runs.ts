@@ -25,7 +25,7 @@ export interface Run {
 }
 
 /** Where a message stands. */
-export interface Place {
+export interface MessagePosition {
   readonly run: number;
   readonly line: number;
   readonly time: string;
@@ -42,8 +42,8 @@ export function isAfter(one: Moment, other: Moment): boolean {
 
 /** Viewers may show the newest line first, so either end may be the latest. */
 interface Ends {
-  readonly first: Place;
-  last: Place;
+  readonly first: MessagePosition;
+  last: MessagePosition;
   count: number;
 }
 
@@ -54,7 +54,7 @@ export class RunRecorder {
   private readonly runs = new Map<number, Map<string, Map<string, Ends>>>();
   private size = 0;
 
-  note(subject: string, peer: string, place: Place): void {
+  note(subject: string, peer: string, place: MessagePosition): void {
     const known = this.runs.get(place.run)?.get(subject)?.get(peer);
     if (known !== undefined) {
       if (known.last !== place) known.count += 1;
@@ -93,7 +93,7 @@ function latestOf(ends: Ends): Latest {
   };
 }
 
-function momentOf({ line, time, waitedMs }: Place): Moment {
+function momentOf({ line, time, waitedMs }: MessagePosition): Moment {
   const writtenMs = timeIn(time);
   return { line, atMs: writtenMs === undefined ? undefined : writtenMs - waitedMs };
 }

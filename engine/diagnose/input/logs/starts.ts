@@ -35,7 +35,7 @@ const UNIT_FAILED = new RegExp(
 const HOSTS_MAX = 2_000;
 
 /** A message with its surroundings. */
-export interface Seen extends Pick<Meaning, "match"> {
+export interface MessageInContext extends Pick<Meaning, "match"> {
   readonly message: LogLine;
   /** The whole line, with its envelope. */
   readonly line: string;
@@ -119,7 +119,7 @@ export class StartWatcher {
   private readonly hosts = new Map<string, Map<string, Agent>>();
 
   /** Returns the start that the message belongs to. */
-  follow(seen: Seen): Start {
+  follow(seen: MessageInContext): Start {
     const { level, text, time } = seen.message;
     const agent = this.agentOf(seen);
     const isPrinted = level === "ERROR" && isStartError(text);
@@ -147,13 +147,13 @@ export class StartWatcher {
   }
 
   /** A line without a program's name may be of any program of its host. */
-  private markRunning(seen: Seen, isProved: boolean): void {
+  private markRunning(seen: MessageInContext, isProved: boolean): void {
     const program = programOf(seen);
     for (const [name, agent] of this.agentsOn(seen))
       if (name === program || name === "" || program === "") agent.run(isProved);
   }
 
-  private agentOf(seen: Seen): Agent {
+  private agentOf(seen: MessageInContext): Agent {
     const agents = this.agentsOn(seen);
     const program = programOf(seen);
     // A script may start the agent, and syslog then has the script's name.
@@ -165,7 +165,7 @@ export class StartWatcher {
     return agent;
   }
 
-  private agentsOn({ section, message: { host } }: Seen): Map<string, Agent> {
+  private agentsOn({ section, message: { host } }: MessageInContext): Map<string, Agent> {
     const name = section + host;
     const known = this.hosts.get(name) ?? (this.hosts.size < HOSTS_MAX ? undefined : this.hosts.get(""));
     if (known !== undefined) return known;
@@ -176,13 +176,13 @@ export class StartWatcher {
   }
 }
 
-function programOf({ message: { host, text }, line }: Seen): string {
+function programOf({ message: { host, text }, line }: MessageInContext): string {
   if (host === "") return "";
   return (UNIT_FAILED.exec(text) ?? SYSLOG_TAG.exec(line.slice(0, PREFIX_CHARS)))?.[1] ?? "";
 }
 
 function endsStart(
-  { message: { level, text }, match, line }: Seen,
+  { message: { level, text }, match, line }: MessageInContext,
   { phase, isAlertmanager }: Agent,
 ): boolean {
   if (match?.of.id === "consul-start-failed") return true;
@@ -193,7 +193,7 @@ function endsStart(
   return ENDS_START.test(text) || (phase === "starting" && isAlertmanager && SETUP_FILE.test(line));
 }
 
-function followError(seen: Seen, agent: Agent, isPrinted: boolean): void {
+function followError(seen: MessageInContext, agent: Agent, isPrinted: boolean): void {
   // An agent that can't reload its config prints the same error, and runs on.
   if (agent.phase === "reloading" && isPrinted && seen.message.text.startsWith("==> Error")) return;
 
@@ -204,12 +204,12 @@ function followError(seen: Seen, agent: Agent, isPrinted: boolean): void {
 }
 
 /** systemd's word counts only where the agent left none. Consul's servers exit with 1 when they are stopped, too. */
-function followUnit(seen: Seen, agent: Agent): void {
+function followUnit(seen: MessageInContext, agent: Agent): void {
   if (agent.phase === "running" || agent.phase === "reloading") agent.enter("unknown");
   else if (agent.phase === "starting" || !agent.hasFailed)
     agent.fail(agent.lastError ?? { ...errorOf(seen), isOfSystemd: true });
 }
 
-function errorOf({ key, quote, message: { time } }: Seen): FailedStart {
+function errorOf({ key, quote, message: { time } }: MessageInContext): FailedStart {
   return detached({ key, first: quote(), count: 1, lastTime: timeAsWritten(time), isOfSystemd: false });
 }

@@ -8,7 +8,7 @@ import type { Pod } from "../../evidence/pods.ts";
 import type { PoolType, RaftPeer } from "../../../view/pool/poolView.ts";
 
 /** The command whose output follows. */
-export interface Command {
+export interface TypedCommand {
   /** Host of the shell prompt or of `-http-addr`, "" when not seen. */
   readonly host: string;
   readonly poolType: PoolType | undefined;
@@ -20,7 +20,7 @@ export interface Command {
   readonly columns?: readonly string[];
 }
 
-export const NO_COMMAND: Command = { host: "", poolType: undefined, isMembers: false, isPartial: false };
+export const NO_COMMAND: TypedCommand = { host: "", poolType: undefined, isMembers: false, isPartial: false };
 
 /** Which table a row is of: members with types or with tags, Nomad's servers, or Raft's peers. */
 export type TableForm = "types" | "tags" | "nomad" | "raft";
@@ -35,7 +35,7 @@ export interface TableHead {
 }
 
 /** A table row. `isTruncated`: the end of a member's row is missing, including its state or datacenter. */
-export interface Row<Value> {
+export interface ParsedRow<Value> {
   /** Index of its line. */
   readonly at: number;
   readonly value: Value;
@@ -43,17 +43,17 @@ export interface Row<Value> {
 }
 
 /** Consecutive rows, with or without their header. More rows of the same table may come later. */
-export interface Rows<Value> extends TableHead {
+export interface ParsedRows<Value> extends TableHead {
   readonly hasHeader: boolean;
   /** Where the second column begins; -1 if that says nothing. */
   readonly column: number;
   /** Whether it begins there in all rows. */
   readonly isAligned: boolean;
-  readonly rows: readonly Row<Value>[];
+  readonly rows: readonly ParsedRow<Value>[];
 }
 
 /** The members and Raft data found in a value of JSON or another notation. */
-export interface Found {
+export interface FoundRecords {
   readonly lists: readonly FoundMembers[];
   readonly raft: readonly FoundPeers[];
   readonly counts: readonly Omit<MemberCount, "from">[];
@@ -66,7 +66,7 @@ export interface FoundMembers extends Pick<MemberList, "ring"> {
   readonly members: readonly Member[];
   /** Values that couldn't be parsed as members. */
   readonly unread: readonly string[];
-  readonly command: Command;
+  readonly command: TypedCommand;
   readonly isCatalog: boolean;
 }
 
@@ -75,21 +75,21 @@ export interface FoundPeers extends Pick<RaftConfiguration, "peers" | "leader" |
 }
 
 /** One or more lines that a reader knows. */
-export type Block = {
+export type ParsedBlock = {
   /** The first line after them. */
   readonly next: number;
   /** What is left to read of that line, if the block ends inside of it. */
   readonly rest?: string;
 } & (
-  | { readonly kind: "members"; readonly table: Rows<Member> }
-  | { readonly kind: "peers"; readonly table: Rows<RaftPeer> }
+  | { readonly kind: "members"; readonly table: ParsedRows<Member> }
+  | { readonly kind: "peers"; readonly table: ParsedRows<RaftPeer> }
   /** Lists and Raft configurations that were found by their fields, and unread lines between them. */
-  | (Found & { readonly kind: "found"; readonly unreadAt: readonly number[] })
+  | (FoundRecords & { readonly kind: "found"; readonly unreadAt: readonly number[] })
   /** Command outputs embedded in a value. */
   | { readonly kind: "outputs"; readonly texts: readonly string[]; readonly unreadAt: readonly number[] }
   | { readonly kind: "pods"; readonly pods: readonly Pod[] }
   | { readonly kind: "self"; readonly name: string }
-  | { readonly kind: "command"; readonly command: Command }
+  | { readonly kind: "command"; readonly command: TypedCommand }
   /** A shell's prompt with another command, or an output that says nothing about a pool. */
   | { readonly kind: "prompt" }
   /** `isInside`: it stands right between two rows, or two lines of a log. */
@@ -113,6 +113,6 @@ export type Block = {
 export type BlockReader = (
   lines: readonly string[],
   at: number,
-  command: Command,
+  command: TypedCommand,
   open: TableHead | undefined,
-) => Block | undefined;
+) => ParsedBlock | undefined;

@@ -7,7 +7,7 @@ import { STATE } from "./tokens.ts";
 /** A member's name. It may have single spaces, since two or more separate the columns. */
 export const NAME = String.raw`[^ \t]+(?: [^ \t]+){0,20}?`;
 
-export interface Cell {
+export interface PastedCell {
   readonly start: number;
   readonly text: string;
 }
@@ -27,7 +27,7 @@ export function hasColumns(line: string): boolean {
 const ADDRESS = /^\d{1,3}\.(?!\d{4})[\dx*]|^\S*(?: \S+)?:\d{4,5}$/i;
 
 /** The cells of a row; a row whose columns have a single space between them is split at each. */
-export function cellsOf(line: string): Cell[] {
+export function cellsOf(line: string): PastedCell[] {
   const text = line.slice(0, LINE_CHARS_MAX);
   return [...text.matchAll(hasColumns(text) ? /[^ \t]+(?: [^ \t]+)*/g : /\S+/g)].map((match) => ({
     start: match.index,

@@ -1,6 +1,6 @@
 /** Reads typed commands and their prompts, headings, an agent's banner, and lines to ignore. */
 import { parseHostPort } from "../../../base/address.ts";
-import { NO_COMMAND, type Block, type Command, type TableHead } from "./block.ts";
+import { NO_COMMAND, type ParsedBlock, type TypedCommand, type TableHead } from "./block.ts";
 import { hasColumns } from "./cells.ts";
 import { isRemark, promptOf } from "./terminal.ts";
 import { isDated, STATE, TABLE_ROW } from "./tokens.ts";
@@ -39,9 +39,9 @@ const JQ = /\bjq (?:-\S+ )*'(?![^']*(?:select|\[-?\d))([^']*)'/;
 export function readCommand(
   lines: readonly string[],
   at: number,
-  command: Command = NO_COMMAND,
+  command: TypedCommand = NO_COMMAND,
   open?: TableHead,
-): Block | undefined {
+): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 1_000).trimStart();
   // Source: consul agent/http.go, setMeta. `curl -i` prints it before the list.
   if (/^x-consul-results-filtered-by-acls: *true\b/i.test(line))
@@ -82,7 +82,7 @@ export function readCommand(
 const ROTATED = /(\.log)[.-]\d+$|-\d{10,}(\.log)$/;
 
 /** `==> a.log <==`, `# host b1`, `--- dc2 ---`: the output of another agent may follow. */
-export function readHeading(lines: readonly string[], at: number): Block | undefined {
+export function readHeading(lines: readonly string[], at: number): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 300);
   const text =
     /^==> (\S.*?) <==$/.exec(line)?.[1] ??
@@ -120,9 +120,9 @@ const HAS_STATE = new RegExp(String.raw`\b${STATE}\b`);
 export function readLeftOut(
   lines: readonly string[],
   at: number,
-  _command: Command,
+  _command: TypedCommand,
   open: TableHead | undefined,
-): Block | undefined {
+): ParsedBlock | undefined {
   const line = lines[at] ?? "";
   if (open === undefined || !isLeftOut(line)) return undefined;
   const isRow = hasColumns(line) && /\d/.test(line) && HAS_STATE.test(line);
@@ -130,7 +130,7 @@ export function readLeftOut(
 }
 
 /** Empty lines, rulers, code fences, and remarks of the commands that say nothing about a pool. */
-export function readIgnorable(lines: readonly string[], at: number): Block | undefined {
+export function readIgnorable(lines: readonly string[], at: number): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 300);
   const isIgnorable =
     /^[\s\-=*_.~`#>|+\u2026\u2500-\u257f]*$/.test(line) ||
@@ -140,7 +140,7 @@ export function readIgnorable(lines: readonly string[], at: number): Block | und
 }
 
 /** `==> Starting Serf agent...`, and the fields that are listed below it. */
-export function readBanner(lines: readonly string[], at: number): Block | undefined {
+export function readBanner(lines: readonly string[], at: number): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 500);
   const banner = { kind: "banner", next: at + 1, name: "", ip: "" } as const;
   if (line.startsWith("==> Starting")) {

@@ -1,5 +1,5 @@
 /** Finds an agent's config in a text. Only the linter reads it: its addresses are neither members nor peers. */
-import type { Block, BlockReader } from "./block.ts";
+import type { ParsedBlock, BlockReader } from "./block.ts";
 import { HEAD_CHARS } from "./tokens.ts";
 
 /** Settings that nearly every config has one of, and that no output of a command has. */
@@ -18,7 +18,7 @@ const LINES_MAX = 2_000;
 
 export function configReader(): BlockReader {
   let untried = 0;
-  return (lines, at): Block | undefined => {
+  return (lines, at): ParsedBlock | undefined => {
     if (at < untried || !FIRST_LINE.test(headOf(lines[at]))) return undefined;
     untried = endOfValues(lines, at);
     const isConfig = lines.slice(at, untried).some((line) => HAS_SETTING.test(headOf(line)));

@@ -82,7 +82,7 @@ export function mapRuns(
 }
 
 /** The lines of a text that are parsed together. A long log has many parts. */
-export interface Part {
+export interface InputPart {
   /** The text's name for people. */
   readonly from: string;
   readonly lines: readonly Line[];
@@ -94,11 +94,11 @@ export interface Part {
 const LIST_ITEMS_MAX = 50;
 
 /** Points at one line of a part. */
-export class Cursor {
+export class PartCursor {
   readonly line: Line;
 
   constructor(
-    readonly part: Part,
+    readonly part: InputPart,
     readonly at: number,
   ) {
     this.line = part.lines[at] ?? newLine("", (part.lines.at(-1)?.lastNumber ?? 0) + 1);
@@ -109,8 +109,8 @@ export class Cursor {
     return this.part.offset + this.at;
   }
 
-  moveTo(at: number): Cursor {
-    return new Cursor(this.part, at);
+  moveTo(at: number): PartCursor {
+    return new PartCursor(this.part, at);
   }
 
   /** The context that may mark this line as secret: the line above, or all lines back to the name of its list. */

@@ -80,11 +80,11 @@ interface SpareApi {
 }
 
 /** HOST:PORT, a URL or `rpc://`; or the flags that name an API. */
-export type Place = string | ApiFlags;
+export type AgentLocation = string | ApiFlags;
 
 /** Without `places`, a flag of `options` must name an API. Errors suggest a correction. */
 export async function parseClusterAccess(
-  places: readonly Place[],
+  places: readonly AgentLocation[],
   options: PoolAccess,
   variables: Environment = process.env,
 ): Promise<Result<ClusterAccess, string>> {
@@ -156,7 +156,7 @@ export async function attachRequest(
 
 /** A test cluster is asked with its own gossip key, and without the credentials in the user's variables. */
 async function parseWay(
-  place: Place,
+  place: AgentLocation,
   options: PoolAccess,
   variables: Environment,
 ): Promise<Result<Way, string>> {
@@ -171,7 +171,7 @@ async function parseWay(
 }
 
 /** `127.0.0.1:8500` for `http://localhost:8500/`. A bare `--http` stands for `usualUrl`. */
-function addressIn(place: Place, usualUrl = ""): string {
+function addressIn(place: AgentLocation, usualUrl = ""): string {
   const given = typeof place === "string" ? place : (place.http ?? "");
   const address = (given === true ? usualUrl : given).replace(/^http:\/\/|\/.*$/gi, "");
   const [host = "", port = gossipPortOf("consul", "lan")] = address.split(":");
@@ -179,7 +179,7 @@ function addressIn(place: Place, usualUrl = ""): string {
 }
 
 async function parseAddress(
-  place: Place,
+  place: AgentLocation,
   options: PoolAccess,
   variables: Environment,
 ): Promise<Result<Way, string>> {

@@ -8,7 +8,7 @@ import { t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import { Observer } from "../../../observe/client/observer.ts";
-import { ServerPoll, type Suspicion } from "../../../observe/client/raft/serverPoll.ts";
+import { ServerPoll, type HeardSuspicion } from "../../../observe/client/raft/serverPoll.ts";
 import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../../view/pool/poolView.ts";
 import type { Vitals } from "../../../view/pool/vitals.ts";
@@ -69,7 +69,7 @@ const TUNNEL_PING_MS = 5_000;
 
 export class GuestPool extends FedPool implements PoolSource {
   private readonly driver: Driver<GuestCommand, GuestEvent>;
-  private serverPoll: Driver<Suspicion, never> | undefined;
+  private serverPoll: Driver<HeardSuspicion, never> | undefined;
   private readonly transport: GuestTransport;
   private readonly budget: GuestBudget;
   protected readonly tap: WireTap;

@@ -14,7 +14,7 @@ import type { PoolKind, PoolProblem } from "../../../view/pool/poolView.ts";
 import { problem } from "./problems.ts";
 
 /** What is known of an address before it gets a secret. */
-export interface Destination {
+export interface SecretDestination {
   /** As users see it. */
   readonly address: string;
   /** What its host resolves to. None if only a tunnel or a proxy knows. */
@@ -58,7 +58,7 @@ export function onlyFor(
 /** The secret of the destination's owner, or why it gets none. Where several may own it, all must have the same one. */
 export function loginOfOwner(
   { all, ifUnknown }: SecretOwners,
-  { address, ips, peers }: Destination,
+  { address, ips, peers }: SecretDestination,
 ): Result<HttpLogin, PoolProblem> {
   const withheld = (why: Message, advice: Message): Result<never, PoolProblem> =>
     fail({

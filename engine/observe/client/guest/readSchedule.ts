@@ -17,10 +17,10 @@ export interface Read {
 }
 
 /** What the latest list says about the member at an address. */
-export type Listed = "alive" | "suspect" | "failed" | "left";
+export type ListedState = "alive" | "suspect" | "failed" | "left";
 
 class Asked {
-  listed: Listed = "failed";
+  listed: ListedState = "failed";
   turnAt: Instant = -Infinity;
   /** When it was last read, in turn or not. */
   readAt: Instant = -Infinity;
@@ -231,7 +231,7 @@ export class ReadSchedule {
   }
 
   /** Updates the schedule from a member list. `members` is its size, and `listed` has the states by address. */
-  learn(members: number, listed: ReadonlyMap<string, Listed>): void {
+  learn(members: number, listed: ReadonlyMap<string, ListedState>): void {
     if (this.members === 0)
       this.nextTurnAt = this.lastTurnAt + this.budget.readIntervalMs * bulkScale(members);
     this.members = members;

@@ -13,7 +13,7 @@ import type { ReceivedAlive, Suspect } from "../../../protocol/wire/messages.ts"
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import { FollowUps, type Target } from "../findings/followUps.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
-import type { Listed, ReadSchedule } from "./readSchedule.ts";
+import type { ListedState, ReadSchedule } from "./readSchedule.ts";
 
 /** This many newcomers are read before all other members. */
 const NEWCOMERS_MAX = 3;
@@ -129,7 +129,7 @@ export class Rounds {
     const targets: Target[] = [];
     const addresses = new Map<string, Address>();
     const before = new Map(this.targets.map(({ name, incarnation }) => [name, incarnation]));
-    const listed = new Map<string, Listed>();
+    const listed = new Map<string, ListedState>();
     let newcomers = 0;
 
     for (let row = 0; row < rows.count; row += 1) {

@@ -3,7 +3,7 @@ import type { Instant } from "../../../base/time.ts";
 import { isWanSelf, type Member } from "../../../diagnose/evidence/member.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import { isActive } from "../../../view/members/memberStates.ts";
-import { listsAsActive, readMemberList, type MemberList } from "../members/memberList.ts";
+import { listsAsActive, readMemberList, type LiveMemberList } from "../members/memberList.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
 import { LinkPlan, type Admitted, type WanServer } from "./linkPlan.ts";
 
@@ -14,8 +14,8 @@ export class WanServers {
   /** The datacenter that was read first. */
   home = "";
   /** By the address that was asked. */
-  private readonly lists = new Map<string, { readonly list: MemberList; readonly at: Instant }>();
-  private latest: MemberList | undefined;
+  private readonly lists = new Map<string, { readonly list: LiveMemberList; readonly at: Instant }>();
+  private latest: LiveMemberList | undefined;
   private readonly answering = new Set<string>();
 
   constructor(private readonly transport: GuestTransport) {}
@@ -56,7 +56,7 @@ export class WanServers {
 
   /** The latest list must agree, because the two may have been separated since the helper was read. */
   private gossipsWith(helper: Admitted, target: Admitted): boolean {
-    const hasBoth = (list: MemberList | undefined): boolean =>
+    const hasBoth = (list: LiveMemberList | undefined): boolean =>
       list !== undefined &&
       [helper, target].every(({ name, endpoint }) => listsAsActive(list, name, endpoint.text));
     return hasBoth(this.lists.get(helper.endpoint.text)?.list) && hasBoth(this.latest);

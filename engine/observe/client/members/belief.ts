@@ -68,13 +68,13 @@ interface Identity {
   readonly tagCount: number;
 }
 
-export interface MemberEvent extends Pick<PoolEvent, "kind" | "detail"> {
+export interface BeliefEvent extends Pick<PoolEvent, "kind" | "detail"> {
   readonly accuser?: string;
 }
 
 export interface Change {
   readonly belief: Belief;
-  readonly event: MemberEvent | undefined;
+  readonly event: BeliefEvent | undefined;
 }
 
 /** The longest that a member takes to leave, ms: Consul's two broadcasts of 5 s each, and 3 s to spread them. */
@@ -226,7 +226,7 @@ function riseOf(held: Belief, incarnation: number, identity: Identity): Change |
   // A refutation reuses the encoded tags; a restart or a reload encodes them again, in Go's random order. So with many
   // tags, as in Consul and Nomad, identical bytes prove a refutation. Source: memberlist state.go, refute; serf.go, encodeTags.
   const rise = msg`its incarnation rose from ${held.incarnation} to ${incarnation}`;
-  const event: MemberEvent =
+  const event: BeliefEvent =
     identity.isSameBytes && identity.tagCount > FEW_TAGS
       ? { kind: "memberRefuted", detail: msg`it was suspected between two readings: ${rise}` }
       : { kind: "memberUpdated", detail: msg`${rise}, after a suspicion, a restart, or a reload` };
@@ -253,11 +253,11 @@ export function supersedes(received: Belief, held: Belief): boolean {
   return RANK[received.state] > RANK[held.state];
 }
 
-function moveIfNewer(held: Belief, belief: Belief, cause?: Partial<MemberEvent>): Change[] {
+function moveIfNewer(held: Belief, belief: Belief, cause?: Partial<BeliefEvent>): Change[] {
   return supersedes(belief, held) ? moveTo(held, belief, cause) : [];
 }
 
-function moveTo(held: Belief, belief: Belief, cause?: Partial<MemberEvent>): Change[] {
+function moveTo(held: Belief, belief: Belief, cause?: Partial<BeliefEvent>): Change[] {
   // A failed member must have come back before it can be suspected again.
   if (held.state === "failed" && belief.state === "suspect") {
     const alive: Belief = { ...belief, state: "alive" };
@@ -278,7 +278,7 @@ const EVENT_OF_STATE: Readonly<Record<MemberState, PoolEvent["kind"]>> = {
   reaped: "memberReaped",
 };
 
-function eventFor(held: MemberState, state: MemberState): MemberEvent | undefined {
+function eventFor(held: MemberState, state: MemberState): BeliefEvent | undefined {
   if (held === state) return undefined;
 
   // Pools remember members long after they are gone, so this didn't happen just now.

@@ -18,7 +18,7 @@ export interface KnownMember extends Member {
   readonly incarnation: number;
 }
 
-export interface MemberList {
+export interface LiveMemberList {
   /** The address that was asked. */
   readonly from: string;
   /** The member that advertises the address that was asked; "" if none does. */
@@ -30,7 +30,7 @@ export interface MemberList {
   readonly isSettled?: true;
 }
 
-export function readMemberList(rows: PushPullColumns, askedAt: string): MemberList {
+export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemberList {
   const decoded = decodeSerfState(rows.userState);
   const serf = decoded.ok ? decoded.value : undefined;
   const store = decodeRingStore(rows.userState);
@@ -64,30 +64,30 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
 }
 
 /** Whether the list's reporter still gossips with the member at this address. */
-export function listsAsActive({ members }: MemberList, name: string, address: string): boolean {
+export function listsAsActive({ members }: LiveMemberList, name: string, address: string): boolean {
   const member = members.get(name);
   return member !== undefined && isActive(member.state) && formatAddress(member) === address;
 }
 
 /** Whether one list lacks a member that is present in another. */
-export function doListsDiffer(lists: readonly MemberList[]): boolean {
+export function doListsDiffer(lists: readonly LiveMemberList[]): boolean {
   const present = lists.flatMap(({ members }) => [...members.values()].filter(isPresent));
   const names = [...new Set(present.map(({ name }) => name))];
   return lists.some(({ members }) => names.some((name) => !members.has(name)));
 }
 
 export interface LatestLists {
-  readonly lists: readonly MemberList[];
+  readonly lists: readonly LiveMemberList[];
   /** Members that only a later reading has. In `lists`, they would make those of a growing pool differ forever. */
   readonly newcomers: readonly KnownMember[];
 }
 
 /** Each of the `first` lists as it was last read. */
-export function latestLists(first: readonly MemberList[], later: readonly MemberList[]): LatestLists {
+export function latestLists(first: readonly LiveMemberList[], later: readonly LiveMemberList[]): LatestLists {
   const wasListed = (name: string): boolean => first.some(({ members }) => members.has(name));
   const latestOf = new Map(later.map((list) => [list.from, list]));
 
-  const lists = first.map((list): MemberList => {
+  const lists = first.map((list): LiveMemberList => {
     const latest = latestOf.get(list.from);
     if (latest === undefined) return list;
     const members = new Map([...latest.members].filter(([name]) => wasListed(name)));
@@ -103,7 +103,7 @@ export function latestLists(first: readonly MemberList[], later: readonly Member
  * lists may have forgotten.
  */
 export function combineLists(
-  lists: readonly MemberList[],
+  lists: readonly LiveMemberList[],
   lastSeen: ReadonlyMap<string, Address>,
 ): KnownMember[] {
   const byName = new Map<string, KnownMember[]>();

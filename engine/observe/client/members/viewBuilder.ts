@@ -5,7 +5,7 @@
 import { formatAddress, type Address } from "../../../base/address.ts";
 import { isDown } from "../../../view/members/memberStates.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
-import { copyColumns, ORIGINS, pickRows, type Origin } from "../../../view/pool/columns.ts";
+import { copyColumns, ORIGINS, pickRows, type MemberOrigin } from "../../../view/pool/columns.ts";
 import type { ViewDelta, WholeParts } from "../../../view/pool/delta.ts";
 import { RETURNED_WITHIN_MS } from "../../../view/members/poolFacts.ts";
 import {
@@ -150,7 +150,7 @@ export class ViewBuilder {
   }
 
   /** Returns whether the origin changed. */
-  setOrigin(id: MemberId, origin: Origin): boolean {
+  setOrigin(id: MemberId, origin: MemberOrigin): boolean {
     const code = ORIGINS.indexOf(origin);
     if (this.table.columns.origin[id] === code) return false;
     this.table.columns.origin[id] = code;

@@ -8,7 +8,7 @@ import { isAfterPause } from "../../../diagnose/evidence/arrivals.ts";
 import type { Pause } from "../../../diagnose/evidence/evidence.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
 import type { SerfState } from "../../../protocol/serf/pushPullMessage.ts";
-import type { Origin } from "../../../view/pool/columns.ts";
+import type { MemberOrigin } from "../../../view/pool/columns.ts";
 import { isGone } from "../../../view/members/memberStates.ts";
 import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import type { MemberId, MemberState } from "../../../view/pool/poolView.ts";
@@ -324,7 +324,7 @@ export class Origins {
     const bridge = wasWatched && inviters.length === 0 && joiners.length === 1 ? joiners[0] : undefined;
     const inviter = inviters.length === 1 ? inviters[0] : undefined;
 
-    const originOf = (id: MemberId, newcomer: Newcomer): Origin => {
+    const originOf = (id: MemberId, newcomer: Newcomer): MemberOrigin => {
       if (newcomer === bridge) return "bridge";
       if (arrivedInMerge(newcomer)) return "elsewhere";
       if (!isAtMerge(newcomer.seenMs) && this.isBrought(newcomer, arrivals, nowMs)) return "brought";
@@ -422,7 +422,7 @@ export class Origins {
   }
 
   /** The remembered origins, indexed by member id. Later calls return an empty list. */
-  private recall(nowMs: number): (Origin | undefined)[] {
+  private recall(nowMs: number): (MemberOrigin | undefined)[] {
     const { remembered, viewBuilder } = this;
     this.remembered = undefined;
     if (remembered === undefined || nowMs > remembered.untilMs) return [];

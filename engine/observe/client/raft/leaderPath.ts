@@ -8,7 +8,7 @@ import { isFailure } from "../connection/apiProblems.ts";
 /** A follower names a dead leader for up to three heartbeat timeouts of 5 s. Source: raft raft.go, runFollower. */
 const LASTING_MS = 15_000;
 
-export interface Attempt {
+export interface LeaderAttempt {
   /** Who was named as the leader at its end; "" for none. Undefined if even that question failed. */
   readonly leader: string | undefined;
   readonly problem?: PoolProblem;
@@ -26,7 +26,7 @@ export class LeaderPath {
     return this.misses !== undefined && this.proof?.outcome !== "broken";
   }
 
-  update(now: Instant, { leader, problem }: Attempt): void {
+  update(now: Instant, { leader, problem }: LeaderAttempt): void {
     const isElection = leader === "" || (leader !== undefined && leader !== (this.leader ?? leader));
     this.leader = leader ?? this.leader;
     if (isElection) this.conclude(undefined);

@@ -32,7 +32,7 @@ const SILENT_MS_MAX = 10_000;
 const TRIAL_MS = 1_000;
 const SERVERS_MAX = 64;
 
-export interface Suspicion {
+export interface HeardSuspicion {
   /** The name of a member. */
   readonly suspect: string;
 }
@@ -45,7 +45,7 @@ interface Connection {
   received: Uint8Array;
 }
 
-export class ServerPoll implements Machine<Suspicion, never> {
+export class ServerPoll implements Machine<HeardSuspicion, never> {
   private nextRoundAt: Instant = 0;
   private readonly connections = new Map<StreamId, Connection>();
   /** RPC addresses of servers that refused a call. */
@@ -73,7 +73,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
     );
   }
 
-  step(now: Instant, input: Input<Suspicion>, out: Outbox<never>): void {
+  step(now: Instant, input: Input<HeardSuspicion>, out: Outbox<never>): void {
     if ("stream" in input) this.handleStream(input, out);
     if (input.kind === "command") return this.hurry(input.command);
     this.makeFirstCalls(now, out);
@@ -85,7 +85,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
     if (![...this.connections.values()].some(({ askedAt }) => askedAt === this.startedAt)) this.endRound(now);
   }
 
-  private hurry({ suspect }: Suspicion): void {
+  private hurry({ suspect }: HeardSuspicion): void {
     if (!this.isRoundOpen && this.serverNames.includes(suspect))
       this.nextRoundAt = this.startedAt + HURRIED_ROUND_MS;
   }

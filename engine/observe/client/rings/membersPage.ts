@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { isoMs } from "../../../base/time.ts";
 import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import { isOutOfRing } from "../../../diagnose/evidence/pods.ts";
-import { NO_COMMAND, type Found } from "../../../diagnose/input/text/block.ts";
+import { NO_COMMAND, type FoundRecords } from "../../../diagnose/input/text/block.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { findRecords } from "../../../diagnose/input/lists/records.ts";
 import { hostOf, ringBit, takesWrites } from "../../../view/members/ringRoles.ts";
@@ -200,7 +200,7 @@ export function ringNotRead(): PoolProblem {
 }
 
 /** For a version or a gateway that answers with HTML although JSON was asked for. */
-function readHtml(body: string): Pick<Found, "lists" | "stores"> {
+function readHtml(body: string): Pick<FoundRecords, "lists" | "stores"> {
   const { lists, stores } = readPaste(body, "").evidence;
   return {
     stores,

@@ -7,7 +7,7 @@ import { portIn, withoutPort } from "../../../base/hostPort.ts";
 import { parseIp } from "../../../base/address.ts";
 import { addTo, groupBy } from "../../../base/collections.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
-import type { Origin } from "../../../view/pool/columns.ts";
+import type { MemberOrigin } from "../../../view/pool/columns.ts";
 import { RESTART_MS } from "../../../view/members/namedPeers.ts";
 import {
   hostOf,
@@ -196,7 +196,7 @@ interface Resident {
   readonly appearedAtMs: number;
   /** It was already running before it appeared in the pool. */
   ranBefore: boolean;
-  origin: Origin;
+  origin: MemberOrigin;
 }
 
 export class RingTracker {

@@ -14,11 +14,11 @@ import { groupsOnPath, hostsOf, pathTitle, type EndGroup } from "./pathRules.ts"
 import { callersOf, sourceWarnings } from "./sources.ts";
 
 export interface AllowSheet extends CommandSheet {
-  readonly groups: readonly HostRules[];
+  readonly groups: readonly HostAcceptRules[];
 }
 
 /** `name` stands for the hosts in the name of a file. */
-export type HostRules = CommandGroup & AcceptRules & { readonly name: string };
+export type HostAcceptRules = CommandGroup & AcceptRules & { readonly name: string };
 type Role = "members" | "servers" | "clients";
 
 /** Without a format, the sheet has only the table. Fails if the sources don't fit the cluster. */
@@ -79,7 +79,7 @@ function rulesAtEnd(
   group: EndGroup,
   all: readonly Opening[],
   format: AllowFormat,
-): HostRules {
+): HostAcceptRules {
   const { end, hosts, openings } = group;
   // A host that drops all of the cluster's packets also drops the answers to its own requests.
   const calledPorts = isOneWay(path) ? [] : tcpPortsOf(all);
@@ -121,11 +121,11 @@ function hostsText(role: Role, datacenter: string): string {
 }
 
 /** Each host is in exactly one group, so a server's group repeats what all members need. */
-function rulesByHosts(all: readonly Opening[], format: AllowFormat): HostRules[] {
+function rulesByHosts(all: readonly Opening[], format: AllowFormat): HostAcceptRules[] {
   const calledPorts = tcpPortsOf(all);
 
   return [...groupBy(all, ({ datacenter }) => datacenter)].flatMap(([datacenter, openings]) => {
-    const group = (role: Role, own: readonly Opening[]): HostRules => ({
+    const group = (role: Role, own: readonly Opening[]): HostAcceptRules => ({
       name: datacenter === "" ? role : `${encodeURIComponent(datacenter)}-${role}`,
       where: t`On ${hostsText(role, datacenter)}, as root`,
       ...acceptRules(format, own, calledPorts),

@@ -5,7 +5,7 @@ import type { ProductId } from "../../../base/products.ts";
 
 export interface Layout {
   readonly product: ProductId;
-  readonly datacenters: readonly Datacenter[];
+  readonly datacenters: readonly DatacenterHosts[];
   /** Whether the servers of two different datacenters talk to each other, and not through mesh gateways. */
   readonly areFederated: (a: string, b: string) => boolean;
   /** What the source leaves open, one sentence each. */
@@ -13,11 +13,11 @@ export interface Layout {
 }
 
 /** Also a region of Nomad, or the one pool of a product without datacenters, whose name may be "". */
-export interface Datacenter {
+export interface DatacenterHosts {
   readonly name: string;
   readonly listeners: readonly Listener[];
   /** The addresses of its members that count. */
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly FirewallHost[];
 }
 
 /** A port, and what it is for. `gossip` is the LAN pool, or the product's only one. */
@@ -26,7 +26,7 @@ export interface Listener {
   readonly port: number;
 }
 
-export interface Host {
+export interface FirewallHost {
   readonly name: string;
   readonly ip: string;
   readonly isServer: boolean;

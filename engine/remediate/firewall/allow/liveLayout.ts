@@ -17,8 +17,8 @@ import { rosterOfView } from "../roster.ts";
 import {
   throughGateways,
   type AllowedSources,
-  type Datacenter,
-  type Host,
+  type DatacenterHosts,
+  type FirewallHost,
   type Layout,
   type Listener,
 } from "./layout.ts";
@@ -29,7 +29,7 @@ interface Entry extends RosterMember {
   readonly isInWan: boolean;
   /** What the user may call it, such as `srv-1` and `srv-1.fra`. A datacenter's name stands for its servers. */
   readonly names: readonly string[];
-  readonly end: Host["end"];
+  readonly end: FirewallHost["end"];
 }
 
 /** Fails while a merge is suspected, because the rules would then admit the other cluster for good. */
@@ -94,7 +94,7 @@ export function liveLayout(
 }
 
 function entriesOf(whole: WholeCluster, { near, far }: Ends = { near: [], far: [] }): Entry[] {
-  const endOf = new Map<MemberId, Host["end"]>([
+  const endOf = new Map<MemberId, FirewallHost["end"]>([
     ...far.map((row) => [row, "far"] as const),
     ...near.map((row) => [row, "near"] as const),
   ]);
@@ -129,7 +129,7 @@ function productOf({ own }: WholeCluster, members: readonly Entry[]): ProductId 
   return kind === "ring" ? productNamed(...members.map(({ system = "" }) => system)) : kind;
 }
 
-function toDatacenter(name: string, members: readonly Entry[]): Datacenter {
+function toDatacenter(name: string, members: readonly Entry[]): DatacenterHosts {
   return {
     name,
     listeners: members.flatMap(listenersOf).filter(({ port }) => port > 0),
@@ -157,10 +157,10 @@ function aboutHidden({ pools, own }: WholeCluster): string[] {
     : [];
 }
 
-function aboutUnread(whole: WholeCluster, datacenters: readonly Datacenter[]): string[] {
+function aboutUnread(whole: WholeCluster, datacenters: readonly DatacenterHosts[]): string[] {
   const { pools, own } = whole;
   const warnings = aboutHidden(whole);
-  const has = ({ listeners }: Datacenter, purpose: Listener["purpose"]): boolean =>
+  const has = ({ listeners }: DatacenterHosts, purpose: Listener["purpose"]): boolean =>
     listeners.some((listener) => listener.purpose === purpose);
 
   const silent = pools.filter(({ isStale }) => isStale).map(({ view }) => view.info.name);

@@ -3,21 +3,21 @@ import { rangesContain, type Cidr } from "../../../base/address.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { listed, t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
-import { HERE, isOneWay, type ClosedPath, type Traffic } from "../../../view/kinds/closedPath.ts";
+import { HERE, isOneWay, type ClosedPath, type PathTraffic } from "../../../view/kinds/closedPath.ts";
 import { coverAddresses } from "../cidrs.ts";
 import { lineText } from "../plainText.ts";
-import type { Host, Layout, Listener } from "./layout.ts";
+import type { FirewallHost, Layout, Listener } from "./layout.ts";
 import { widest, type Opening } from "./openings.ts";
 
 /** Hosts at one end that need the same rules. */
 export interface EndGroup {
   readonly end: "near" | "far";
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly FirewallHost[];
   readonly datacenters: readonly string[];
   readonly openings: readonly Opening[];
 }
 
-const PURPOSES: Readonly<Record<Traffic, readonly Listener["purpose"][]>> = {
+const PURPOSES: Readonly<Record<PathTraffic, readonly Listener["purpose"][]>> = {
   udp: ["gossip"],
   tcp: ["gossip"],
   gossip: ["gossip"],
@@ -41,7 +41,7 @@ export function groupsOnPath(
     );
 
   const hosts = layout.datacenters.flatMap((datacenter) => datacenter.hosts);
-  const fromEnd = (end: Host["end"], { from }: Opening): Cidr[] =>
+  const fromEnd = (end: FirewallHost["end"], { from }: Opening): Cidr[] =>
     coverAddresses(
       hosts.flatMap((host) => (host.end === end && rangesContain(from, host.ip) ? host.ip : [])),
     );

@@ -7,10 +7,10 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { splitList } from "../../../base/shell.ts";
 import { CLI } from "../../../view/text/commandWords.ts";
 import { coverAddresses } from "../cidrs.ts";
-import type { AllowedSources, Datacenter, Layout } from "./layout.ts";
+import type { AllowedSources, DatacenterHosts, Layout } from "./layout.ts";
 
 /** A datacenter, with the addresses from which it may call. Given ranges stand for its servers too. */
-export interface Caller extends Datacenter {
+export interface Caller extends DatacenterHosts {
   readonly all: readonly Cidr[];
   readonly servers: readonly Cidr[];
   readonly hasGivenRanges: boolean;
@@ -73,7 +73,7 @@ export function callersOf(
   ]);
 }
 
-function toCaller(datacenter: Datacenter, given: readonly Cidr[]): Caller {
+function toCaller(datacenter: DatacenterHosts, given: readonly Cidr[]): Caller {
   if (given.length > 0) return { ...datacenter, all: given, servers: given, hasGivenRanges: true };
 
   const { hosts } = datacenter;

@@ -8,7 +8,7 @@ import { familyOf } from "../cidrs.ts";
 import type { RuleFile } from "../format.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { comments } from "../plainText.ts";
-import type { Policy, Statement, RuleTarget } from "../policy.ts";
+import type { Policy, DropRule, RuleTarget } from "../policy.ts";
 import { caseOf, fn, header, wordList } from "./header.ts";
 import { hostFrame } from "./hostFrame.ts";
 
@@ -169,7 +169,7 @@ function flushFlows(targets: readonly RuleTarget[]): string[] {
 }
 
 /** `10.2.0.10/31,4,tcp,8301`, or `10.2.0.10/31,4,everything`. */
-function flowWords({ from, traffic }: Statement): string[] {
+function flowWords({ from, traffic }: DropRule): string[] {
   const what =
     traffic === "everything"
       ? [traffic]

@@ -2,7 +2,7 @@
 import { formatCidr } from "../../../base/address.ts";
 import { chunks } from "../../../base/collections.ts";
 import { tagText } from "../plainText.ts";
-import type { Traffic } from "../ports.ts";
+import type { DroppedTraffic } from "../ports.ts";
 import type { Policy, RuleTarget } from "../policy.ts";
 
 /** Ports that one `multiport` match takes. */
@@ -24,7 +24,7 @@ export function dropMatches(policy: Policy, { key, statements }: RuleTarget, fam
     });
 }
 
-function trafficMatches(traffic: Traffic): string[] {
+function trafficMatches(traffic: DroppedTraffic): string[] {
   if (traffic === "everything") return [""];
   return traffic.protocols.flatMap((protocol) =>
     chunks(traffic.ports, MULTIPORT_MAX).map(

@@ -8,8 +8,8 @@ import { chunks } from "../../../base/collections.ts";
 import { msg } from "../../../base/message.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";
 import { tagText } from "../plainText.ts";
-import type { Traffic } from "../ports.ts";
-import { hostTargets, routerTargets, type Policy, type Statement, type RuleTarget } from "../policy.ts";
+import type { DroppedTraffic } from "../ports.ts";
+import { hostTargets, routerTargets, type Policy, type DropRule, type RuleTarget } from "../policy.ts";
 import { hostFiles } from "./hostScript.ts";
 import { heredoc, withInput } from "./header.ts";
 
@@ -86,7 +86,7 @@ function ruleset(policy: Policy, { key, statements }: RuleTarget): string[] {
 }
 
 /** One set for each side and family. */
-function setNames({ on, family }: Statement): { readonly source: string; readonly target: string } {
+function setNames({ on, family }: DropRule): { readonly source: string; readonly target: string } {
   return { source: `side_${on === "a" ? "b" : "a"}_ipv${family}`, target: `side_${on}_ipv${family}` };
 }
 
@@ -100,7 +100,7 @@ function addressSet(name: string, family: 4 | 6, ranges: readonly Cidr[]): strin
   ];
 }
 
-function rule(policy: Policy, statement: Statement, namesTarget: boolean): string {
+function rule(policy: Policy, statement: DropRule, namesTarget: boolean): string {
   const { number, family, traffic } = statement;
   const { source, target } = setNames(statement);
   const ip = family === 4 ? "ip" : "ip6";
@@ -115,7 +115,7 @@ function rule(policy: Policy, statement: Statement, namesTarget: boolean): strin
 }
 
 /** A single protocol is matched by its name; `th`, the transport header, matches both at once. */
-function trafficMatch(traffic: Traffic): string[] {
+function trafficMatch(traffic: DroppedTraffic): string[] {
   if (traffic === "everything") return [];
   const { protocols, ports } = traffic;
   const [only] = protocols;

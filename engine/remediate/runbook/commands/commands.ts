@@ -30,7 +30,13 @@ import {
 } from "./raftCommands.ts";
 import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
 import { cureCommands } from "../shortCure/commands.ts";
-import { actionKey, type Action, type ActionCommands, type Context, type Remaining } from "../state/step.ts";
+import {
+  actionKey,
+  type Action,
+  type ActionCommands,
+  type RunbookContext,
+  type Remaining,
+} from "../state/step.ts";
 import { runbookOf } from "../steps/index.ts";
 import { scriptSettleMs } from "../steps/leave.ts";
 import { leaveWanCommands } from "../steps/wan.ts";
@@ -42,7 +48,7 @@ export function commandsId(action: Action): string {
 }
 
 /** The error is a sentence that says why there are no commands, and what to do instead. */
-export function commandsOf(context: Context, action: Action): Result<ShownCommands, string> {
+export function commandsOf(context: RunbookContext, action: Action): Result<ShownCommands, string> {
   const made = make(context, action);
   return made.ok ? ok({ ...withApi(context.journal, made.value), id: commandsId(action) }) : made;
 }
@@ -65,7 +71,7 @@ function withApi(journal: Journal, commands: ActionCommands): ActionCommands {
 
 export type ShownCommands = ActionCommands & { readonly id: string };
 
-function make(context: Context, action: Action): Result<ActionCommands, string> {
+function make(context: RunbookContext, action: Action): Result<ActionCommands, string> {
   const { journal } = context;
   const practice = isOnOneLoopbackAddress(journal.case) ? practiceCommands(journal.case, action) : undefined;
   if (practice !== undefined) return ok(practice);
@@ -218,7 +224,7 @@ type ForceLeave = Extract<Action, { readonly kind: "forceLeave" }>;
 /**
  * Writes a force-leave of an action's members as a script for one agent, and says on which agent to run it.
  */
-function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
+function leaveCommands(context: RunbookContext, action: ForceLeave): ActionCommands {
   const { case: runbookCase, stepSinceMs } = context.journal;
   const { on, prune } = action;
   const sinceMs = Math.max(stepSinceMs, context.nowMs - freshMs(runbookCase.members.length));
@@ -259,12 +265,12 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   };
 }
 
-function membersOf({ journal }: Context, { members }: ForceLeave): CaseMember[] {
+function membersOf({ journal }: RunbookContext, { members }: ForceLeave): CaseMember[] {
   return journal.case.members.filter(({ id }) => members.includes(id));
 }
 
 /** The part of a set that concerns the members of the action. */
-function restricted(set: LeaveSet, context: Context, action: ForceLeave): LeaveSet {
+function restricted(set: LeaveSet, context: RunbookContext, action: ForceLeave): LeaveSet {
   const names = new Set(membersOf(context, action).map(({ name }) => name));
   const targets = set.targets.filter(({ name }) => names.has(name));
   return {
@@ -276,14 +282,14 @@ function restricted(set: LeaveSet, context: Context, action: ForceLeave): LeaveS
 }
 
 /** The running members of a side. */
-function ownOf({ journal }: Context, on: ForceLeave["on"]): CaseMember[] {
+function ownOf({ journal }: RunbookContext, on: ForceLeave["on"]): CaseMember[] {
   const down = downMembers(journal);
   return mayRun(journal.case.members.filter(({ side }) => side === on)).filter(({ id }) => !down.has(id));
 }
 
 /** Names one agent that can broadcast a force-leave, and those agents where it may have to be repeated. */
 function whereText(
-  context: Context,
+  context: RunbookContext,
   { on, members, prune }: ForceLeave,
   readings: readonly ListReading[],
 ): string {

@@ -19,7 +19,7 @@ import type { MemberProbe, ProbeAnswer } from "../../../view/requests/poolProtoc
 const TRIES = 3;
 
 /** One pair, and a peer of each end that shows whether this end is healthy. */
-export interface Round {
+export interface PingRound {
   readonly side: SideKey;
   readonly helper: RosterMember;
   readonly target: RosterMember;
@@ -30,7 +30,7 @@ export interface Round {
 }
 
 export interface IsolationPlan {
-  readonly rounds: readonly Round[];
+  readonly rounds: readonly PingRound[];
   /** The number of requests, for the user to agree to beforehand. */
   readonly probeCount: number;
 }
@@ -42,13 +42,13 @@ export type PairVerdict =
   | { readonly kind: "unknown"; readonly reason: string };
 
 export interface RoundResult {
-  readonly round: Round;
+  readonly round: PingRound;
   readonly verdict: PairVerdict;
 }
 
 /** The part of a result that is kept: the pair and its verdict. */
 export interface PairResult {
-  readonly round: Pick<Round, "helper" | "target">;
+  readonly round: Pick<PingRound, "helper" | "target">;
   readonly verdict: PairVerdict;
 }
 
@@ -68,14 +68,14 @@ export function planIsolation(split: Split): IsolationPlan {
  * The probes of a round, in order; none if an end has no peer. Between the tries, both ends must show that
  * they are healthy, because a busy machine can lose three pings in a row.
  */
-export function probesOf({ helper, target, helperPeer, targetPeer }: Round): MemberProbe[] {
+export function probesOf({ helper, target, helperPeer, targetPeer }: PingRound): MemberProbe[] {
   if (helperPeer === undefined || targetPeer === undefined) return [];
   const crossing = pingFrom(helper, target);
   return [crossing, pingFrom(helper, helperPeer), crossing, pingFrom(targetPeer, target), crossing];
 }
 
 /** Judges a pair by the answers of its round, which are in the order of `probesOf`. */
-export function judgeRound(round: Round, answers: readonly ProbeAnswer[]): PairVerdict {
+export function judgeRound(round: PingRound, answers: readonly ProbeAnswer[]): PairVerdict {
   const { helper, target, helperPeer, targetPeer } = round;
   if (helperPeer === undefined)
     return unknown(t`${named(helper)} is alone on its side: nothing shows that it can reach any member`);
@@ -104,7 +104,7 @@ function oneWay(
   helpers: readonly RosterMember[],
   targets: readonly RosterMember[],
   shift: number,
-): Round[] {
+): PingRound[] {
   const count = helpers.length === 0 || targets.length === 0 ? 0 : Math.max(helpers.length, targets.length);
   return Array.from({ length: count }, (_, index) => {
     const helper = helpers[index % helpers.length];

@@ -9,7 +9,7 @@ import type { MemberState } from "../../../view/pool/poolView.ts";
 import { otherSide, wanAliases, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { downMembers, type Journal } from "../state/journal.ts";
 import type { ListReading, Observation } from "../state/observation.ts";
-import type { Check, Context, SideCount } from "../state/step.ts";
+import type { StepCheck, RunbookContext, SideCount } from "../state/step.ts";
 
 /**
  * The agents whose lists must be read: all that may be running on either side, except those declared stopped.
@@ -36,7 +36,7 @@ export function returnedMembers({ case: { members } }: Journal, { lists }: Obser
 }
 
 /** The newest list of each agent, if it was read after `sinceMs`. */
-export function readingsSince({ journal, seen }: Context, sinceMs: number): Map<number, ListReading> {
+export function readingsSince({ journal, seen }: RunbookContext, sinceMs: number): Map<number, ListReading> {
   const newest = new Map<number, ListReading>();
   for (const reading of seen.lists) {
     if (reading.atMs <= sinceMs || journal.case.members[reading.agent] === undefined) continue;
@@ -55,7 +55,7 @@ export interface Sighting {
 
 /** Members of the other side whose state is `wanted`, in lists that were read after `sinceMs`. */
 export function otherSideSightings(
-  context: Context,
+  context: RunbookContext,
   sinceMs: number,
   wanted: (state: MemberState | undefined) => boolean,
   on?: SideKey,
@@ -65,7 +65,7 @@ export function otherSideSightings(
 
 /** The same for members of the agent's own side. */
 export function ownSideSightings(
-  context: Context,
+  context: RunbookContext,
   sinceMs: number,
   wanted: (state: MemberState | undefined) => boolean,
   on?: SideKey,
@@ -74,7 +74,7 @@ export function ownSideSightings(
 }
 
 function sightings(
-  context: Context,
+  context: RunbookContext,
   sinceMs: number,
   on: SideKey | undefined,
   sideSeenFrom: (agentSide: SideKey) => SideKey,
@@ -110,7 +110,7 @@ function shownState(
 }
 
 /** Names the agents whose lists may lack members, and the ACL rule that shows all. */
-function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[]): Message[] {
+function hiddenText(context: RunbookContext, sinceMs: number, found: readonly Sighting[]): Message[] {
   const readings = readingsSince(context, sinceMs);
   const hiding = found.filter(
     ({ agent, state }) => state === "unknown" && readings.get(agent.id)?.isPartial === true,
@@ -136,12 +136,12 @@ const PROGRESS = {
  * `wanted` state. With `on`, only the agents of that side count.
  */
 export function everyAgentShows(
-  context: Context,
+  context: RunbookContext,
   sinceMs: number,
   what: keyof typeof PROGRESS,
   wanted: (state: MemberState | undefined) => boolean,
   on?: SideKey,
-): Check {
+): StepCheck {
   const agents = agentsToRead(context.journal).filter(({ side }) => on === undefined || side === on);
   const read = readingsSince(context, sinceMs);
   const unread = agents.filter(({ id }) => !read.has(id));
@@ -185,7 +185,7 @@ function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMemb
  * Agents that didn't answer, or that their own side doesn't show as active. When they restart, they may
  * rejoin the other side.
  */
-export function missingAgents(context: Context): CaseMember[] {
+export function missingAgents(context: RunbookContext): CaseMember[] {
   const answering = new Set(context.seen.lists.map(({ agent }) => agent));
   const inactive = new Set(
     ownSideSightings(context, 0, (state) => !takesPart(state)).map(({ member }) => member.id),

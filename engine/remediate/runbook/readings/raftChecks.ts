@@ -8,17 +8,17 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "../state/case.ts";
 import type { RaftMember, RaftReading } from "../state/observation.ts";
-import type { Check, Context } from "../state/step.ts";
+import type { StepCheck, RunbookContext } from "../state/step.ts";
 import { agentsToRead, memberNames } from "./listChecks.ts";
 
-export function serversOf({ journal }: Pick<Context, "journal">, side?: SideKey): CaseMember[] {
+export function serversOf({ journal }: Pick<RunbookContext, "journal">, side?: SideKey): CaseMember[] {
   return agentsToRead(journal).filter(
     (member) => isServer(member) && (side === undefined || member.side === side),
   );
 }
 
 /** The newest configuration of each server, if it was read after `sinceMs`. */
-export function raftSince({ seen }: Context, sinceMs: number): Map<number, RaftReading> {
+export function raftSince({ seen }: RunbookContext, sinceMs: number): Map<number, RaftReading> {
   const newest = new Map<number, RaftReading>();
   for (const reading of seen.raft) {
     if (reading.server === undefined || reading.atMs <= sinceMs) continue;
@@ -29,7 +29,11 @@ export function raftSince({ seen }: Context, sinceMs: number): Map<number, RaftR
 }
 
 /** Peers that are not of that side, or that the case does not know. */
-export function otherSidePeers({ journal }: Context, { peers }: RaftReading, side: SideKey): RaftMember[] {
+export function otherSidePeers(
+  { journal }: RunbookContext,
+  { peers }: RaftReading,
+  side: SideKey,
+): RaftMember[] {
   return peers.filter(({ id }) => id === undefined || journal.case.members[id]?.side !== side);
 }
 
@@ -37,7 +41,7 @@ export function otherSidePeers({ journal }: Context, { peers }: RaftReading, sid
  * Checks that every server of the side was read after `sinceMs`, and that its Raft has a leader and only own
  * peers.
  */
-export function ownPeersOnly(context: Context, side: SideKey, sinceMs: number): Check {
+export function ownPeersOnly(context: RunbookContext, side: SideKey, sinceMs: number): StepCheck {
   const servers = serversOf(context, side);
   const read = raftSince(context, sinceMs);
   const unread = servers.filter(({ id }) => !read.has(id));
@@ -65,7 +69,7 @@ export function ownPeersOnly(context: Context, side: SideKey, sinceMs: number): 
 }
 
 /** Whether servers were read after `sinceMs` and none of them names a leader. */
-export function isLeaderless(context: Context, sinceMs: number): boolean {
+export function isLeaderless(context: RunbookContext, sinceMs: number): boolean {
   const read = [...raftSince(context, sinceMs).values()];
   return read.length > 0 && read.every(({ peers }) => peers.every(({ leader }) => !leader));
 }
@@ -76,7 +80,11 @@ export function isLeaderless(context: Context, sinceMs: number): boolean {
  * leader it follows. With `side`, only that side's servers count, because the other side may have its own leader by
  * now.
  */
-export function agreedLeader(context: Context, sinceMs: number, side?: SideKey): CaseMember | undefined {
+export function agreedLeader(
+  context: RunbookContext,
+  sinceMs: number,
+  side?: SideKey,
+): CaseMember | undefined {
   const read = raftSince(context, sinceMs);
   const named = [...read.values()]
     .filter(({ server }) => side === undefined || isOn(context, server, side))
@@ -93,7 +101,7 @@ export function agreedLeader(context: Context, sinceMs: number, side?: SideKey):
  * longer than the leader's and in the same term, so they acknowledge the leader's entries but store none.
  */
 export function stalledServers(
-  context: Context,
+  context: RunbookContext,
   leader: CaseMember,
   side: SideKey,
   sinceMs: number,
@@ -113,7 +121,7 @@ export function stalledServers(
  * Whether `peer` may be removed from Raft now. Of the voters that stay, those that answered must be
  * a majority with one to spare, since one may die before the command has run.
  */
-export function keepsQuorum(context: Context, side: SideKey, peer: number, sinceMs: number): boolean {
+export function keepsQuorum(context: RunbookContext, side: SideKey, peer: number, sinceMs: number): boolean {
   const leader = agreedLeader(context, sinceMs, side);
   if (leader?.side !== side) return false;
   const read = raftSince(context, sinceMs);
@@ -143,16 +151,16 @@ export function stateOfReadings(runbookCase: RunbookCase, readings: readonly Ser
 }
 
 /** What the configurations that were read after `sinceMs` show. `unreadRaft` names those that are missing. */
-export function raftState(context: Context, sinceMs: number): RaftState {
+export function raftState(context: RunbookContext, sinceMs: number): RaftState {
   return stateOfReadings(context.journal.case, [...raftSince(context, sinceMs).values()]);
 }
 
 /** Peers of the other side count as a merge, unless two readings have shown that they are only listed. */
-export function isMerged(context: Context, sinceMs: number): boolean {
+export function isMerged(context: RunbookContext, sinceMs: number): boolean {
   const state = raftState(context, sinceMs);
   return state === "merged" || (state === "undecided" && context.journal.case.hasForeignPeers !== true);
 }
 
-export function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {
+export function isOn({ journal }: RunbookContext, id: number | undefined, side: CaseMember["side"]): boolean {
   return id !== undefined && journal.case.members[id]?.side === side;
 }

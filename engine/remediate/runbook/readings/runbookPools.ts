@@ -21,7 +21,7 @@ import {
   type Observation,
 } from "../state/observation.ts";
 
-export interface ObservedPool {
+export interface RunbookPool {
   readonly view: PoolView;
   /** As for `observeView`. */
   readonly aheadMs: number;
@@ -43,7 +43,7 @@ export interface PoolsRead {
 
 /** Joins what the runbook's pool shows at all addresses where it is observed. */
 export function observePools(
-  pools: readonly ObservedPool[],
+  pools: readonly RunbookPool[],
   own: OwnPool,
   runbookCase: RunbookCase,
   nowMs: number,

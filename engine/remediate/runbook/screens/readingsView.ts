@@ -10,13 +10,13 @@ import { lineText } from "../../firewall/plainText.ts";
 import { hasSharedRaft, isLabelRunbook, wanCaseOf, type CaseMember } from "../state/case.ts";
 import { agentsToRead, readingsSince } from "../readings/listChecks.ts";
 import { raftSince, serversOf } from "../readings/raftChecks.ts";
-import type { Context } from "../state/step.ts";
+import type { RunbookContext } from "../state/step.ts";
 import { freshMs } from "../../waitTimes.ts";
 
 /** The page lists at most this many agents, those with the oldest readings. */
 const AGENTS_MAX = 100;
 
-export function unreadAgents(context: Context): Record<"withoutList" | "withoutRaft", CaseMember[]> {
+export function unreadAgents(context: RunbookContext): Record<"withoutList" | "withoutRaft", CaseMember[]> {
   const { journal, seen, nowMs } = context;
   const sinceMs = nowMs - freshMs(journal.case.members.length);
   const lists = readingsSince(context, sinceMs);
@@ -32,7 +32,7 @@ export function unreadAgents(context: Context): Record<"withoutList" | "withoutR
 
 /** `problems`: why a server's Raft configuration isn't read now, by the server's id. */
 export function readingsView(
-  context: Context,
+  context: RunbookContext,
   problems: ReadonlyMap<number, string>,
 ): ReadingsView | undefined {
   const { names, poolKind, poolType } = context.journal.case;
@@ -72,7 +72,7 @@ export function readingsView(
 }
 
 /** The servers whose Raft configuration the runbook depends on. */
-function raftServers(context: Context): CaseMember[] {
+function raftServers(context: RunbookContext): CaseMember[] {
   const runbookCase = context.journal.case;
   return runbookCase.kind === "raft" || hasSharedRaft(runbookCase) ? serversOf(context) : [];
 }

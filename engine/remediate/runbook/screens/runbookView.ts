@@ -40,7 +40,7 @@ import { casePlan } from "../isolation/verification.ts";
 const RECORD_MAX = 50;
 
 /** All that the view of a runbook is made from. */
-export interface RunbookFacts extends RunbookState {
+export interface RunbookViewInput extends RunbookState {
   readonly isAttached: boolean;
   /** The pools that were read, in a sentence. */
   readonly through: string;
@@ -55,7 +55,7 @@ export interface RunbookFacts extends RunbookState {
   readonly apiProblems?: ReadonlyMap<number, string>;
 }
 
-export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
+export function runbookView(facts: RunbookViewInput, nowMs: number): RunbookView {
   const { journal, status, seen, shown, isAttached, through, apiProblems = new Map() } = facts;
   const remaining = status.current === undefined ? remainingOf(journal) : undefined;
   const actions = [...status.actions, ...shown.map(({ action }) => action)];
@@ -110,7 +110,7 @@ function stepView(
   };
 }
 
-function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
+function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
   const { journal, status, shown, answers, canVerify, missingAccess } = facts;
   const { current, check } = status;
   if (current === undefined) return undefined;
@@ -136,7 +136,7 @@ function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
   };
 }
 
-function actionViews({ journal, status, seen, shown }: RunbookFacts, nowMs: number): ActionView[] {
+function actionViews({ journal, status, seen, shown }: RunbookViewInput, nowMs: number): ActionView[] {
   return status.actions.map((action): ActionView => {
     const made = commandsOf({ journal, seen, nowMs }, action);
     const id = commandsId(action);
@@ -162,7 +162,7 @@ function commandsView(runbookCase: RunbookCase, { action, commands }: AllowedCom
   };
 }
 
-function isolationView({ journal, seen, running }: RunbookFacts): IsolationView {
+function isolationView({ journal, seen, running }: RunbookViewInput): IsolationView {
   const plan = casePlan(journal);
   const kept = journal.isolation;
   const rows = running ?? kept?.rows ?? [];

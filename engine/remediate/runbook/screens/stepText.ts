@@ -30,9 +30,9 @@ import {
   currentInstruction,
   instructionOf,
   type ActionCommands,
-  type Check,
-  type Context,
-  type Step,
+  type StepCheck,
+  type RunbookContext,
+  type RunbookStep,
 } from "../state/step.ts";
 import { waitText } from "../../waitTimes.ts";
 
@@ -63,7 +63,7 @@ export function openingText({ case: { kind, names, pool, members } }: Journal, t
 }
 
 export function stepText(
-  context: Context,
+  context: RunbookContext,
   status: RunbookStatus,
   { commands = [], pathOf, why = false, terminal = PIPE }: StepTextOptions = {},
 ): string {
@@ -130,11 +130,15 @@ function reopenedRows({ log, stepSinceMs, verified }: Journal): Row[] {
 }
 
 /** What is missing, except the request to confirm, which is shown after the commands. */
-function missingOf({ missing, confirm }: Check): Message[] {
+function missingOf({ missing, confirm }: StepCheck): Message[] {
   return missing.filter((each) => each !== confirm);
 }
 
-function progressRows({ journal, seen, nowMs }: Context, status: RunbookStatus, isComplete: boolean): Row[] {
+function progressRows(
+  { journal, seen, nowMs }: RunbookContext,
+  status: RunbookStatus,
+  isComplete: boolean,
+): Row[] {
   const awaitsFirstReport = status.current?.report !== undefined && (journal.reports ?? []).length === 0;
   if (status.check.isStopped === true || awaitsFirstReport) return [];
   const missing = missingOf(status.check);
@@ -164,7 +168,7 @@ function ageText({ lists, raft }: Observation, nowMs: number): string {
   ].join("; ");
 }
 
-function reasonRows({ why, doneWhen, otherwise }: Step): Row[] {
+function reasonRows({ why, doneWhen, otherwise }: RunbookStep): Row[] {
   return [
     [t`why`, why],
     [t`done when`, doneWhen],
@@ -188,7 +192,7 @@ export function toRunBlocks(commands: ActionCommands, pathOf = (name: string) =>
 }
 
 /** `12 s to 1 min 3 s`; "" where it can't be computed. */
-export function windowText(journal: Journal, { window }: Step): string {
+export function windowText(journal: Journal, { window }: RunbookStep): string {
   const span = window?.(journal);
   if (span === undefined) return "";
   const { fromMs, toMs } = span;

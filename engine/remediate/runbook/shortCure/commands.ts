@@ -5,7 +5,7 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/steps/steps.ts";
 import { copyKeystore, onEach, startLine, stopLine } from "../commands/agentText.ts";
 import { otherSide, straySide, type CaseMember } from "../state/case.ts";
-import type { Decision, Journal, Snapshot } from "../state/journal.ts";
+import type { Decision, Journal, DataSnapshot } from "../state/journal.ts";
 import type { ActionCommands, CureTask } from "../state/step.ts";
 import {
   cureMembers,
@@ -129,7 +129,7 @@ export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: Le
   return alsoClients.length === 0 ? start : `sh cure.sh pause ${otherSide(stays)} && ${start}`;
 }
 
-export function restoreLine({ stays }: Decision, file: Snapshot): string {
+export function restoreLine({ stays }: Decision, file: DataSnapshot): string {
   return `sh cure.sh restore ${otherSide(stays)} ${quoteIfNeeded(file.path)}`;
 }
 
@@ -157,7 +157,7 @@ function restoreCommands(journal: Journal, decision: Decision): Pick<ActionComma
   const { names, poolKind } = journal.case;
   const { servers, clients } = leavingHosts(journal, decision);
 
-  const from = (each: Snapshot, when = ""): Block => [
+  const from = (each: DataSnapshot, when = ""): Block => [
     holderOf(journal, each),
     when,
     restoreLine(decision, each),

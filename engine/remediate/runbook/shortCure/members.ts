@@ -1,7 +1,7 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../state/case.ts";
-import { downMembers, type Decision, type Journal, type Snapshot } from "../state/journal.ts";
+import { downMembers, type Decision, type Journal, type DataSnapshot } from "../state/journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { reportsOn, type ServerReport } from "../state/serverReport.ts";
@@ -109,7 +109,7 @@ export function serversToCheck(journal: Journal, decision: Decision): CaseMember
   return running.length > 0 ? running : holderOf(journal, decision.file);
 }
 
-export function holderOf(journal: Journal, { agent }: Snapshot): CaseMember[] {
+export function holderOf(journal: Journal, { agent }: DataSnapshot): CaseMember[] {
   return journal.case.members.filter(({ id }) => id === agent);
 }
 

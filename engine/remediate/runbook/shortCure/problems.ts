@@ -3,8 +3,8 @@ import { msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type CaseMember } from "../state/case.ts";
 import { memberNames } from "../readings/listChecks.ts";
-import type { Decision, Journal, Snapshot } from "../state/journal.ts";
-import type { Check } from "../state/step.ts";
+import type { Decision, Journal, DataSnapshot } from "../state/journal.ts";
+import type { StepCheck } from "../state/step.ts";
 import {
   leaveLine,
   RESTART_LINE,
@@ -16,11 +16,11 @@ import {
 import { holderOf, runningMembers, runningServers, runningVoters, stayingSide } from "./members.ts";
 import { leaderIn, type ServerReport } from "../state/serverReport.ts";
 
-export function awaiting(servers: readonly CaseMember[]): Check {
+export function awaiting(servers: readonly CaseMember[]): StepCheck {
   return { isDone: false, progress: msg`waiting for the output of ${memberNames(servers)}`, missing: [] };
 }
 
-export function failing(missing: readonly Message[]): Check {
+export function failing(missing: readonly Message[]): StepCheck {
   return {
     isDone: false,
     progress: msg`stopped, because the output shows a problem`,
@@ -63,7 +63,7 @@ export function serverProblems(journal: Journal, decision: Leaving, report: Serv
 
 export function notRestoredText(journal: Journal, decision: Decision): Message {
   const { stays, file, cleanFile } = decision;
-  const on = (each: Snapshot): Message =>
+  const on = (each: DataSnapshot): Message =>
     msg`on ${memberNames(holderOf(journal, each))}: \`${restoreLine(decision, each)}\``;
   const text = msg`The restore of step 7 hasn't passed. It erases what ${journal.case.names[otherSide(stays)]} wrote since it started.`;
   return cleanFile === undefined

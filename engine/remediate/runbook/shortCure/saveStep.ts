@@ -4,7 +4,7 @@ import { raftProductOf } from "../../../base/products.ts";
 import { otherSide, straySide, type RunbookCase } from "../state/case.ts";
 import { hasStatement, type Decision, type Journal } from "../state/journal.ts";
 import { judgeData } from "./sideData.ts";
-import { confirmationCheck, type Check, type Context, type Step } from "../state/step.ts";
+import { confirmationCheck, type StepCheck, type RunbookContext, type RunbookStep } from "../state/step.ts";
 import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
 import { decide } from "./decision.ts";
 import { cutOffText, lostLeaderText } from "./lostLeader.ts";
@@ -13,7 +13,7 @@ import { awaiting, failing } from "./problems.ts";
 import { checkRecovery, recoveryInstruction, strayRecovery, withRecovery } from "./stoppedStray.ts";
 import { removableStray, strayQuestion } from "./stray.ts";
 
-export const save = (runbookCase: RunbookCase): Step => ({
+export const save = (runbookCase: RunbookCase): RunbookStep => ({
   id: "survivor",
   report: "save",
   title: msg`Find out whose data each server holds`,
@@ -65,7 +65,7 @@ export const save = (runbookCase: RunbookCase): Step => ({
   },
 });
 
-const STRAY_IS_STOPPED: Check = {
+const STRAY_IS_STOPPED: StepCheck = {
   isDone: false,
   progress: msg`it is stopped; if you want its data, copy its data folder first`,
   missing: [],
@@ -98,7 +98,7 @@ function marksInstruction(journal: Journal): Message {
   ]);
 }
 
-function checkReports(context: Context): Check {
+function checkReports(context: RunbookContext): StepCheck {
   const { journal } = context;
   const unsaved = unsavedServers(journal);
   const withoutStray = unsaved.filter(({ side }) => side !== straySide(journal.case));
@@ -132,7 +132,7 @@ function checkReports(context: Context): Check {
 
 /** What the reports can't settle, so that the user has to before a side is stopped. */
 function questionsBeforeLeaving(
-  context: Context,
+  context: RunbookContext,
   { stays, datacenters, isOverwritten }: Decision,
 ): Message[] {
   const { names } = context.journal.case;

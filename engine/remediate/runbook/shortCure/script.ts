@@ -14,7 +14,7 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { RuleFile } from "../../firewall/format.ts";
 import { serverFolder } from "../commands/agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../state/case.ts";
-import type { Journal, Snapshot } from "../state/journal.ts";
+import type { Journal, DataSnapshot } from "../state/journal.ts";
 import { cureMembers, holderOf, skipsLeave, stayingSide } from "./members.ts";
 import check from "./tasks/check.sh?raw" with { type: "text" };
 import consul from "./tasks/consul.sh?raw" with { type: "text" };
@@ -64,7 +64,7 @@ ${decisionLines(journal)}
 
 function decisionLines(journal: Journal): string {
   const { decision } = journal;
-  const holder = (file?: Snapshot): string =>
+  const holder = (file?: DataSnapshot): string =>
     shellWord(file ? holderOf(journal, file).map(safeName).join("") : "");
   const files = `# The newest snapshot of the side that leaves, and an older one if only that is from before the merge.
 holder=${holder(decision?.file)} snapshot=${shellWord(decision?.file.path ?? "")}

@@ -7,18 +7,18 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import type { Decision, Journal, Snapshot } from "../state/journal.ts";
+import type { Decision, Journal, DataSnapshot } from "../state/journal.ts";
 import { waitText } from "../../waitTimes.ts";
 import { reportsOn, type ServerReport, type SavedFile } from "../state/serverReport.ts";
 
-export type Choice = Pick<Decision, "file" | "cleanFile">;
+export type SnapshotChoice = Pick<Decision, "file" | "cleanFile">;
 
 /** The snapshots with a side's own data, on its own servers. */
 export function ownSnapshots(
   runbookCase: RunbookCase,
   reports: readonly ServerReport[],
   side: SideKey,
-): Snapshot[] {
+): DataSnapshot[] {
   const other = otherSide(side);
   const files = reportsOn(runbookCase, reports, side)
     .flatMap((report) => report.files.map((file) => ({ ...file, agent: report.agent })))
@@ -40,34 +40,34 @@ function firstTakenMs(files: readonly SavedFile[], { term, index }: SavedFile): 
   return Math.min(...same.map(({ takenAtMs }) => takenAtMs));
 }
 
-function dataMs({ dataAtMs, takenAtMs }: Snapshot): number {
+function dataMs({ dataAtMs, takenAtMs }: DataSnapshot): number {
   return dataAtMs ?? takenAtMs;
 }
 
 /** The date of a snapshot is that of its data, not of its file. */
-export function dataTime(file: Snapshot): string {
+export function dataTime(file: DataSnapshot): string {
   return utcText(dataMs(file));
 }
 
 /** Whether the file has its side's data as it was at the merge. */
-export function isFrozenFile({ case: { members }, data }: Journal, file: Snapshot): boolean {
+export function isFrozenFile({ case: { members }, data }: Journal, file: DataSnapshot): boolean {
   const side = members[file.agent]?.side ?? "apart";
   return side !== "apart" && data?.[side].state === "frozen" && !file.isClean && file.hasOtherMark !== true;
 }
 
-export function newestClean(snapshots: readonly Snapshot[]): Snapshot | undefined {
+export function newestClean(snapshots: readonly DataSnapshot[]): DataSnapshot | undefined {
   return snapshots.filter(({ isClean }) => isClean).sort((one, other) => other.takenAtMs - one.takenAtMs)[0];
 }
 
 /** A server that lags, or whose clock is ahead, has the later time with fewer writes. So the index decides first. */
-function newestMixed(snapshots: readonly Snapshot[]): Snapshot | undefined {
+function newestMixed(snapshots: readonly DataSnapshot[]): DataSnapshot | undefined {
   const mixed = snapshots.filter(({ isClean }) => !isClean);
   const areIndexesKnown = mixed.every(({ index }) => index !== undefined);
-  const indexOf = ({ index = 0 }: Snapshot): number => (areIndexesKnown ? index : 0);
+  const indexOf = ({ index = 0 }: DataSnapshot): number => (areIndexesKnown ? index : 0);
   return mixed.sort((one, other) => indexOf(other) - indexOf(one) || other.takenAtMs - one.takenAtMs)[0];
 }
 
-export function choiceAmong(snapshots: readonly Snapshot[]): Choice | undefined {
+export function choiceAmong(snapshots: readonly DataSnapshot[]): SnapshotChoice | undefined {
   const clean = newestClean(snapshots);
   const mixed = newestMixed(snapshots);
   if (clean === undefined) return mixed && { file: mixed };
@@ -76,7 +76,7 @@ export function choiceAmong(snapshots: readonly Snapshot[]): Choice | undefined 
     : { file: mixed, cleanFile: clean };
 }
 
-export function offeredFiles({ file, cleanFile }: Choice): Snapshot[] {
+export function offeredFiles({ file, cleanFile }: SnapshotChoice): DataSnapshot[] {
   return cleanFile === undefined ? [file] : [file, cleanFile];
 }
 
@@ -98,18 +98,18 @@ export function withNewerFiles(
     );
 
   // marks=b, then marks=ab: the leader has replaced the data, and its own happens to have this side's mark too.
-  const isOverwritten = ({ hasOtherMark }: Snapshot): boolean =>
+  const isOverwritten = ({ hasOtherMark }: DataSnapshot): boolean =>
     hasOtherMark === true && earlier.hasOtherMark === false && !earlier.isClean;
   // Once the leader's log is the longer one, a frozen side applies it again, but never the writes in between.
   // While the other side is stopped, though, the later writes are nowhere else.
-  const hasGap = ({ index = 0 }: Snapshot): boolean =>
+  const hasGap = ({ index = 0 }: DataSnapshot): boolean =>
     strayToRecover === undefined && journal.data?.[leaves].state === "frozen" && index > (earlier.index ?? 0);
   const added = ownSnapshots(journal.case, reports, leaves).filter(
     (each) => !isOverwritten(each) && !hasGap(each),
   );
   const choice = choiceAmong([...offeredFiles(decision), ...added]) ?? decision;
 
-  const isNew = (file: Snapshot): boolean =>
+  const isNew = (file: DataSnapshot): boolean =>
     !offeredFiles(decision).some(({ agent, path }) => agent === file.agent && path === file.path);
   const isJustSaved = reports.some(({ files }) =>
     files.some(({ isCurrent, path }) => isCurrent && path === choice.file.path),
@@ -140,9 +140,9 @@ export function costText(journal: Journal, { stays, file, cleanFile }: Decision)
 
 /** The snapshot that was restored. Undefined if the user named another file, or the reports leave it open. */
 export function restoredFile(
-  { file, cleanFile }: Choice,
+  { file, cleanFile }: SnapshotChoice,
   reports: readonly ServerReport[],
-): Snapshot | undefined {
+): DataSnapshot | undefined {
   const [source, ...others] = new Set(reports.flatMap(({ restoredFrom }) => restoredFrom ?? []));
   if (others.length > 0 || source === "backup") return undefined;
   // The script of an earlier release doesn't say which.

@@ -18,7 +18,7 @@ import { SECRETS_SEEN } from "../steps/aftermath.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../state/journal.ts";
 import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
-import { confirmationCheck, type CureTask, type Runbook, type Step } from "../state/step.ts";
+import { confirmationCheck, type CureTask, type Runbook, type RunbookStep } from "../state/step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
 import { cureCommands, saveLine } from "./commands.ts";
@@ -68,11 +68,11 @@ export function shortCure(runbookCase: RunbookCase): Runbook {
   };
 }
 
-function running(task: CureTask): Pick<Step, "actions"> {
+function running(task: CureTask): Pick<RunbookStep, "actions"> {
   return { actions: () => [{ kind: "cure", task }] };
 }
 
-function confirmed(id: StepId, question: Message): Pick<Step, "id" | "check"> {
+function confirmed(id: StepId, question: Message): Pick<RunbookStep, "id" | "check"> {
   return { id, check: ({ journal }) => confirmationCheck(hasStatement(journal, id), question) };
 }
 
@@ -84,11 +84,11 @@ function decided({ decision, case: { names } }: Journal) {
 }
 
 /** An instruction that names what was decided, and is `general` until then. */
-function onceDecided(general: Message, text: (journal: Journal) => Message): Step["instruction"] {
+function onceDecided(general: Message, text: (journal: Journal) => Message): RunbookStep["instruction"] {
   return (journal) => (journal.decision === undefined ? general : text(journal));
 }
 
-const copy: Step = {
+const copy: RunbookStep = {
   ...confirmed("copy", msg`Confirm that the copies exist.`),
   ...running("copy"),
   title: msg`Copy Raft, now`,
@@ -106,7 +106,7 @@ const copy: Step = {
 /** Adds reports for the open step. Until the leaving side is stopped, a new round of `save` may give it a newer file. */
 export function withReports(
   journal: Journal,
-  step: Step | undefined,
+  step: RunbookStep | undefined,
   added: readonly ServerReport[],
   savedAtMs: number,
 ): Result<Journal, string> {
@@ -161,7 +161,7 @@ function pauseInstruction(journal: Journal): Message {
   ]);
 }
 
-const pause = (runbookCase: RunbookCase): Step => ({
+const pause = (runbookCase: RunbookCase): RunbookStep => ({
   ...freeze(runbookCase),
   ...confirmed("freeze", msg`Confirm that joins are removed and writes paused.`),
   title: msg`Remove joins, and pause writes`,
@@ -192,7 +192,7 @@ function lossText(decision: Decision, journal: Journal): Message {
   ]);
 }
 
-const stop = ({ poolKind }: RunbookCase): Step => ({
+const stop = ({ poolKind }: RunbookCase): RunbookStep => ({
   ...confirmed("stopAll", msg`Confirm that all are stopped.`),
   ...running("stop"),
   title: msg`Stop the side that leaves`,
@@ -216,7 +216,7 @@ const stop = ({ poolKind }: RunbookCase): Step => ({
   ]),
 });
 
-const remove: Step = {
+const remove: RunbookStep = {
   id: "forceLeave",
   ...running("remove"),
   report: "check",
@@ -236,7 +236,7 @@ const remove: Step = {
   record: () => ({ reports: [] }),
 };
 
-const reset = ({ poolKind }: RunbookCase): Step => ({
+const reset = ({ poolKind }: RunbookCase): RunbookStep => ({
   ...confirmed("clean", msg`Confirm that it passed everywhere.`),
   ...running("reset"),
   title: msg`Reset it, with a new gossip key`,
@@ -251,7 +251,7 @@ const reset = ({ poolKind }: RunbookCase): Step => ({
   goBack: msg`Move the files back from lanekeeper-*/old-*, and delete ${poolKind === "nomad" ? listed([KEY_FILE, PAUSE_FILE]) : KEY_FILE}.`,
 });
 
-const restore: Step = {
+const restore: RunbookStep = {
   ...confirmed("restore", msg`Confirm that the restore passed.`),
   ...running("restore"),
   title: msg`Start it, and restore its data`,
@@ -269,7 +269,7 @@ const restore: Step = {
   goBack: msg`Stop its agents, and repeat step 6. That loses all new writes.`,
 };
 
-const check: Step = {
+const check: RunbookStep = {
   id: "watch",
   ...running("check"),
   report: "check",

@@ -13,7 +13,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, straySide, type RunbookCase } from "../state/case.ts";
 import { hasStatement, type Decision, type Journal } from "../state/journal.ts";
 import { hasFrozen } from "./sideData.ts";
-import { confirmationCheck, type Check, type Step } from "../state/step.ts";
+import { confirmationCheck, type StepCheck, type RunbookStep } from "../state/step.ts";
 import { decideFor } from "./decision.ts";
 import { cureMembers, runningServers, savedReports, unsavedServers, withRunning } from "./members.ts";
 import { goneForGoodText, lostWritesText, strayName } from "./stray.ts";
@@ -47,7 +47,7 @@ export function recoveryInstruction(journal: Journal, side: SideKey): Message {
   ]);
 }
 
-export function checkRecovery(journal: Journal, { stays, datacenters }: Decision): Check {
+export function checkRecovery(journal: Journal, { stays, datacenters }: Decision): StepCheck {
   const leaving = journal.case.names[otherSide(stays)];
   const question = joinMessages([
     datacenters.length > 0
@@ -65,7 +65,9 @@ export function withRecovery(journal: Journal, side: SideKey): Journal {
 }
 
 /** What steps 4 to 6 say instead of their usual words. */
-export function recoveryWords(runbookCase: RunbookCase): Record<"stop" | "remove" | "reset", Partial<Step>> {
+export function recoveryWords(
+  runbookCase: RunbookCase,
+): Record<"stop" | "remove" | "reset", Partial<RunbookStep>> {
   const { strayToRecover: side, names, poolKind } = runbookCase;
   if (side === undefined) return { stop: {}, remove: {}, reset: {} };
 

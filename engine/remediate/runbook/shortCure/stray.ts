@@ -12,7 +12,7 @@ import { otherSide, straySide, type RunbookCase, type Stray } from "../state/cas
 import { memberNames } from "../readings/listChecks.ts";
 import type { Journal } from "../state/journal.ts";
 import { hasFrozen, judgeData } from "./sideData.ts";
-import type { Remaining, Step } from "../state/step.ts";
+import type { Remaining, RunbookStep } from "../state/step.ts";
 import {
   checkReportsOn,
   cureMembers,
@@ -134,7 +134,7 @@ export function strayQuestion(runbookCase: RunbookCase, { side }: Stray): Messag
   return msg`${runbookCase.names[otherSide(side)]} has its own data, the leader, and a quorum without ${name}. If you don't want the data of ${name}, one more step removes it.`;
 }
 
-export function removeStray(runbookCase: RunbookCase, { side }: Stray): Step {
+export function removeStray(runbookCase: RunbookCase, { side }: Stray): RunbookStep {
   const name = strayName(runbookCase, side);
   const stays = otherSide(side);
 

@@ -59,7 +59,7 @@ export const STEP_IDS = [
 export type StepId = (typeof STEP_IDS)[number];
 
 /** What a person confirmed, because Lanekeeper can't observe it. */
-export interface Statement {
+export interface UserStatement {
   readonly step: StepId;
   /**
    * `done`: the step is done. `kept`: the rules stay permanently. `down`: the member is stopped and stays
@@ -151,7 +151,7 @@ export interface OwnLeader {
 }
 
 /** A file on a server, with the data of that server's side. */
-export interface Snapshot {
+export interface DataSnapshot {
   readonly agent: number;
   readonly path: string;
   readonly takenAtMs: number;
@@ -178,16 +178,16 @@ export type DataState = (typeof DATA_STATES)[number];
 export interface SideData {
   readonly state: DataState;
   /** Its newest snapshot from before the merge. */
-  readonly cleanFile?: Snapshot;
+  readonly cleanFile?: DataSnapshot;
 }
 
 /** What the short cure has decided from the servers' reports. */
 export interface Decision {
   readonly stays: SideKey;
   /** The newest snapshot with the leaving side's own data. */
-  readonly file: Snapshot;
+  readonly file: DataSnapshot;
   /** If that one isn't clean, the newest that is. The user chooses between them. */
-  readonly cleanFile?: Snapshot;
+  readonly cleanFile?: DataSnapshot;
   /** Whether `file` is from a later save than the first, for which the side was to pause its applications. */
   readonly isSavedAgain?: boolean;
   /** Whether the leaving side's data is `replaced`. A journal of release 0.1.0 has only this, and no `data`. */
@@ -211,7 +211,7 @@ export interface Journal {
   readonly verified: Readonly<Partial<Record<StepId, number>>>;
   /** When the current step began. It counts only readings that are newer. */
   readonly stepSinceMs: number;
-  readonly said: readonly Statement[];
+  readonly said: readonly UserStatement[];
   readonly offered: readonly Offer[];
   /** Since when every agent has shown every member of the other side as failed or gone, without a break. */
   readonly failedSinceMs?: number | undefined;
@@ -310,7 +310,7 @@ export function offeredAt({ offered }: Journal, action: string): number | undefi
 export function hasStatement(
   { said, stepSinceMs }: Journal,
   step: StepId,
-  what: Statement["what"] = "done",
+  what: UserStatement["what"] = "done",
 ): boolean {
   return said.some((each) => each.step === step && each.what === what && each.atMs >= stepSinceMs);
 }

@@ -3,7 +3,7 @@
  * a pod another address too, so members are counted by side and not looked up one by one.
  */
 import { formatAddress } from "../../../base/address.ts";
-import { sideFinder, type Named } from "../../../diagnose/census/sides.ts";
+import { sideFinder, type MemberIdentity } from "../../../diagnose/census/sides.ts";
 import type { Evidence } from "../../../diagnose/evidence/evidence.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
@@ -22,14 +22,14 @@ export interface RingList {
   /** ms since 1970. */
   readonly atMs: number;
   /** The running members. The side is undefined if nothing shows it. */
-  readonly members: readonly (Named & { readonly side: CaseMember["side"] | undefined })[];
+  readonly members: readonly (MemberIdentity & { readonly side: CaseMember["side"] | undefined })[];
   /** Undefined unless the rings were read together with the list. */
   readonly strays: readonly StrayInstance[] | undefined;
   readonly partitions?: readonly OwnedPartition[];
 }
 
 /** Counts addresses, because after a crash a member is also listed under its old name for a while. */
-export function addressCount(members: readonly Named[]): number {
+export function addressCount(members: readonly MemberIdentity[]): number {
   return new Set(members.map((member) => (member.ip === "" ? member.name : formatAddress(member)))).size;
 }
 
@@ -72,7 +72,7 @@ export function ringListsOfText({ lists }: Evidence, runbookCase: RunbookCase, a
     }));
 }
 
-function sided(members: readonly Named[], runbookCase: RunbookCase): RingList["members"] {
+function sided(members: readonly MemberIdentity[], runbookCase: RunbookCase): RingList["members"] {
   const sideOf = sideFinder(runbookCase.members);
   return members.map(({ name, ip, port }) => ({ name, ip, port, side: sideOf({ name, ip, port }) }));
 }

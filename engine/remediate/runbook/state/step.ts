@@ -78,13 +78,13 @@ export interface ActionCommands {
 }
 
 /** Everything that a step decides from. */
-export interface Context {
+export interface RunbookContext {
   readonly journal: Journal;
   readonly seen: Observation;
   readonly nowMs: number;
 }
 
-export interface Check {
+export interface StepCheck {
   readonly isDone: boolean;
   /** One line: `118 of 120 agents show every member of the other side as failed`. */
   readonly progress: Message;
@@ -126,7 +126,7 @@ export interface Relapse {
   readonly mend?: readonly Action[];
 }
 
-export interface Step {
+export interface RunbookStep {
   readonly id: StepId;
   readonly title: Message;
   /** The step has nothing to do or to check in this case. */
@@ -140,7 +140,7 @@ export interface Step {
    */
   readonly outage?: (journal: Journal) => Message | undefined;
   /** What to do while `actions` is empty, if that is more than to wait for the next reading. */
-  readonly meanwhile?: Step["instruction"];
+  readonly meanwhile?: RunbookStep["instruction"];
   /** The reasons. Like the three texts below, they may be folded. */
   readonly why: Message;
   readonly doneWhen: Message;
@@ -149,16 +149,16 @@ export interface Step {
   /** How long it takes, where that can be computed. */
   readonly window?: (journal: Journal) => Window;
   /** Actions that may be run now; none while something that they need is missing. */
-  readonly actions?: ((context: Context) => readonly Action[]) | undefined;
-  readonly check: (context: Context) => Check;
+  readonly actions?: ((context: RunbookContext) => readonly Action[]) | undefined;
+  readonly check: (context: RunbookContext) => StepCheck;
   /** Changes to the journal when the step is done. */
-  readonly record?: (context: Context) => Partial<Journal>;
+  readonly record?: (context: RunbookContext) => Partial<Journal>;
 }
 
 export interface Runbook {
-  readonly steps: readonly Step[];
+  readonly steps: readonly RunbookStep[];
   /** Called with each observation, before the check of the current step. */
-  readonly relapse: (context: Context) => Relapse | undefined;
+  readonly relapse: (context: RunbookContext) => Relapse | undefined;
   readonly remaining?: (journal: Journal) => Remaining | undefined;
 }
 
@@ -196,7 +196,7 @@ export function actionKey(action: Action): string {
   }
 }
 
-export function instructionOf({ instruction }: Pick<Step, "instruction">, journal: Journal): Message {
+export function instructionOf({ instruction }: Pick<RunbookStep, "instruction">, journal: Journal): Message {
   return typeof instruction === "function" ? instruction(journal) : instruction;
 }
 
@@ -204,7 +204,7 @@ export function instructionOf({ instruction }: Pick<Step, "instruction">, journa
  * The instruction of the open step. While none of its actions is allowed, returns what to do meanwhile, so that the
  * user is never told to act without the commands.
  */
-export function currentInstruction(step: Step, journal: Journal, actions: readonly Action[]): Message {
+export function currentInstruction(step: RunbookStep, journal: Journal, actions: readonly Action[]): Message {
   if (step.actions === undefined || actions.length > 0) return instructionOf(step, journal);
   const instruction =
     step.meanwhile ??
@@ -218,7 +218,7 @@ export function hasOptionalReport(action: Action): boolean {
 }
 
 /** A check that only a person can answer. */
-export function confirmationCheck(isDone: boolean, what: Message): Check {
+export function confirmationCheck(isDone: boolean, what: Message): StepCheck {
   return isDone
     ? { isDone, progress: msg`you confirmed it`, missing: [] }
     : {
@@ -231,7 +231,10 @@ export function confirmationCheck(isDone: boolean, what: Message): Check {
 }
 
 /** A step whose result can't be observed. It is done when a person confirms it. */
-export function manualStep(id: StepId, words: Omit<Step, "id" | "check" | "actions" | "window">): Step {
+export function manualStep(
+  id: StepId,
+  words: Omit<RunbookStep, "id" | "check" | "actions" | "window">,
+): RunbookStep {
   return {
     id,
     ...words,

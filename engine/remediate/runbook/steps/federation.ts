@@ -5,7 +5,7 @@
 import { msg } from "../../../base/message.ts";
 import { knowsWanFlag } from "../../forceLeave/leavePlan.ts";
 import type { RunbookCase } from "../state/case.ts";
-import { manualStep, type Runbook, type Step } from "../state/step.ts";
+import { manualStep, type Runbook, type RunbookStep } from "../state/step.ts";
 import { cause, watch } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";
@@ -23,7 +23,7 @@ const restart = manualStep("rollingRestart", {
   goBack: msg`Remove the rules, and run \`consul join -wan\` with a server of the other datacenter.`,
 });
 
-const noRestart: Step = {
+const noRestart: RunbookStep = {
   ...restart,
   isNeedless: true,
   outage: () => undefined,
@@ -42,7 +42,7 @@ const forceLeave = leaveStep({
 });
 
 /** Takes the place of the force-leave, and so has its id. */
-const checkWanLists: Step = {
+const checkWanLists: RunbookStep = {
   ...forceLeave,
   title: msg`Check the WAN lists`,
   instruction: msg`Let Lanekeeper read every server, or give it the output of \`consul members -wan -detailed\` from each.`,
@@ -54,7 +54,7 @@ const checkWanLists: Step = {
 
 export function federationRunbook(runbookCase: RunbookCase): Runbook {
   const canForceLeave = runbookCase.members.every((member) => member.ip === "" || knowsWanFlag(member));
-  const restartAll: Step = { ...restart, actions: () => [{ kind: "forgetWan" }] };
+  const restartAll: RunbookStep = { ...restart, actions: () => [{ kind: "forgetWan" }] };
 
   return {
     steps: [

@@ -3,11 +3,11 @@ import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasLeft } from "../../../view/members/memberStates.ts";
 import { everyAgentShows, missingAgents, memberNames } from "../readings/listChecks.ts";
 import { hasStatement } from "../state/journal.ts";
-import { confirmationCheck, type Context, type Step } from "../state/step.ts";
+import { confirmationCheck, type RunbookContext, type RunbookStep } from "../state/step.ts";
 import { HOLD_MS, waitText, WATCH_MS } from "../../waitTimes.ts";
 import { freshOf } from "./prepare.ts";
 
-export const cause: Step = {
+export const cause: RunbookStep = {
   id: "cause",
   title: msg`Fix the cause`,
   why: msg`An agent that starts joins the members in its Serf snapshot, whatever its config says. A mistyped join needs no other fix. To make the next one fail, you can give each side its own gossip key later: the firewall format \`gossip-keys\` has the commands.`,
@@ -25,7 +25,7 @@ export const cause: Step = {
 
 const CONFIRM_LIFTED = msg`Confirm that undo was run on every host, or that the rules stay.`;
 
-export const lift: Step = {
+export const lift: RunbookStep = {
   id: "lift",
   title: msg`Remove the rules`,
   why: msg`A connection attempt that is still in progress retries for 10 s and overrides a force-leave. Wait for 20 quiet seconds before you lift the rules.`,
@@ -59,7 +59,7 @@ export const lift: Step = {
  * Why the rules must stay for now; undefined if they may go. Needs new lists: a straggler keeps trying to
  * reconnect.
  */
-function liftObstacle(context: Context): Message | undefined {
+function liftObstacle(context: RunbookContext): Message | undefined {
   const { journal, nowMs } = context;
   if (journal.leftAtMs === undefined)
     return msg`Not every agent was seen to show every member of the other side as left.`;
@@ -86,7 +86,7 @@ function liftObstacle(context: Context): Message | undefined {
   return again.isDone ? undefined : msg`Read all agents again first. ${joinMessages(again.missing)}`;
 }
 
-export const watch: Step = {
+export const watch: RunbookStep = {
   id: "watch",
   title: msg`Check that no member returns`,
   why: msg`A stopped agent, a snapshot file, or a forgotten retry loop brings the other side back minutes later.`,

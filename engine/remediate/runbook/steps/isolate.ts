@@ -6,14 +6,21 @@ import type { RunbookCase } from "../state/case.ts";
 import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../readings/listChecks.ts";
 import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
 import { ruleFileName } from "../commands/ruleSet.ts";
-import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "../state/step.ts";
+import {
+  actionKey,
+  type Action,
+  type StepCheck,
+  type RunbookContext,
+  type Relapse,
+  type RunbookStep,
+} from "../state/step.ts";
 import { hasRuleScripts, undoRulesText } from "./productText.ts";
 import { neverFailed } from "./waitFailed.ts";
 import { isolationOutage } from "./outages.ts";
 
 const BLOCK_GOSSIP: Action = { kind: "block", ports: "gossip" };
 
-export function isolate(runbookCase: RunbookCase): Step {
+export function isolate(runbookCase: RunbookCase): RunbookStep {
   return {
     id: "isolate",
     title: msg`Isolate`,
@@ -39,7 +46,7 @@ function confirmRulesText(runbookCase: RunbookCase, step: "isolate" | "cutRpc"):
  * Pings can only disprove isolation: they are UDP and need both directions, so rules for UDP only, or on one
  * side only, block them too. So a person has to confirm that the rules are in place everywhere.
  */
-export function isolationCheck(journal: Journal, rulesKey: string, step: "isolate" | "cutRpc"): Check {
+export function isolationCheck(journal: Journal, rulesKey: string, step: "isolate" | "cutRpc"): StepCheck {
   const rulesAtMs = offeredAt(journal, rulesKey);
   const { isolation } = journal;
   const confirm = confirmRulesText(journal.case, step);
@@ -74,7 +81,7 @@ function nameOf({ case: { members } }: Journal, id: number): Message {
  * Problems that show after the sides were isolated. Members of side `stopped` may fail, since it is down on
  * purpose.
  */
-export function isolationRelapse(context: Context, stopped?: SideKey): Relapse | undefined {
+export function isolationRelapse(context: RunbookContext, stopped?: SideKey): Relapse | undefined {
   const { journal } = context;
   const { verified } = journal;
   if (verified.isolate === undefined) return undefined;
@@ -109,7 +116,7 @@ export function isolationRelapse(context: Context, stopped?: SideKey): Relapse |
 }
 
 /** A pair that a later verification found open. */
-function openPair({ journal }: Context): Message | undefined {
+function openPair({ journal }: RunbookContext): Message | undefined {
   const { isolation, verified, liftedAtMs } = journal;
   if (isolation === undefined || isolation.atMs <= (verified.isolate ?? 0) || liftedAtMs !== undefined)
     return undefined;

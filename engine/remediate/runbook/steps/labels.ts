@@ -16,12 +16,12 @@ import { addressCount, type RingList } from "../state/ringLists.ts";
 import {
   manualStep,
   type Action,
-  type Check,
-  type Context,
+  type StepCheck,
+  type RunbookContext,
   type Relapse,
   type RestartRound,
   type Runbook,
-  type Step,
+  type RunbookStep,
 } from "../state/step.ts";
 
 const SIDES = ["a", "b"] as const;
@@ -29,7 +29,7 @@ const SIDES = ["a", "b"] as const;
 const UNHEALTHY_MS = 75_000;
 
 /** Lists that were read since the open step began. */
-function listsOf({ journal, seen }: Context): RingList[] {
+function listsOf({ journal, seen }: RunbookContext): RingList[] {
   return (seen.rings ?? []).filter(({ atMs }) => atMs >= journal.stepSinceMs);
 }
 
@@ -50,7 +50,7 @@ function sizeOf(journal: Journal, key: SideKey): number {
   );
 }
 
-function isWhole({ journal }: Context, list: RingList, key: SideKey): boolean {
+function isWhole({ journal }: RunbookContext, list: RingList, key: SideKey): boolean {
   return addressCount(mayBeOn(list, key)) >= sizeOf(journal, key);
 }
 
@@ -71,7 +71,7 @@ function mergedText(lists: readonly RingList[]): Message[] {
  * What the lists don't show yet: all members of both sides, and, with `isApart`, each side in a pool of its
  * own.
  */
-function missingInLists(context: Context, isApart: boolean): Message[] {
+function missingInLists(context: RunbookContext, isApart: boolean): Message[] {
   const { journal } = context;
   const lists = listsOf(context);
   const sizes = SIDES.map((key) => msg`${sizeOf(journal, key)} of ${journal.case.names[key]}`);
@@ -90,7 +90,7 @@ function missingInLists(context: Context, isApart: boolean): Message[] {
 }
 
 /** Whether a whole list of each side exists, such that the two have all members or, with `isApart`, share none. */
-function coverBothSides(context: Context, lists: readonly RingList[], isApart: boolean): boolean {
+function coverBothSides(context: RunbookContext, lists: readonly RingList[], isApart: boolean): boolean {
   const byContent = new Map(lists.map((list) => [list.members.map(({ name }) => name).join(), list]));
   const wholeListsOf = (key: SideKey): RingList["members"][] =>
     [...byContent.values()].filter((list) => isWhole(context, list, key)).map((list) => mayBeOn(list, key));
@@ -109,7 +109,7 @@ function coverBothSides(context: Context, lists: readonly RingList[], isApart: b
  * Reports partitions without an owner. A side keeps the other side's partitions, and no page removes them. While any
  * partition has no owner, all queries of that side fail.
  */
-function missingOwners(context: Context): Message[] {
+function missingOwners(context: RunbookContext): Message[] {
   const missing = SIDES.flatMap((side) =>
     listsOf(context)
       .filter((list) => isWhole(context, list, side) && on(list, side).length > 0)
@@ -137,11 +137,11 @@ function ownerlessPartitions(list: RingList, side: SideKey): number[] {
     .map(({ number }) => number);
 }
 
-function runningNames(context: Context): string[] {
+function runningNames(context: RunbookContext): string[] {
   return [...new Set(listsOf(context).flatMap(({ members }) => members.map(({ name }) => name)))];
 }
 
-function checkOf(missing: readonly Message[], shown: Message, confirm: Message | undefined): Check {
+function checkOf(missing: readonly Message[], shown: Message, confirm: Message | undefined): StepCheck {
   const progress = missing.length === 0 ? shown : msg`not seen yet`;
   return confirm === undefined
     ? { isDone: missing.length === 0, progress, missing }
@@ -149,7 +149,7 @@ function checkOf(missing: readonly Message[], shown: Message, confirm: Message |
 }
 
 /** A round of restarts with other settings. */
-function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">): Step {
+function round(id: RestartRound, words: Omit<RunbookStep, "id" | "check" | "doneWhen">): RunbookStep {
   const isApart = id === "verifyLabels";
   const shown = isApart
     ? msg`every member has restarted, and each side lists all its members and no others`
@@ -187,7 +187,7 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
 }
 
 /** Instances in a side's rings that belong to the other side, or that are unhealthy. */
-function straysOn(context: Context, key: SideKey): StrayInstance[] {
+function straysOn(context: RunbookContext, key: SideKey): StrayInstance[] {
   const sideOf = sideFinder(context.journal.case.members);
   return listsOf(context)
     .filter((list) => on(list, otherSide(key)).length === 0 && isWhole(context, list, key))
@@ -199,7 +199,7 @@ function straysOn(context: Context, key: SideKey): StrayInstance[] {
  * Each side forgets the other side's hosts and the strays in its rings, but never a name that both sides
  * have.
  */
-function forgetActions(context: Context): Action[] {
+function forgetActions(context: RunbookContext): Action[] {
   const { journal, seen } = context;
   const members = [...journal.case.members, ...(seen.rings ?? []).flatMap((list) => list.members)];
   return SIDES.flatMap((key): Action[] => {
@@ -215,7 +215,7 @@ function forgetActions(context: Context): Action[] {
   });
 }
 
-const forget: Step = {
+const forget: RunbookStep = {
   id: "forget",
   title: msg`Forget the other side's instances`,
   why: msg`Only the member list forgets the other side by itself. The rings keep its instances, and writes to them fail.`,
@@ -258,7 +258,7 @@ const forget: Step = {
   },
 };
 
-function relapse(context: Context): Relapse | undefined {
+function relapse(context: RunbookContext): Relapse | undefined {
   const [reason] = context.journal.verified.verifyLabels === undefined ? [] : mergedText(listsOf(context));
   return reason === undefined ? undefined : { backTo: "verifyLabels", reason };
 }

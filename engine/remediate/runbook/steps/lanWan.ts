@@ -12,16 +12,16 @@ import type { MemberState } from "../../../view/pool/poolView.ts";
 import { ownPeersOnly, raftSince, serversOf } from "../readings/raftChecks.ts";
 import {
   confirmationCheck,
-  type Check,
-  type Context,
+  type StepCheck,
+  type RunbookContext,
   type Relapse,
   type Runbook,
-  type Step,
+  type RunbookStep,
 } from "../state/step.ts";
 import { watch } from "./finish.ts";
 import { evidence } from "./prepare.ts";
 
-const freeze: Step = {
+const freeze: RunbookStep = {
   id: "freeze",
   title: msg`Prepare the stop`,
   why: msg`All agents of the datacenter stop for some seconds. An agent that keeps running sends the duplicate names to all others again.`,
@@ -39,7 +39,7 @@ const freeze: Step = {
     ),
 };
 
-const stopAll: Step = {
+const stopAll: RunbookStep = {
   id: "stopAll",
   title: msg`Stop all agents`,
   why: msg`Each agent that still runs sends the duplicate names to the others again.`,
@@ -73,12 +73,12 @@ const stopAll: Step = {
   },
 };
 
-function answering(context: Context, sinceMs: number): ReturnType<typeof agentsToRead> {
+function answering(context: RunbookContext, sinceMs: number): ReturnType<typeof agentsToRead> {
   const read = readingsSince(context, sinceMs);
   return agentsToRead(context.journal).filter(({ id }) => read.has(id));
 }
 
-const clean: Step = {
+const clean: RunbookStep = {
   id: "clean",
   title: msg`Delete the agents' snapshot files`,
   why: msg`serf/local.snapshot and serf/remote.snapshot have the duplicate names and the wrong port.`,
@@ -113,12 +113,12 @@ const clean: Step = {
 const STOPPING_MS_MAX = 60_000;
 
 /** Agents that answered after the stop was confirmed. */
-function stillStopping(context: Context): ReturnType<typeof agentsToRead> {
+function stillStopping(context: RunbookContext): ReturnType<typeof agentsToRead> {
   const stoppedAtMs = context.journal.verified.stopAll;
   return stoppedAtMs === undefined ? [] : answering(context, stoppedAtMs);
 }
 
-const startServers: Step = {
+const startServers: RunbookStep = {
   id: "startServers",
   title: msg`Start the servers`,
   why: msg`Clients that start first would find no servers.`,
@@ -148,7 +148,7 @@ const startServers: Step = {
 /** Time until starting agents have found each other, on an idle machine and on a busy one. */
 const START_WINDOW = { fromMs: 4_000, toMs: 180_000 };
 
-const startClients: Step = {
+const startClients: RunbookStep = {
   id: "startClients",
   title: msg`Start the clients`,
   why: msg`They must join by port 8301 only, because the join to port 8302 caused the merge.`,
@@ -161,7 +161,7 @@ const startClients: Step = {
   check: (context) => cleanLists(context, context.journal.stepSinceMs),
 };
 
-function cleanLists(context: Context, sinceMs: number): Check {
+function cleanLists(context: RunbookContext, sinceMs: number): StepCheck {
   const agents = agentsToRead(context.journal);
   const read = readingsSince(context, sinceMs);
   const unread = agents.filter(({ id }) => !read.has(id));
@@ -177,7 +177,7 @@ function cleanLists(context: Context, sinceMs: number): Check {
 }
 
 function listedTwice(
-  context: Context,
+  context: RunbookContext,
   sinceMs: number,
   isShown = (state: MemberState | undefined): boolean => state !== undefined && state !== "reaped",
 ): ReturnType<typeof agentsToRead> {
@@ -188,7 +188,7 @@ function listedTwice(
   );
 }
 
-const correctJoin: Step = {
+const correctJoin: RunbookStep = {
   id: "cause",
   title: msg`Correct the join to the WAN port`,
   why: msg`A LAN join to port 8302 caused the merge. To make the next one fail, you can let the servers accept port 8302, TCP and UDP, from other servers only.`,
@@ -200,7 +200,7 @@ const correctJoin: Step = {
     confirmationCheck(hasStatement(journal, "cause"), msg`Confirm that no join names port 8302.`),
 };
 
-const lanWanWatch: Step = {
+const lanWanWatch: RunbookStep = {
   ...watch,
   doneWhen: msg`two minutes later, no list shows a name twice.`,
   otherwise: msg`Stop all agents again: one of them kept a snapshot.`,
@@ -215,7 +215,7 @@ const lanWanWatch: Step = {
  * Goes back to the stop if a restarted agent lists a name twice again, or if an agent kept running while the
  * files were deleted.
  */
-function relapse(context: Context): Relapse | undefined {
+function relapse(context: RunbookContext): Relapse | undefined {
   const { journal, nowMs } = context;
   const { stopAll: stoppedAtMs, clean: cleanedAtMs } = journal.verified;
   if (cleanedAtMs !== undefined) {

@@ -16,7 +16,13 @@ import {
 } from "../readings/listChecks.ts";
 import { LEAVE_DEFAULTS } from "../../forceLeave/leavePlan.ts";
 import { offeredAt, type Journal, type StepId } from "../state/journal.ts";
-import { actionKey, type Action, type Context, type Relapse, type Step } from "../state/step.ts";
+import {
+  actionKey,
+  type Action,
+  type RunbookContext,
+  type Relapse,
+  type RunbookStep,
+} from "../state/step.ts";
 import { settleMs, type Window } from "../../waitTimes.ts";
 import { freshOf } from "./prepare.ts";
 
@@ -24,14 +30,14 @@ export interface LeaveStepOptions {
   readonly id: StepId;
   readonly title: Message;
   /** On which sides the commands run. */
-  readonly on: (context: Context) => readonly SideKey[];
+  readonly on: (context: RunbookContext) => readonly SideKey[];
   /** The side whose agents must show the result; undefined means both sides. */
-  readonly shownOn?: (context: Context) => SideKey | undefined;
+  readonly shownOn?: (context: RunbookContext) => SideKey | undefined;
   /** Whether this is the last force-leave. The wait before the rules may be lifted begins when it is done. */
   readonly isLast: boolean;
 }
 
-export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions): Step {
+export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions): RunbookStep {
   return {
     id,
     title,
@@ -75,7 +81,7 @@ function leaveWindow(journal: Journal): Window {
  * The force-leave that may be run on a side now. It needs fresh lists that were read after the last one was
  * offered.
  */
-function leaveAction(context: Context, on: SideKey): Action[] {
+function leaveAction(context: RunbookContext, on: SideKey): Action[] {
   const key = actionKey({ kind: "forceLeave", on, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
   const lists = [...readingsSince(context, sinceMs).values()];
@@ -89,7 +95,7 @@ function leaveAction(context: Context, on: SideKey): Action[] {
 }
 
 /** Members that share a name: a force-leave could hit either of them. */
-function unaddressableText({ journal }: Context): Message[] {
+function unaddressableText({ journal }: RunbookContext): Message[] {
   const ids = ambiguousMembers(journal.case);
   if (ids.size === 0) return [];
   return [
@@ -101,7 +107,7 @@ function unaddressableText({ journal }: Context): Message[] {
  * Readings must be newer than this, ms since 1970: commands that were offered before may have changed the
  * pool.
  */
-export function readSinceMs({ journal, nowMs }: Context, key: string): number {
+export function readSinceMs({ journal, nowMs }: RunbookContext, key: string): number {
   return Math.max(
     journal.stepSinceMs,
     nowMs - freshOf({ journal }),
@@ -114,7 +120,7 @@ export function readSinceMs({ journal, nowMs }: Context, key: string): number {
 /**
  * Offers to forget names, but only if every agent of both sides was just read and shows all of them as left.
  */
-export function pruneActions(context: Context): Action[] {
+export function pruneActions(context: RunbookContext): Action[] {
   return (["a", "b"] as const).flatMap((on): Action[] => {
     const sinceMs = readSinceMs(context, actionKey({ kind: "forceLeave", on, members: [], prune: true }));
     if (!everyAgentShows(context, sinceMs, "left", (state) => state === "left").isDone) return [];
@@ -131,7 +137,7 @@ export function pruneActions(context: Context): Action[] {
  * If a member that was forced out is failed again, agents try to reconnect to it, so the runbook has to go
  * back.
  */
-export function stragglerRelapse(context: Context, backTo: StepId): Relapse | undefined {
+export function stragglerRelapse(context: RunbookContext, backTo: StepId): Relapse | undefined {
   const { leftAtMs, liftedAtMs } = context.journal;
   if (leftAtMs === undefined) return undefined;
   const failed = otherSideSightings(context, leftAtMs, (state) => state === "failed");
@@ -143,7 +149,7 @@ export function stragglerRelapse(context: Context, backTo: StepId): Relapse | un
 }
 
 /** Own members that are listed as leaving: an agent that lists one does not broadcast its force-leaves. */
-export function leavingRelapse(context: Context): Relapse | undefined {
+export function leavingRelapse(context: RunbookContext): Relapse | undefined {
   const { verified } = context.journal;
   const stuck = ownSideSightings(
     context,

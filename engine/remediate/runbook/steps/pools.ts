@@ -9,7 +9,7 @@ import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "./afte
 import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../state/case.ts";
 import type { Journal } from "../state/journal.ts";
 import { isMerged, raftState, serversOf } from "../readings/raftChecks.ts";
-import type { Check, Context, Relapse, Remaining, Runbook, Step } from "../state/step.ts";
+import type { StepCheck, RunbookContext, Relapse, Remaining, Runbook, RunbookStep } from "../state/step.ts";
 import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";
@@ -18,7 +18,7 @@ import { waitFailed } from "./waitFailed.ts";
 import { leaveWan, LIST_WAN_DETAILED, uncheckedWan, wanBridge, wanRelapse, watchBothPools } from "./wan.ts";
 import { leaveStep, leavingRelapse, pruneActions, stragglerRelapse } from "./leave.ts";
 
-const forceLeave: Step = leaveStep({
+const forceLeave: RunbookStep = leaveStep({
   id: "forceLeave",
   title: msg`Force-leave`,
   on: () => ["a", "b"],
@@ -26,7 +26,7 @@ const forceLeave: Step = leaveStep({
 });
 
 /** If both sides share a Raft, the rules take the leader from one of them, so the runbook must not go on. */
-function checkAllReadAndSeparate(context: Context): Check {
+function checkAllReadAndSeparate(context: RunbookContext): StepCheck {
   const check = checkAllRead(context);
   const sinceMs = context.journal.case.openedAtMs - freshOf(context);
   if (isMerged(context, sinceMs))
@@ -38,7 +38,7 @@ function checkAllReadAndSeparate(context: Context): Check {
   return apart.isDone ? (bridge ?? apart) : apart;
 }
 
-function unlessStrayPeer(context: Context, sinceMs: number, check: Check): Check {
+function unlessStrayPeer(context: RunbookContext, sinceMs: number, check: StepCheck): StepCheck {
   if (raftState(context, sinceMs) !== "strayPeer" || !hasSharedRaft(context.journal.case)) return check;
   const stray = msg`Raft has an unknown peer, which may be a server of the other side. Don't add or remove any rule yet. Run \`lanekeeper check-pool\` to find that peer.`;
   return { isDone: false, progress: msg`Raft has an unknown peer`, missing: [stray, ...check.missing] };
@@ -50,7 +50,7 @@ const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything 
  * A later reading may still show a shared Raft. If the rules are in place by then, they stay, and a runbook
  * for merged Raft has to follow.
  */
-function mergedRelapse(context: Context): Relapse | undefined {
+function mergedRelapse(context: RunbookContext): Relapse | undefined {
   const { case: runbookCase, verified, stepSinceMs, liftedAtMs } = context.journal;
   if (verified.isolate === undefined)
     return verified.evidence !== undefined && isMerged(context, stepSinceMs)
@@ -67,7 +67,7 @@ function mergedRelapse(context: Context): Relapse | undefined {
 
 const REMOVE_PEERS = msg`Each leader removes the other side's servers within a minute. Read Raft again then. Remove one that stays with \`operator raft remove-peer\`, on the side where it has no vote.`;
 
-const raftPeers = (runbookCase: RunbookCase): Step => ({
+const raftPeers = (runbookCase: RunbookCase): RunbookStep => ({
   id: "raftPeers",
   isNeedless: !hasSharedRaft(runbookCase),
   title: msg`Check the Raft peers`,
@@ -104,7 +104,7 @@ const raftPeers = (runbookCase: RunbookCase): Step => ({
 });
 
 /** Also offers to forget names that all agents show as left. This is optional. */
-const liftAndPrune: Step = {
+const liftAndPrune: RunbookStep = {
   ...lift,
   actions: (context) => {
     const lifting = lift.actions?.(context) ?? [];

@@ -7,11 +7,11 @@ import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../state/case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../readings/listChecks.ts";
 import { hasStatement } from "../state/journal.ts";
 import { raftSince, serversOf } from "../readings/raftChecks.ts";
-import { confirmationCheck, type Check, type Context, type Step } from "../state/step.ts";
+import { confirmationCheck, type StepCheck, type RunbookContext, type RunbookStep } from "../state/step.ts";
 import { freshMs } from "../../waitTimes.ts";
 import { findJoinsCommand, joinSettingsText, listMembersCommand, WHICH_TOKEN } from "./productText.ts";
 
-export function freeze(runbookCase: RunbookCase): Step {
+export function freeze(runbookCase: RunbookCase): RunbookStep {
   // The runbooks for a shared Raft have a step for the copy.
   const isCopied = runbookCase.kind === "raft" || runbookCase.hasForeignPeers === true;
   const copy = !isCopied && hasSharedRaft(runbookCase) ? copyFirst(runbookCase.poolKind) : "";
@@ -38,7 +38,7 @@ export function freeze(runbookCase: RunbookCase): Step {
 }
 
 /** Needs the list of every agent, and Raft of every server if it could be merged. */
-export function evidence(runbookCase: RunbookCase): Step {
+export function evidence(runbookCase: RunbookCase): RunbookStep {
   const list = listMembersCommand(runbookCase);
   const needsRaft = hasSharedRaft(runbookCase);
   const ofServers =
@@ -61,7 +61,7 @@ export function evidence(runbookCase: RunbookCase): Step {
   };
 }
 
-export function checkAllRead(context: Context): Check {
+export function checkAllRead(context: RunbookContext): StepCheck {
   const since = context.journal.case.openedAtMs - freshOf(context);
   const agents = agentsToRead(context.journal);
   const unread = agents.filter(({ id }) => !readingsSince(context, since).has(id));
@@ -74,12 +74,12 @@ export function checkAllRead(context: Context): Check {
 }
 
 /** Maximum age of a reading for a pool of this size, ms. */
-export function freshOf({ journal }: Pick<Context, "journal">): number {
+export function freshOf({ journal }: Pick<RunbookContext, "journal">): number {
   return freshMs(journal.case.members.length);
 }
 
 /** Names the servers whose Raft was not read; nothing if the two sides can't share a Raft. */
-export function unreadRaft(context: Context, sinceMs: number): Message[] {
+export function unreadRaft(context: RunbookContext, sinceMs: number): Message[] {
   if (!hasSharedRaft(context.journal.case)) return [];
   const read = raftSince(context, sinceMs);
   const unread = serversOf(context).filter(({ id }) => !read.has(id));
@@ -89,7 +89,7 @@ export function unreadRaft(context: Context, sinceMs: number): Message[] {
   ];
 }
 
-export const lanes: Step = {
+export const lanes: RunbookStep = {
   id: "lanes",
   title: msg`Give every member a side`,
   why: msg`A single missing member keeps the pools connected.`,

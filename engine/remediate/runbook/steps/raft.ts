@@ -29,10 +29,10 @@ import {
   instructionOf,
   manualStep,
   type Action,
-  type Context,
+  type RunbookContext,
   type Relapse,
   type Runbook,
-  type Step,
+  type RunbookStep,
 } from "../state/step.ts";
 import { cause, lift, watch } from "./finish.ts";
 import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
@@ -47,7 +47,7 @@ const CONFIRM_SAVED = msg`Confirm that you looked for backups from before the me
 
 const SAVE_DATA = msg`Copy Raft's folder on every server, now: minutes count, because the next snapshot may delete one side's data. Only then save a snapshot on a server of each side.`;
 
-const backup: Step = {
+const backup: RunbookStep = {
   id: "backup",
   title: msg`Save each side's data`,
   instruction: ({ case: { firewallReason } }) =>
@@ -63,7 +63,7 @@ const backup: Step = {
 };
 
 /** Also records the servers' Raft ids, which peers.json needs after the leader has removed those servers. */
-function raftEvidence(runbookCase: RunbookCase): Step {
+function raftEvidence(runbookCase: RunbookCase): RunbookStep {
   return {
     ...evidence(runbookCase),
     record: ({ seen }) => ({
@@ -79,7 +79,7 @@ function raftEvidence(runbookCase: RunbookCase): Step {
 /**
  * A runbook of the first edition has no step `backup`. It saves the data in the step that reads the agents.
  */
-function withBackup(step: Step): Step {
+function withBackup(step: RunbookStep): RunbookStep {
   return {
     ...step,
     instruction: (journal) => joinMessages([SAVE_DATA, instructionOf(step, journal)]),
@@ -101,7 +101,7 @@ function sideToSave(journal: Journal): SideKey | undefined {
 }
 
 /** Just before its outage, that side pauses its applications, and saves what they wrote since the first step. */
-function withSecondSave(step: Step): Step {
+function withSecondSave(step: RunbookStep): RunbookStep {
   return {
     ...step,
     instruction: (journal) => {
@@ -121,7 +121,7 @@ function withSecondSave(step: Step): Step {
   };
 }
 
-const leaveServers: Step = {
+const leaveServers: RunbookStep = {
   id: "leaveServers",
   title: msg`Force-leave the other side's servers`,
   why: msg`Before Consul 1.9, Autopilot refuses to remove half of the servers. Since then it removes them bit by bit. One at a time keeps the quorum.`,
@@ -140,7 +140,7 @@ const leaveServers: Step = {
 /**
  * The first server of the other side that has failed in gossip and can leave Raft without costing the quorum.
  */
-function nextServer(context: Context, side: "a" | "b"): Action[] {
+function nextServer(context: RunbookContext, side: "a" | "b"): Action[] {
   const key = actionKey({ kind: "forceLeave", on: side, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
   if (otherSideSightings(context, sinceMs, takesPart, side).length > 0) return [];
@@ -180,7 +180,7 @@ function continuingOutage(journal: Journal): Message {
   return msg`${recoveredName(journal)} is down while it has no leader, until its servers have restarted with peers.json. ${NEVER_RETURN}`;
 }
 
-const blockRpc = (runbookCase: RunbookCase): Step => ({
+const blockRpc = (runbookCase: RunbookCase): RunbookStep => ({
   id: "cutRpc",
   title: msg`Block the RPC port too`,
   why: msg`Over the open RPC port, the two sides would form one Raft cluster again.`,
@@ -204,7 +204,7 @@ const blockRpc = (runbookCase: RunbookCase): Step => ({
   },
 });
 
-const recover = (runbookCase: RunbookCase): Step => ({
+const recover = (runbookCase: RunbookCase): RunbookStep => ({
   id: "recover",
   title: msg`Recover the other side`,
   why: msg`Its servers still have the other side's voters in their configuration and can't elect a leader.`,
@@ -226,7 +226,7 @@ const recover = (runbookCase: RunbookCase): Step => ({
     ownPeersOnly(context, otherSide(context.journal.survivor ?? "a"), context.journal.stepSinceMs),
 });
 
-const restore = (runbookCase: RunbookCase): Step => ({
+const restore = (runbookCase: RunbookCase): RunbookStep => ({
   id: "restore",
   title: msg`Restore its data`,
   why: msg`Its servers accepted Raft entries of the other side. The two logs were spliced without an error, so its data may be incomplete, or differ from server to server.`,
@@ -256,14 +256,14 @@ function sidesToRestore({ survivor: side, wasTakenOver }: Journal): SideKey[] {
   return wasTakenOver === true ? [otherSide(side), side] : [otherSide(side)];
 }
 
-const leaveOther: Step = leaveStep({
+const leaveOther: RunbookStep = leaveStep({
   id: "leaveOther",
   title: msg`Force-leave on the other side`,
   on: ({ journal: { survivor: side } }) => (side === undefined ? [] : [otherSide(side)]),
   isLast: true,
 });
 
-const bothRafts = (runbookCase: RunbookCase): Step => ({
+const bothRafts = (runbookCase: RunbookCase): RunbookStep => ({
   id: "raftPeers",
   title: msg`Check the Raft peers of both sides`,
   why: msg`Otherwise the sides form one Raft cluster again over the RPC port when the rules are lifted, although gossip stays separate.`,
@@ -283,7 +283,7 @@ const bothRafts = (runbookCase: RunbookCase): Step => ({
 });
 
 /** Servers with one datacenter name also join each other's WAN pool by themselves. */
-const forgetWan: Step = {
+const forgetWan: RunbookStep = {
   ...manualStep("rollingRestart", {
     title: msg`Clean the WAN lists`,
     why: msg`Servers that met in the LAN pool joined each other's WAN pool by themselves. In the WAN pool, the other side is failed by now, or not even that. A minute after the rules are gone, both sides are one WAN pool again.`,
@@ -297,13 +297,13 @@ const forgetWan: Step = {
 };
 
 /** The side that is down on purpose, from the block of its RPC port until its recovery. */
-function stoppedSide({ journal: { survivor: side, verified } }: Context): SideKey | undefined {
+function stoppedSide({ journal: { survivor: side, verified } }: RunbookContext): SideKey | undefined {
   return side !== undefined && verified.cutRpc !== undefined && verified.recover === undefined
     ? otherSide(side)
     : undefined;
 }
 
-function freshSince({ journal, nowMs }: Context): number {
+function freshSince({ journal, nowMs }: RunbookContext): number {
   return Math.max(journal.stepSinceMs, nowMs - freshOf({ journal }));
 }
 
@@ -311,7 +311,7 @@ function freshSince({ journal, nowMs }: Context): number {
  * Problems on the side that keeps its Raft: it lost the lead or the quorum, one of its servers has the other side's log, or
  * servers of the other side are its peers again.
  */
-function raftRelapse(context: Context): Relapse | undefined {
+function raftRelapse(context: RunbookContext): Relapse | undefined {
   const { survivor: side, verified } = context.journal;
   if (side === undefined || verified.survivor === undefined) return undefined;
 

@@ -17,11 +17,17 @@ import {
   serversOf,
   stalledServers,
 } from "../readings/raftChecks.ts";
-import { confirmationCheck, type Check, type Context, type Relapse, type Step } from "../state/step.ts";
+import {
+  confirmationCheck,
+  type StepCheck,
+  type RunbookContext,
+  type Relapse,
+  type RunbookStep,
+} from "../state/step.ts";
 import { secondReading } from "../twoRafts.ts";
 import { readRaftText } from "./productText.ts";
 
-const QUORUM_LOST: Check = {
+const QUORUM_LOST: StepCheck = {
   isDone: false,
   progress: msg`the quorum is lost on both sides`,
   missing: [
@@ -29,13 +35,13 @@ const QUORUM_LOST: Check = {
   ],
 };
 
-const NO_LEADER: Check = {
+const NO_LEADER: StepCheck = {
   isDone: false,
   progress: msg`no leader is agreed on`,
   missing: [msg`Read Raft on every server. Exactly one of them must be the leader.`],
 };
 
-export const survivor = (runbookCase: RunbookCase): Step => ({
+export const survivor = (runbookCase: RunbookCase): RunbookStep => ({
   id: "survivor",
   title: msg`Find the side that keeps Raft`,
   why: msg`The side with the leader keeps Raft as it is, with everything that either side wrote since the merge. The other side is recovered afterwards.`,
@@ -74,7 +80,11 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
 });
 
 /** The problem that the only leader is on the other side, although `side` was to keep Raft. */
-export function leadChangedSides(context: Context, side: SideKey, sinceMs: number): Relapse | undefined {
+export function leadChangedSides(
+  context: RunbookContext,
+  side: SideKey,
+  sinceMs: number,
+): Relapse | undefined {
   const leader = agreedLeader(context, sinceMs);
   if (leader?.side !== otherSide(side) || !areAllServersRead(context, sinceMs)) return undefined;
   const { names, poolKind } = context.journal.case;
@@ -95,7 +105,7 @@ export function leadChangedSides(context: Context, side: SideKey, sinceMs: numbe
 }
 
 /** The problem that a server of `side` has taken the other side's log after this step, or only shows that now. */
-export function tookOtherLog(context: Context, side: SideKey, sinceMs: number): Relapse | undefined {
+export function tookOtherLog(context: RunbookContext, side: SideKey, sinceMs: number): Relapse | undefined {
   const leader = agreedLeader(context, sinceMs, side);
   if (leader?.side !== side || !areAllServersRead(context, sinceMs)) return undefined;
 
@@ -117,7 +127,7 @@ interface LeadingSide {
   readonly stalled: readonly CaseMember[];
 }
 
-function leadingSide(context: Context): LeadingSide | undefined {
+function leadingSide(context: RunbookContext): LeadingSide | undefined {
   const { journal } = context;
   // If this step is open again and both sides have a leader, the side that was chosen before keeps Raft.
   const leader =
@@ -138,7 +148,7 @@ function awaitsGuard(journal: Journal): boolean {
   return (offeredAt(journal, "guardRpc") ?? -1) >= journal.stepSinceMs && !hasStatement(journal, "survivor");
 }
 
-function areAllServersRead(context: Context, sinceMs = context.journal.stepSinceMs): boolean {
+function areAllServersRead(context: RunbookContext, sinceMs = context.journal.stepSinceMs): boolean {
   const read = raftSince(context, sinceMs);
   return serversOf(context).every(({ id }) => read.has(id));
 }

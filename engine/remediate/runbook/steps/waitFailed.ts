@@ -4,11 +4,11 @@ import { takesPart } from "../../../view/members/memberStates.ts";
 import { STILL_HEARD } from "../isolation/isolationFaults.ts";
 import { largerFirst, type RunbookCase } from "../state/case.ts";
 import { everyAgentShows, otherSideSightings, sightingText } from "../readings/listChecks.ts";
-import type { Check, Context, Step } from "../state/step.ts";
+import type { StepCheck, RunbookContext, RunbookStep } from "../state/step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../../waitTimes.ts";
 import { undoRulesText } from "./productText.ts";
 
-export const waitFailed = (runbookCase: RunbookCase): Step => ({
+export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
   id: "waitFailed",
   title: msg`Wait until failed`,
   why: msg`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
@@ -52,7 +52,7 @@ function bothFailedLimitMs(runbookCase: RunbookCase): number {
 }
 
 /** Why the wait is long; nothing if both sides need about the same time. */
-function smallSideText({ journal: { case: runbookCase } }: Context): Message[] {
+function smallSideText({ journal: { case: runbookCase } }: RunbookContext): Message[] {
   const [more, fewer] = largerFirst(runbookCase);
   const { poolType, names } = runbookCase;
   const soonMs = failureWindow(more.count, fewer.count, poolType).toMs;
@@ -65,7 +65,7 @@ function smallSideText({ journal: { case: runbookCase } }: Context): Message[] {
 }
 
 /** Possible reasons if members take longer to fail than usual. */
-function lateText({ journal, nowMs }: Context): Message[] {
+function lateText({ journal, nowMs }: RunbookContext): Message[] {
   const { toMs } = bothFailedWindow(journal.case);
   if (nowMs < journal.stepSinceMs + toMs) return [];
   const limit = waitText(bothFailedLimitMs(journal.case));
@@ -75,7 +75,7 @@ function lateText({ journal, nowMs }: Context): Message[] {
 }
 
 /** Only lists that were read since the step began count, since older ones may be from before the rules. */
-export function allFailed(context: Context): Check {
+export function allFailed(context: RunbookContext): StepCheck {
   return everyAgentShows(
     context,
     context.journal.stepSinceMs,
@@ -85,7 +85,7 @@ export function allFailed(context: Context): Check {
 }
 
 /** Members that are still alive after the longest time that a failure takes are not isolated. */
-export function neverFailed(context: Context): Message | undefined {
+export function neverFailed(context: RunbookContext): Message | undefined {
   const { journal, nowMs } = context;
   if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
   const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
@@ -100,7 +100,7 @@ export function neverFailed(context: Context): Message | undefined {
 }
 
 /** Explains rules that block every ping although no member fails. */
-function silentText({ journal: { isolation } }: Context): Message {
+function silentText({ journal: { isolation } }: RunbookContext): Message {
   const isSilent = isolation?.rows.every(({ verdict }) => verdict === "blocked") ?? false;
   return isSilent ? msg`Even so, no ping passed. ${STILL_HEARD}` : "";
 }

@@ -17,7 +17,14 @@ import { hasStatement, type Journal } from "../state/journal.ts";
 import { forceLeaveLine } from "../../forceLeave/leaveStyles.ts";
 import { NOTHING_SEEN } from "../state/observation.ts";
 import { serversOf } from "../readings/raftChecks.ts";
-import type { ActionCommands, Check, Context, Relapse, Remaining, Step } from "../state/step.ts";
+import type {
+  ActionCommands,
+  StepCheck,
+  RunbookContext,
+  Relapse,
+  Remaining,
+  RunbookStep,
+} from "../state/step.ts";
 import { failureWindow } from "../../waitTimes.ts";
 import { watch } from "./finish.ts";
 import { readSinceMs } from "./leave.ts";
@@ -25,7 +32,7 @@ import { readSinceMs } from "./leave.ts";
 const LIST_WAN = membersCommandOf("consul", "wan");
 export const LIST_WAN_DETAILED = `${LIST_WAN} -detailed`;
 
-export const leaveWan: Step = {
+export const leaveWan: RunbookStep = {
   id: "leaveWan",
   title: msg`Separate the WAN pool`,
   why: msg`Servers that met in the LAN pool joined each other's WAN pool. While they share it, a key rotation on one side hands the new gossip key to the other.`,
@@ -54,7 +61,7 @@ export const leaveWan: Step = {
 };
 
 /** The last step reads the WAN pool too, if that could be read before. */
-export const watchBothPools: Step = {
+export const watchBothPools: RunbookStep = {
   ...watch,
   check: (context) => {
     const lan = watch.check(context);
@@ -65,12 +72,12 @@ export const watchBothPools: Step = {
 };
 
 /** The same moment, with the servers under their WAN names, and with their WAN lists. */
-function inWanPool({ journal, seen, nowMs }: Context): Context {
+function inWanPool({ journal, seen, nowMs }: RunbookContext): RunbookContext {
   const wanCase = wanCaseOf(journal.case) ?? journal.case;
   return { journal: { ...journal, case: wanCase }, seen: seen.wan ?? NOTHING_SEEN, nowMs };
 }
 
-function checkWanLists(context: Context, sinceMs: number): Check {
+function checkWanLists(context: RunbookContext, sinceMs: number): StepCheck {
   const check = everyAgentShows(inWanPool(context), sinceMs, "out", hasLeft);
   return wanBridge(context, sinceMs) ?? { ...check, progress: msg`in the WAN pool, ${check.progress}` };
 }
@@ -79,7 +86,7 @@ function checkWanLists(context: Context, sinceMs: number): Check {
  * Stops the runbook if a third datacenter relays between the sides, or the servers have other addresses in the WAN
  * pool. That is best found before the rules: behind them, Autopilot force-leaves the other side in both pools.
  */
-export function wanBridge(context: Context, sinceMs: number): Check | undefined {
+export function wanBridge(context: RunbookContext, sinceMs: number): StepCheck | undefined {
   if (wanCaseOf(context.journal.case) === undefined) return undefined;
   const wan = inWanPool(context);
   if (wan.seen.unknownMembers.length === 0 || otherSideSightings(wan, sinceMs, takesPart).length === 0)
@@ -93,7 +100,7 @@ export function wanBridge(context: Context, sinceMs: number): Check | undefined 
   };
 }
 
-function bridgeAdvice(wan: Context): Message[] {
+function bridgeAdvice(wan: RunbookContext): Message[] {
   const others = listed(wan.seen.unknownMembers.map((name) => lineText(name, 40)));
   const split = caseSplit(wan.journal.case);
   const side = (key: SideKey): string => quoteIfNeeded(split[key].map(({ name }) => name).join(","));
@@ -105,7 +112,7 @@ function bridgeAdvice(wan: Context): Message[] {
 }
 
 /** None until every server was read and none reaches the other side: a force-leave would spread to its federation. */
-function toForceLeave(context: Context, sinceMs: number): Sighting[] {
+function toForceLeave(context: RunbookContext, sinceMs: number): Sighting[] {
   const wan = inWanPool(context);
   if (!everyAgentShows(wan, sinceMs, "failed", (state) => !takesPart(state)).isDone) return [];
 
@@ -115,7 +122,7 @@ function toForceLeave(context: Context, sinceMs: number): Sighting[] {
   );
 }
 
-export function leaveWanCommands(context: Context): ActionCommands {
+export function leaveWanCommands(context: RunbookContext): ActionCommands {
   const { case: runbookCase, stepSinceMs } = context.journal;
   const failed = toForceLeave(context, stepSinceMs);
   const inLanPool = (server: CaseMember): CaseMember => runbookCase.members[server.id] ?? server;
@@ -134,7 +141,7 @@ export function leaveWanCommands(context: Context): ActionCommands {
   return { title: t`Force-leave the other side from the WAN pool`, where: "", files: [], lines, notes: [] };
 }
 
-export function wanRelapse(context: Context): Relapse | undefined {
+export function wanRelapse(context: RunbookContext): Relapse | undefined {
   const { verified, liftedAtMs } = context.journal;
   if (verified.leaveWan === undefined) return undefined;
 

@@ -6,7 +6,7 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import { lanWanMerge } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseRoster, caseSplit, type CaseMember } from "../../../remediate/runbook/state/case.ts";
-import { planIsolation, type Round } from "../../../remediate/runbook/isolation/isolation.ts";
+import { planIsolation, type PingRound } from "../../../remediate/runbook/isolation/isolation.ts";
 import type { IsolationRow, Observation } from "../../../remediate/runbook/state/observation.ts";
 import { ruleSetOf, type BlockedPorts } from "../../../remediate/runbook/commands/ruleSet.ts";
 import type { Action } from "../../../remediate/runbook/state/step.ts";
@@ -201,7 +201,7 @@ export class RunbookOperator {
     });
   }
 
-  private judge({ helper, target, helperPeer, targetPeer }: Round): IsolationRow["verdict"] {
+  private judge({ helper, target, helperPeer, targetPeer }: PingRound): IsolationRow["verdict"] {
     const { network } = this.pool;
     const needed = [helper, target, helperPeer, targetPeer];
     if (needed.some((member) => member === undefined || !this.pool.isRunning(member.id))) return "unknown";

@@ -139,14 +139,14 @@ function tagsOf(member: CaseMember, { poolKind }: RunbookCase): Tags {
 // port that no rule names, so only packets of the dialing end can be dropped, as on real hosts.
 
 /** A member's side and address. Its `zone` in the world is its number. */
-export interface Place {
+export interface MemberPlacement {
   readonly side: SideKey | "apart";
   readonly ip: string;
   readonly port: number;
 }
 
 /** A host's rules, and the protocols that they really drop: a broken set may drop only one. */
-export interface HostRules {
+export interface HostFirewall {
   readonly policy: Policy;
   readonly protocols: readonly ("tcp" | "udp")[];
 }
@@ -158,19 +158,19 @@ export interface HostRules {
 const SYN_RETRIES_MS = [1_000, 2_000, 4_000];
 
 class RuledNetwork extends Network {
-  private readonly rules = new Map<number, HostRules>();
+  private readonly rules = new Map<number, HostFirewall>();
   /** Cached answers, valid until the rules change. */
   private readonly known = new Map<string, boolean>();
 
   constructor(
     random: Random,
     link: NetworkLink,
-    private readonly places: readonly Place[],
+    private readonly places: readonly MemberPlacement[],
   ) {
     super(random, link);
   }
 
-  apply(member: number, rules: HostRules): void {
+  apply(member: number, rules: HostFirewall): void {
     this.rules.set(member, rules);
     this.known.clear();
   }
@@ -192,7 +192,13 @@ class RuledNetwork extends Network {
     return isThrough;
   }
 
-  private lookUp(from: number, to: number, rules: HostRules, protocol: "tcp" | "udp", port: number): boolean {
+  private lookUp(
+    from: number,
+    to: number,
+    rules: HostFirewall,
+    protocol: "tcp" | "udp",
+    port: number,
+  ): boolean {
     const source = this.places[from];
     const target = this.places[to];
     if (source === undefined || target === undefined || target.side === "apart") return true;

@@ -143,9 +143,9 @@ describe.each([3, 1])("with %i servers in each datacenter", (servers) => {
 it("one server that misses a datacenter is no cut link", () => {
   const federation = new WatchedFederation(1);
   federation.cut("ams-server-1", "nyc");
-  expect(check(federation, false).examined.seen.links).toMatchObject({ passing: 3 });
+  expect(check(federation, false).examined.survey.links).toMatchObject({ passing: 3 });
   federation.watch(30);
-  expect(watched(federation).seen.links).toMatchObject({ passing: 3 });
+  expect(watched(federation).survey.links).toMatchObject({ passing: 3 });
 });
 
 it("a failed server among some that this machine doesn't reach is no cut", () => {

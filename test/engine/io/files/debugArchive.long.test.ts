@@ -8,7 +8,7 @@ import { afterAll, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
-import { History } from "../../../../engine/diagnose/answer/history.ts";
+import { LogHistory } from "../../../../engine/diagnose/answer/history.ts";
 import { readDebugFolders, readGiven } from "../../../../engine/io/files/debugArchive.ts";
 import { outcomeOf } from "../../../../engine/view/report/released.ts";
 
@@ -135,6 +135,6 @@ it("one server's join doesn't end the failed join of another", async () => {
   for (const text of await bothForms(files)) {
     const key =
       text.messages.groups.find(({ first }) => first.level === "WARN")?.key ?? expect.fail("no warning");
-    expect(new History([text], text.evidence).courseOf(text, key, ["join"]).end).toBeUndefined();
+    expect(new LogHistory([text], text.evidence).courseOf(text, key, ["join"]).end).toBeUndefined();
   }
 });

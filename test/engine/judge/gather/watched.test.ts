@@ -181,11 +181,11 @@ it("doesn't take its own leader for that of another datacenter", () => {
   const servers = [
     { cluster: "east", size: 2, running: 2, leader: "east-s1", mayFail: 0, areFollowersRead: true },
   ];
-  const { seen } = reportOn(
+  const { survey } = reportOn(
     { ...EAST, servers },
     poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" }),
   );
-  expect(textOf(uncheckedBy(seen).sentence)).toContain("Raft's leader in west (");
+  expect(textOf(uncheckedBy(survey).sentence)).toContain("Raft's leader in west (");
 });
 
 it("asks no longer whether groups are one pool, once another pool shows their merge", () => {

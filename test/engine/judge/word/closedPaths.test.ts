@@ -4,7 +4,7 @@ import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { HERE, parsePath, type ClosedPath } from "../../../../engine/view/kinds/closedPath.ts";
 import type { Hints } from "../../../../engine/view/report/inputs.ts";
 import { pathMark } from "../../../../engine/view/report/pathMark.ts";
-import { NOTHING_SEEN } from "../../../../engine/view/cluster/survey.ts";
+import { EMPTY_SURVEY } from "../../../../engine/view/cluster/survey.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { withFinding, withMerge, withSplit } from "../../../webview/overview/scenes.ts";
@@ -41,15 +41,15 @@ it("offers them after a single check only for a failed member whose host is sile
   const down = ["web-1", "web-2"].map(
     (name) => ({ name, state: "failed", cluster: "", isServer: false }) as const,
   );
-  const seen = { ...NOTHING_SEEN, kind: "serf", alive: 9, down, silent: ["web-2"] } as const;
-  const { step } = makeReport({ examined: { findings: [], gaps: [], seen } }, { openPorts: "open" });
+  const survey = { ...EMPTY_SURVEY, kind: "serf", alive: 9, down, silent: ["web-2"] } as const;
+  const { step } = makeReport({ examined: { findings: [], gaps: [], survey } }, { openPorts: "open" });
   expect(step.flatMap(({ opens }) => opens?.at ?? [])).toEqual(["web-2"]);
 
   const brief = { names: [], step: [], closed: TO_NYC, lacksAddress: true };
   const [finding] = withFinding(WAN, "wanUnreachable", /^nyc/, { brief }).findings;
   const findings = finding === undefined ? [] : [{ ...finding, members: [] }];
   const cut = makeReport(
-    { examined: { findings, gaps: [], seen: { ...seen, down: [] } } },
+    { examined: { findings, gaps: [], survey: { ...survey, down: [] } } },
     { openPorts: "open" },
   );
   expect(cut.step.map(({ text }) => textOf(text))).toEqual([

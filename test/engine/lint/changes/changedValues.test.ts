@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ChangedValues } from "../../../../engine/lint/changes/changedValues.ts";
 import type { LintFinding } from "../../../../engine/lint/finding.ts";
 import { applyEdits } from "../../../../engine/lint/fixes/edits.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -12,7 +12,7 @@ function versions(files: Files, side: "$1" | "$2"): [string, string][] {
 }
 
 function find(files: Files): LintFinding[] {
-  const sources = versions(files, "$2").map(([path, text]) => new Source(path, text));
+  const sources = versions(files, "$2").map(([path, text]) => new SourceText(path, text));
   return new ChangedValues(new Map(versions(files, "$1"))).find(sources);
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { readConfig } from "../../../../engine/lint/config/config.ts";
 import { RuleNames } from "../../../../engine/lint/config/ruleNames.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { parseYaml } from "../../../../engine/lint/parse/yaml.ts";
 import { mutated } from "../parse/mutations.ts";
 
@@ -12,7 +12,7 @@ const names = new RuleNames([
 ]);
 const read = (text: string) => readConfig(parseYaml(text), names);
 const problems = (text: string): string[] => {
-  const source = new Source("lanekeeper.yaml", text);
+  const source = new SourceText("lanekeeper.yaml", text);
   return read(text).problems.map(({ message, span }) => `${source.position(span.start).line}: ${message}`);
 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createSession } from "../../../../engine/lint/session.ts";
 import { completionsAt } from "../../../../engine/lint/editor/completion.ts";
-import type { Completion } from "../../../../engine/lint/editor/lintProtocol.ts";
+import type { ConfigCompletion } from "../../../../engine/lint/editor/lintProtocol.ts";
 import { FleetSession } from "../../../../engine/lint/session.ts";
 
 const server = (datacenter: string, ip: string, more = ""): string =>
@@ -15,7 +15,7 @@ const FILES = {
 const CLIENT = 'datacenter = "east"\ndata_dir = "/d"\nbind_addr = "10.1.0.9"\n';
 
 /** The items at the `|` of a text, each with the text that choosing it gives. */
-function complete(path: string, marked: string): (Completion & { result: string })[] {
+function complete(path: string, marked: string): (ConfigCompletion & { result: string })[] {
   const text = marked.replace("|", "");
   const session = new FleetSession({ rules: [] });
   for (const [name, each] of Object.entries({ ...FILES, [path]: text })) session.open(name, each);

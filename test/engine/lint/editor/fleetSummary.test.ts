@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { fleetSummary } from "../../../../engine/lint/editor/fleetSummary.ts";
 import type { FleetSummary } from "../../../../engine/lint/editor/lintProtocol.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { FleetSession } from "../../../../engine/lint/session.ts";
 
@@ -9,7 +9,7 @@ const KEY = "gX7ehz4nf12ukbkOUXj4gkwNCaUAjUVgYQ/9sBwVKRw=";
 
 function summaryOf(files: Readonly<Record<string, string>>): FleetSummary {
   const session = new FleetSession({ rules: RULES });
-  const sources = new Map(Object.entries(files).map(([path, text]) => [path, new Source(path, text)]));
+  const sources = new Map(Object.entries(files).map(([path, text]) => [path, new SourceText(path, text)]));
   for (const { path, text } of sources.values()) session.open(path, text);
   session.update();
   return fleetSummary(session.fleet, session.findings(), (path) => sources.get(path));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createSession } from "../../../../engine/lint/session.ts";
 import type { SettingHover } from "../../../../engine/lint/editor/lintProtocol.ts";
 import { settingHover } from "../../../../engine/lint/editor/settingHover.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { FleetSession } from "../../../../engine/lint/session.ts";
 
 const KEY = "gX7ehz4nf12ukbkOUXj4gkwNCaUAjUVgYQ/9sBwVKRw=";
@@ -21,7 +21,7 @@ function hoverOver(
 ): SettingHover | undefined {
   const session = new FleetSession({ rules: [] });
   const sources = new Map(
-    Object.entries({ ...FILES, ...more }).map(([name, text]) => [name, new Source(name, text)]),
+    Object.entries({ ...FILES, ...more }).map(([name, text]) => [name, new SourceText(name, text)]),
   );
   for (const source of sources.values()) session.open(source.path, source.text);
   session.update();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { applyEdits } from "../../../../engine/lint/fixes/edits.ts";
 import type { TextEdit } from "../../../../engine/lint/finding.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { alternativesOf, FixVerifier, type Fixable } from "../../../../engine/lint/fixes/verifyFixes.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { createSession, type FleetSession } from "../../../../engine/lint/session.ts";
@@ -25,7 +25,7 @@ function withFix(
     text: to,
     changes: [{ kind: "values", from: ["10.1.0.11:8300"], to: [announced] }],
   };
-  const edits = [new Source(finding.path, text).edit(edit)];
+  const edits = [new SourceText(finding.path, text).edit(edit)];
   return { ...finding, fix: { title: "Use port 8301", edits, isSafe: true } };
 }
 

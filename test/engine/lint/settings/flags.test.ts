@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { isErrorOrWarning } from "../../../../engine/lint/finding.ts";
 import { applyFixes } from "../../../../engine/lint/fixes/edits.ts";
 import { FixVerifier } from "../../../../engine/lint/fixes/verifyFixes.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { excerptOf } from "../../../../engine/lint/report/excerpt.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { createSession } from "../../../../engine/lint/session.ts";
@@ -74,7 +74,7 @@ it.each([
   const { session, found } = lint("run.sh", text);
   const shown = found.map((each) => [
     each.message,
-    excerptOf(each, new Source("run.sh", text), session.fleet.agents),
+    excerptOf(each, new SourceText("run.sh", text), session.fleet.agents),
   ]);
   expect(shown).toHaveLength(1);
   expect(JSON.stringify(shown)).not.toContain(text.slice(-9, -1));

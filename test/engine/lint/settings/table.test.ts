@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { applyFixes } from "../../../../engine/lint/fixes/edits.ts";
 import { excerptOf } from "../../../../engine/lint/report/excerpt.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { createSession } from "../../../../engine/lint/session.ts";
 import { MEANINGS } from "../../../../engine/lint/settings/meanings.ts";
@@ -93,7 +93,7 @@ it.each(['tokne = "swordfish"', 'auth = ["me:swordfish"]'])("the secret in %s is
   const session = createSession([["nomad.hcl", text]], { rules });
   const shown = session
     .findings()
-    .map((found) => [found, excerptOf(found, new Source("nomad.hcl", text), session.fleet.agents)]);
+    .map((found) => [found, excerptOf(found, new SourceText("nomad.hcl", text), session.fleet.agents)]);
   expect(shown).toHaveLength(1);
   expect(JSON.stringify(shown)).not.toContain("swordfish");
 });

@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readCommandLine, type CommandLine } from "../../../../engine/lint/sources/commandLine.ts";
 import { scriptOf } from "../../../../engine/lint/sources/shell.ts";
-import { Source } from "../../../../engine/lint/model/source.ts";
+import { SourceText } from "../../../../engine/lint/model/source.ts";
 import { agentOf, joinsInWords, setting } from "../model/fleetOf.ts";
 
 const lines = (text: string): CommandLine[] =>
-  scriptOf(new Source("a.sh", text)).commands.flatMap(({ words }) => readCommandLine(words) ?? []);
+  scriptOf(new SourceText("a.sh", text)).commands.flatMap(({ words }) => readCommandLine(words) ?? []);
 const flags = (text: string): string[] =>
   lines(text).flatMap(({ lists, scalars }) =>
     [...lists, ...scalars].map(({ key, node }) => `${key}=${node.kind === "string" ? node.value : "?"}`),

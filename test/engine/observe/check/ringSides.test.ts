@@ -5,7 +5,7 @@ import { SeededRandom } from "../../../../engine/base/random.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { pingRun } from "../../../../engine/observe/check/checkRun.ts";
 import { planCheck } from "../../../../engine/observe/check/plan.ts";
-import type { Exchange, Peer, Request } from "../../../../engine/observe/check/requests.ts";
+import type { SentRequest, Peer, Request } from "../../../../engine/observe/check/requests.ts";
 import { Results } from "../../../../engine/observe/check/results.ts";
 import { streamProblem } from "../../../../engine/observe/client/connection/problems.ts";
 import { Endpoint, GuestTransport } from "../../../../engine/observe/client/guest/guestTransport.ts";
@@ -17,7 +17,7 @@ import { worded } from "../../../support/worded.ts";
 function check(scene: string, { ips = ["10.77.1.11"], cidr = "10.77.0.0/16", end = "refused" } = {}) {
   const seeds = ips.map((ip) => ({ ip, port: 7946 }));
   const transport = new GuestTransport({ label: "" }, seeds, validCidrs([cidr]), true);
-  const answer = (request: Request): Exchange => {
+  const answer = (request: Request): SentRequest => {
     const { address, text } = request.to.endpoint;
     const rows = gossipIn(scene, address.ip);
     if (rows === undefined && end === "refused")
@@ -35,7 +35,7 @@ function check(scene: string, { ips = ["10.77.1.11"], cidr = "10.77.0.0/16", end
   const checked: Peer[] = [];
   const peers = seeds.map((seed) => ({ name: "", endpoint: new Endpoint(seed, transport) }));
   const plan = planCheck(peers, checked, [], new SeededRandom(1));
-  const exchanges: Exchange[] = [];
+  const exchanges: SentRequest[] = [];
   const results = () => new Results({ seeds, poolType: "lan" }, transport, [...exchanges]);
   for (let step = plan.next(); step.done !== true; step = plan.next(results()))
     exchanges.push(...step.value.map(answer));

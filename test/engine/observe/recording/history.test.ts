@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { History } from "../../../../engine/observe/recording/history.ts";
+import { PoolHistory } from "../../../../engine/observe/recording/history.ts";
 import { applyDelta, ViewFold } from "../../../../engine/view/pool/delta.ts";
 import { stateOf, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
 import { itInLongRun } from "../../../support/longRun.ts";
 
-function filled(bytesMax: number): History {
-  const history = new History(bytesMax);
+function filled(bytesMax: number): PoolHistory {
+  const history = new PoolHistory(bytesMax);
   for (const entry of sampleRecording().entries) history.handle(entry);
   return history;
 }
@@ -41,7 +41,7 @@ describe("a history", () => {
 
   itInLongRun("lets the oldest go when its room is used up, and still shows the rest as it was", () => {
     const sink = new SampleRecording();
-    const history = new History(600_000);
+    const history = new PoolHistory(600_000);
     for (const entry of sink.entries) history.handle(entry);
     for (let second = 1; second <= 3_000; second += 1) {
       const flap = second % 2 === 0 ? "alive" : "failed";

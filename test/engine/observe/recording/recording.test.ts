@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { History } from "../../../../engine/observe/recording/history.ts";
+import { PoolHistory } from "../../../../engine/observe/recording/history.ts";
 import { msg, textOf } from "../../../../engine/base/message.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { LineDecoder } from "../../../../engine/observe/recording/decode.ts";
@@ -394,7 +394,7 @@ describe("the servers and the subjects of findings", () => {
   }
 
   it("are kept for each moment, also in a saved history", () => {
-    const history = new History(1e9);
+    const history = new PoolHistory(1e9);
     for (const entry of updates()) history.handle(entry);
     const { entries } = read(written(history.entries()));
 

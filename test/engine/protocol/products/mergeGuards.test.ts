@@ -14,14 +14,14 @@ import {
   serverLanTags,
   serverWanTags,
 } from "../../../../engine/protocol/products/tags.ts";
-import type { Candidate } from "../../../../engine/protocol/serf/mergeGuard.ts";
+import type { IncomingMember } from "../../../../engine/protocol/serf/mergeGuard.ts";
 import type { Tags } from "../../../../engine/protocol/serf/tags.ts";
 
 const identity = { node: "web", datacenter: "dc1", id: "id-web", build: "1.8.7:" };
 const server = { ...identity, node: "srv", id: "id-srv", port: 8300 };
 const own = { node: "me", datacenter: "dc1", id: "id-me", segment: "" };
 
-const candidate = (name: string, tags: Tags, isLeft = false): Candidate => ({
+const candidate = (name: string, tags: Tags, isLeft = false): IncomingMember => ({
   name,
   tags,
   isLeft,
@@ -111,7 +111,7 @@ describe("the WAN pool", () => {
 });
 
 describe("a lane", () => {
-  const lane = (given: Partial<PoolLane>): ((candidates: readonly Candidate[]) => unknown) =>
+  const lane = (given: Partial<PoolLane>): ((candidates: readonly IncomingMember[]) => unknown) =>
     laneGuard({
       product: "consul",
       poolType: "lan",
@@ -166,7 +166,7 @@ describe("a lane", () => {
     ],
     ["servers in the WAN", { poolType: "wan" }, [candidate("srv.dc1", serverWanTags(server))]],
     ["nobody", {}, []],
-  ] satisfies [string, Partial<PoolLane>, Candidate[]][])("lets in %s", (_, given, candidates) => {
+  ] satisfies [string, Partial<PoolLane>, IncomingMember[]][])("lets in %s", (_, given, candidates) => {
     expect(lane(given)(candidates)).toBeUndefined();
   });
 });

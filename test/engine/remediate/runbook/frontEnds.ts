@@ -6,14 +6,14 @@ import path from "node:path";
 import { expect, vi } from "vitest";
 import { unmixNext, unmixSay } from "../../../../engine/cli/commands/unmix/runbook.ts";
 import { toStoredJournal, type Journal } from "../../../../engine/remediate/runbook/state/journal.ts";
-import type { Answer, RunbookView } from "../../../../engine/view/separation/runbookPage.ts";
+import type { RunbookAnswer, RunbookView } from "../../../../engine/view/separation/runbookPage.ts";
 import { Editor } from "../../../support/vscode/editor.ts";
 
 export interface FrontEnd {
   /** The open step with its commands, or what is left to do; on one line. */
   screen(): Promise<string>;
   /** An answer that the step doesn't take changes nothing. */
-  answer(answer: Answer): Promise<void>;
+  answer(answer: RunbookAnswer): Promise<void>;
   /** Returns why the output wasn't used; "" if it was. */
   paste(text: string, agent?: string): Promise<string>;
   restart(): Promise<void>;

@@ -11,7 +11,7 @@ import { textOf } from "../../../../webview/l10n.ts";
 import { pageHints } from "../../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../../webview/overview/picture/links.ts";
 import { countsText, pictureOf } from "../../../../webview/overview/picture/picture.ts";
-import { RoundTrips } from "../../../../webview/overview/picture/roundTrips.ts";
+import { LinkRoundTrips } from "../../../../webview/overview/picture/roundTrips.ts";
 import { startCluster } from "../../../outputs/testCluster.ts";
 import { SAMPLE_MS } from "../../samplePool.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "../scenes.ts";
@@ -187,7 +187,7 @@ describe("a federation", () => {
       adjustment: 0,
       height: 0,
     });
-    const roundTrips = new RoundTrips();
+    const roundTrips = new LinkRoundTrips();
     const shown = (seconds: number, error: number) => {
       const columns = { ...WAN.columns, rttMs: Float32Array.of(1, 12) };
       const cluster = wholeOf({

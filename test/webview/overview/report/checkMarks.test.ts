@@ -125,7 +125,7 @@ function checked(
 ): Page {
   const gaps =
     trouble === undefined ? [] : [{ kind: "gap", sentence: "A link is cut", effect: trouble } as const];
-  const pools = [{ name: "east LAN", findings: [], gaps, seen: { ...read(EAST).seen, pinged } }];
+  const pools = [{ name: "east LAN", findings: [], gaps, survey: { ...read(EAST).survey, pinged } }];
   return pageOf(wholeOf(view), { atMs: SAMPLE_MS, pools, skipped: [] });
 }
 

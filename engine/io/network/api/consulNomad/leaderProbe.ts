@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { msg } from "../../../../base/message.ts";
 import type { Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
-import { LeaderPath, type Attempt } from "../../../../observe/client/raft/leaderPath.ts";
+import { LeaderPath, type LeaderAttempt } from "../../../../observe/client/raft/leaderPath.ts";
 import type { RaftStatus } from "../../../../protocol/products/statusCalls.ts";
 import type { LeaderProof } from "../../../../view/pool/raft.ts";
 import type { PoolProblem } from "../../../../view/pool/poolView.ts";
@@ -60,7 +60,7 @@ export class LeaderProbe {
     this.hasDecided ||= !this.path.isUndecided;
   }
 
-  private async attempt(now: Instant, status: Status): Promise<Attempt> {
+  private async attempt(now: Instant, status: Status): Promise<LeaderAttempt> {
     if (!status.ok) return { leader: undefined, problem: status.error };
     const { leader } = status.value;
     if (leader === "") return { leader };

@@ -44,7 +44,7 @@ export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
   };
 
 /** What the rest of a round has shown. */
-export interface Round {
+export interface PollRound {
   readonly now: Instant;
   readonly status: Answer<RaftStatus>;
   readonly members: readonly ListedMember[];
@@ -75,7 +75,7 @@ export class RaftReader {
   /** The requests to other datacenters. If there are many, they go on beside later rounds. */
   private sweep: Promise<void> | undefined;
   /** The last round, unless Raft has changed in it: its member list may be outdated then. */
-  private steadyRound: Round | undefined;
+  private steadyRound: PollRound | undefined;
   private lastGist: string | undefined;
   private rounds = 0;
   private hadLeader = true;
@@ -125,7 +125,7 @@ export class RaftReader {
   }
 
   /** Ends a round that has a member list. */
-  async read(round: Round): Promise<RaftFacts> {
+  async read(round: PollRound): Promise<RaftFacts> {
     const status = round.status.ok ? round.status.value : undefined;
     this.selfAsLeader = status && this.isSelf(status.leader, round) ? status.leader : undefined;
     this.otherServers?.learn(round.members, status);
@@ -244,7 +244,7 @@ export class RaftReader {
     return relayed?.answer ?? own;
   }
 
-  private isSelf(address: string, { members, self }: Round): boolean {
+  private isSelf(address: string, { members, self }: PollRound): boolean {
     const agent = members.find(({ name }) => name === self);
     if (agent === undefined) return address !== "" && ipOf(address) === this.http.host;
 
@@ -269,7 +269,7 @@ export class RaftReader {
     return leader === "" ? refusedWithoutLeader(this.http.url, failure, peers) : failure;
   }
 
-  private async readVoters(round: Round, status: RaftStatus | undefined): Promise<RaftFacts> {
+  private async readVoters(round: PollRound, status: RaftStatus | undefined): Promise<RaftFacts> {
     const { http, failed, kind } = this;
     const { now, ownPeers = [] } = round;
     // Before the first election, the requests below take seconds to fail.
@@ -311,7 +311,7 @@ export class RaftReader {
   }
 
   /** The agent forwards each question to a server of that datacenter or region, through one of its own. */
-  private async readFederated({ now, status: own, members, federated, lost }: Round) {
+  private async readFederated({ now, status: own, members, federated, lost }: PollRound) {
     this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
     const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
     if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { guestBudget, type GuestBudget } from "../../../../../engine/observe/client/guest/budget.ts";
 import { Endpoint, GuestTransport } from "../../../../../engine/observe/client/guest/guestTransport.ts";
-import { ReadSchedule, type Listed } from "../../../../../engine/observe/client/guest/readSchedule.ts";
+import { ReadSchedule, type ListedState } from "../../../../../engine/observe/client/guest/readSchedule.ts";
 
 const DAY_MS = 86_400_000;
 const OWNER = new GuestTransport({ label: "" }, [], []);
@@ -11,7 +11,7 @@ const endpoint = (n: number): Endpoint => new Endpoint({ ip: `10.1.0.${n}`, port
 /** A pool of which five members may be asked. Each answers or fails at once. */
 class Pool {
   readonly reads: { at: number; text: string; isExtra: boolean }[] = [];
-  readonly listed = new Map<string, Listed>();
+  readonly listed = new Map<string, ListedState>();
   readonly schedule: ReadSchedule;
   /** Reads of these members fail. */
   readonly down = new Set<string>();

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { apiFailure, httpRefusal } from "../../../../../engine/observe/client/connection/apiProblems.ts";
-import { LeaderPath, type Attempt } from "../../../../../engine/observe/client/raft/leaderPath.ts";
+import { LeaderPath, type LeaderAttempt } from "../../../../../engine/observe/client/raft/leaderPath.ts";
 
 const URL = "http://agent:8500";
 const answered = (status: number, text = "") => ({
@@ -15,7 +15,7 @@ const UNNAMED = { ...TIMEOUT, leader: undefined };
 const REJECTED = answered(500, `rpc error getting client: failed to get conn: ${DIAL}`);
 
 /** The attempts are ten seconds apart. */
-function outcomes(attempts: readonly Attempt[]): string {
+function outcomes(attempts: readonly LeaderAttempt[]): string {
   const path = new LeaderPath();
   const each = attempts.map((attempt, at) => {
     path.update(at * 10_000, attempt);
@@ -24,7 +24,7 @@ function outcomes(attempts: readonly Attempt[]): string {
   return each.join(" ");
 }
 
-it.each<[string, Attempt[], string]>([
+it.each<[string, LeaderAttempt[], string]>([
   ["two timeouts in a row break a path", [TIMEOUT, GOOD, TIMEOUT, TIMEOUT], "failed reached failed broken"],
   [
     "a connection error must outlast a dead leader's name",

@@ -6,7 +6,7 @@ import type { Member } from "../../../../../engine/diagnose/evidence/member.ts";
 import { GuestTransport } from "../../../../../engine/observe/client/guest/guestTransport.ts";
 import type { RaftReport } from "../../../../../engine/observe/client/raft/raftAnswers.ts";
 import { validCidrs } from "../../../../../engine/observe/client/connection/ranges.ts";
-import { ServerPoll, type Suspicion } from "../../../../../engine/observe/client/raft/serverPoll.ts";
+import { ServerPoll, type HeardSuspicion } from "../../../../../engine/observe/client/raft/serverPoll.ts";
 import { decodeStatus } from "../../../../../engine/protocol/products/statusCalls.ts";
 import { MsgpackWriter } from "../../../../../engine/protocol/wire/msgpackWriter.ts";
 import { client, server } from "../../../diagnose/answer/lists.ts";
@@ -51,7 +51,7 @@ function poll(members: readonly Member[] = [SEED], ranges: readonly string[] = [
     (reports) => rounds.push(reports),
   );
   let now = 0;
-  const step = (input: Input<Suspicion>): void => machine.step(now, input, out);
+  const step = (input: Input<HeardSuspicion>): void => machine.step(now, input, out);
   const wait = (ms: number): void => {
     const end = now + ms;
     while (machine.deadline <= end) {

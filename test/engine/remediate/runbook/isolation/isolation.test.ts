@@ -7,7 +7,7 @@ import {
   planIsolation,
   probesOf,
   runIsolation,
-  type Round,
+  type PingRound,
   type RoundResult,
 } from "../../../../../engine/remediate/runbook/isolation/isolation.ts";
 import { toMarkdown } from "../../../../../engine/base/markdown.ts";
@@ -63,7 +63,7 @@ describe("the plan of a verification", () => {
 });
 
 describe("a pair", () => {
-  const [round] = planIsolation(sides(2, 2)).rounds as [Round, ...Round[]];
+  const [round] = planIsolation(sides(2, 2)).rounds as [PingRound, ...PingRound[]];
 
   it("is blocked only with three nacks and both acks in one round, whatever else is answered", () => {
     const someAnswer = fc.constantFrom<ProbeAnswer>(reached, notReached, silent, {

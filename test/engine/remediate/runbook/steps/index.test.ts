@@ -17,7 +17,7 @@ import {
   currentInstruction,
   instructionOf,
   type Action,
-  type Step,
+  type RunbookStep,
 } from "../../../../../engine/remediate/runbook/state/step.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { mergedRoster, withFacts } from "../../firewall/rosters.ts";
@@ -41,7 +41,7 @@ const idsOf = (journal: Journal): string =>
     .steps.map(({ id }) => id)
     .join(" ");
 
-function stepOf(journal: Journal, id: StepId): Step {
+function stepOf(journal: Journal, id: StepId): RunbookStep {
   const step = runbookOf(journal.case).steps.find((each) => each.id === id);
   if (step === undefined) throw new Error(`no step ${id}`);
   return step;

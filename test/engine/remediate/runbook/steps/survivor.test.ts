@@ -16,7 +16,7 @@ import {
   runbookStatus,
   usefulStatements,
 } from "../../../../../engine/remediate/runbook/runbook.ts";
-import type { Context } from "../../../../../engine/remediate/runbook/state/step.ts";
+import type { RunbookContext } from "../../../../../engine/remediate/runbook/state/step.ts";
 import { survivor } from "../../../../../engine/remediate/runbook/steps/survivor.ts";
 import { worded } from "../../../../support/worded.ts";
 import { member, roster } from "../../firewall/rosters.ts";
@@ -34,7 +34,7 @@ const confirmed = recordStatement(journal, { step: "survivor", what: "done" }, N
 const step = survivor(opened.value);
 
 /** The peers of each server, with voters in capitals. Those that aren't given have `ALL`. */
-function having(peersOf: Readonly<Record<string, string>>, now = journal): Context {
+function having(peersOf: Readonly<Record<string, string>>, now = journal): RunbookContext {
   const raft = NAMES.map((name, server) => ({
     server,
     atMs: NOW + 1,
@@ -116,7 +116,7 @@ describe("if side A was to keep Raft", () => {
   }));
 
   /** The journal after these readings, which are 15 s apart. */
-  function after(start: Journal, ...readings: Context["seen"]["raft"][]): Journal {
+  function after(start: Journal, ...readings: RunbookContext["seen"]["raft"][]): Journal {
     return readings.reduce((now, raft, index) => {
       const atMs = NOW + (index + 1) * 15_000;
       return observe(now, { ...NOTHING_SEEN, raft: raft.map((each) => ({ ...each, atMs })) }, atMs);
