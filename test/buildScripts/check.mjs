@@ -1,6 +1,6 @@
 /**
- * `npm run check`: types, linters, format, layer rules and unused code, two at a time. Every
- * check runs even if another fails.
+ * `npm run check`: types, linters, format, layer rules, unused code, the names of types and the paths that pages name,
+ * two at a time. Every check runs even if another fails.
  *
  *   npm run check [code | imports | components]
  */
@@ -12,7 +12,12 @@ const COMPILER = "node node_modules/typescript-native/bin/tsc -b";
 const GROUPS = {
   components: ["npm run --silent eslint", "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings"],
   imports: ["depcruise engine extension webview --config .dependency-cruiser.mjs", "knip"],
-  code: ["oxlint", "oxfmt --check"],
+  code: [
+    "oxlint",
+    "oxfmt --check",
+    "node test/buildScripts/typeNames.mjs",
+    "node test/buildScripts/pagePaths.mjs",
+  ],
 };
 
 const waiting = GROUPS[process.argv[2]] ?? Object.values(GROUPS).flat();
