@@ -247,17 +247,8 @@ function blocksOf(
 
     const system = chart ?? systemOf(within, [root, config], path);
     const block: ObjectNode = { kind: "object", span: store.span, entries: [] };
-    return [
-      {
-        block,
-        entry: config,
-        parent: config,
-        path: [...path, "memberlist"],
-        system,
-        values,
-        instead: undefined,
-      },
-    ];
+    const below = [...path, "memberlist"];
+    return [{ block, entry: config, parent: config, path: below, system, values, instead: undefined }];
   };
   return (chart === undefined ? searchConfig : search)(root, [], root);
 }
