@@ -1,7 +1,12 @@
 /**
- * Parses and follows links into the editor: `…/pool?name=NAME` and `…/open?recording=FILE`. Links are
- * untrusted, so they only show an attached pool or ask first. Nothing is sent or attached without a click. No
- * VS Code here.
+ * Parses and follows the URIs that open Lanekeeper from outside the editor, for example from a chat message.
+ * `registerLinks.ts` receives them from VS Code. There are two kinds:
+ *
+ *     …/pool?name=fra                 shows the dashboard of the pool named fra
+ *     …/open?recording=outage.lkrec   opens that recording
+ *
+ * Links are untrusted. The only thing that a link does unasked is to show a pool that is already attached (being
+ * observed). Nothing is sent, attached or opened until the user agrees. No VS Code here.
  */
 import { fail, ok, type Result } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
@@ -10,14 +15,15 @@ export type DeepLink =
   | { readonly kind: "pool"; readonly name: string }
   | { readonly kind: "recording"; readonly file: string };
 
-/** Everything that a link can do. */
+/** The pools that a link may name, and all actions that it may trigger. `registerLinks.ts` implements this. */
 export interface LinkGround {
   readonly pools: readonly { readonly id: string; readonly name: string; readonly isAttached: boolean }[];
   showPool(id: string): void;
-  /** Asks the user; true if they agreed. */
+  /** Asks the user whether to observe a remembered pool again; true if they agreed. */
   mayObserve(name: string): Promise<boolean>;
-  /** Runs *Observe Pool…* with all its questions. */
+  /** Runs the command *Observe Pool…* for this pool, without skipping any of its prompts. */
   observe(id: string): Promise<void>;
+  /** Asks the user whether to open the recording; true if they agreed. */
   mayOpen(file: string): Promise<boolean>;
   openFile(file: string): Promise<void>;
 }
@@ -28,7 +34,8 @@ const FILE_LENGTH_MAX = 1_000;
 const NOT_A_LOCAL_PATH = /^[\\/]{2}|[\0-\x1f]|^[a-z][a-z0-9+.-]+:/i;
 
 /**
- * VS Code has already decoded the query. The error says what is wrong, and never repeats the link's own text.
+ * Parses a URI's path and query, such as `/pool` and `name=fra`. VS Code has already percent-decoded the query, so
+ * everything after the first `=` is the value. An error message never quotes the link, whose text is untrusted.
  */
 export function readLink(path: string, query: string): Result<DeepLink, string> {
   const valueOf = (key: string): string => (query.startsWith(`${key}=`) ? query.slice(key.length + 1) : "");

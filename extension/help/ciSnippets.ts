@@ -1,4 +1,7 @@
-/** Snippets that run the linter in a CI pipeline. No VS Code here. */
+/**
+ * The texts that the command *Copy CI Snippet…* (`helpCommands.ts`) puts on the clipboard: a GitHub Actions workflow
+ * and a pre-commit hook, each of which runs `lanekeeper lint` on a repository's agent configs. No VS Code here.
+ */
 import { t } from "../../webview/l10n.ts";
 
 export interface CiSnippet {
@@ -10,7 +13,10 @@ export interface CiSnippet {
   readonly text: string;
 }
 
-/** The npm package is committed, so a pipeline needs no registry. Stays English, like all generated files. */
+/**
+ * Runs the linter from a package file that the user commits to their repository, so the pipeline needs no npm
+ * registry. Like all generated files, the snippets aren't translated.
+ */
 const LINT = "npx --yes --package ./tools/lanekeeper.tgz lanekeeper lint";
 const KEPT =
   "# Once: `npm run package` of Lanekeeper writes dist/lanekeeper-*.tgz; commit it as tools/lanekeeper.tgz.";

@@ -1,6 +1,13 @@
 /**
- * The command *Diagnose Pasted Output…*: diagnoses the selection, the open file or the clipboard, and shows a
- * read-only page.
+ * The commands that diagnose text instead of a live pool, such as the output of `consul members` or an agent's log.
+ * Each shows its result as a read-only Markdown page.
+ *
+ * - *Diagnose Pasted Output…* reads the selection, the open file or the clipboard.
+ * - *Check for Merged Gossip Pools* reads the files that it is invoked on.
+ * - *Name the Pools and Diagnose Again…* repeats the last diagnosis with lanes.
+ *
+ * A lane is the user's statement of which members are meant to form one pool, written as for the command line's
+ * `--lane`: `dc1`, `10.4.0.0/16` or `dev-*`. Members of two lanes in one member list mean that two pools have merged.
  */
 import path from "node:path";
 import * as vscode from "vscode";
@@ -15,7 +22,10 @@ import { askText, cancellable } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 
-/** Diagnoses one input; `lanes` are as `--lane` takes them. Undefined if canceled. */
+/**
+ * Diagnoses one fixed input, and can be called again with other lanes. `needsLanes` is true if the answer depends on
+ * which members are meant to be one pool. Resolves with undefined if the user canceled.
+ */
 type Diagnoser = (
   lanes: readonly string[],
 ) => PromiseLike<{ markdown: string; needsLanes: boolean } | undefined>;
@@ -61,7 +71,10 @@ async function askLanes(): Promise<string[] | undefined> {
   return text === undefined ? undefined : lanesIn(text);
 }
 
-/** Tries the selection, the open file and the clipboard, and picks the first that contains an agent's output. */
+/**
+ * Tries the selection, the open file and the clipboard, and picks the first that contains a member list, a log or a
+ * Raft configuration. If none does, it picks the first that isn't empty.
+ */
 async function textInFront(reports: ReportPages): Promise<Diagnoser> {
   const { diagnose } = await loadTools();
   let first: Diagnoser | undefined;
@@ -99,6 +112,7 @@ async function diagnoseText(
   return { markdown: `${t`Source: ${markdownText(source.name)}`}\n\n${page}`, needsLanes };
 }
 
+/** The texts that the user may mean, the likeliest first. Lanekeeper's own result pages are skipped. */
 async function* textsInFront(reports: ReportPages): AsyncGenerator<{ name: string; text: string }> {
   const editor = vscode.window.activeTextEditor;
   if (editor !== undefined && !reports.owns(editor.document.uri)) {
@@ -112,8 +126,8 @@ async function* textsInFront(reports: ReportPages): AsyncGenerator<{ name: strin
 }
 
 /**
- * Runs the command line, which also reads archives, data directories and very large logs. Undefined if
- * canceled.
+ * Diagnoses files by running `lanekeeper diagnose`, which can also read archives, data directories and very large
+ * logs. Its output is shown as a code block. Resolves with undefined if the user canceled.
  */
 function diagnoseFiles(
   program: string,

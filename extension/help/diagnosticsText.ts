@@ -1,18 +1,25 @@
 /**
- * *Copy Diagnostics*: what a bug report needs, and nothing that identifies the pools.
- * Stays English, like all bug reports. No VS Code here.
+ * Writes the text that the command *Copy Diagnostics* (`helpCommands.ts`) puts on the clipboard for a bug report:
+ * versions, changed settings, and a line of counters for each observed pool. Nothing in it identifies a pool, and it
+ * is never translated. No VS Code here.
+ *
+ *     - setting trace: "messages"
+ *     - pool 1: guest, no answer yet; stopped by timeout
  */
 import type { PoolView } from "../../engine/index.ts";
 
 export interface DiagnosedPool {
+  /** True if Lanekeeper has joined the pool. Otherwise it is a guest, which reads the pool without joining. */
   readonly isMember: boolean;
+  /** Undefined until the pool has answered. */
   readonly view: PoolView | undefined;
+  /** The kind of error that keeps Lanekeeper from reading the pool, such as `timeout` or `wrongKey`. */
   readonly problemKind: string | undefined;
 }
 
 export interface Diagnosed {
   readonly versions: Readonly<Record<string, string>>;
-  /** Settings that differ from their default, by key; never the values that contain addresses or names. */
+  /** The settings that differ from their default, by key. The caller masks values that contain addresses or names. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly pools: readonly DiagnosedPool[];
 }
@@ -44,7 +51,7 @@ function poolLine({ view, problemKind, isMember }: DiagnosedPool, index: number)
   ].join("; ");
 }
 
-/** `none`, or each kind with its count. */
+/** Counts the entries by kind: `flapping ×2 noLeader ×1`, or `none`. */
 function kinds(list: readonly { readonly kind: string }[]): string {
   const counts = new Map<string, number>();
   for (const { kind } of list) counts.set(kind, (counts.get(kind) ?? 0) + 1);

@@ -1,4 +1,9 @@
-/** The command *Explain Log Line or Message*, and hovers and lenses in an agent's log. */
+/**
+ * Explains the log lines of Consul, Serf, Nomad and memberlist, such as `memberlist: Refuting a suspect message
+ * (from: web-1)`: what a line means, and what to do about it. The command *Explain Log Line or Message* does that for
+ * text from the editor or the terminal, and an open log file gets hovers and code lenses. The explanations come from
+ * the catalog in `engine/diagnose/catalog`.
+ */
 import * as vscode from "vscode";
 import { joinMessages, t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
@@ -53,14 +58,14 @@ async function askLine(): Promise<string | undefined> {
 }
 
 const LOGS: vscode.DocumentSelector = [{ language: "lanekeeper-log" }, { pattern: "**/*.log" }];
-/** Matches an agent's log. For other logs, the explanations aren't even loaded. */
+/** Matches text that may come from an agent's log. For other logs, the catalog of explanations isn't even loaded. */
 const OF_AGENT = /\b(?:memberlist|serf|raft|consul|nomad|agent[.:])/;
 /** Lenses are recomputed after each change, so only for this many characters at the end of a log. */
 const LENSED_LENGTH_MAX = 500_000;
 const LENSES_MAX = 100;
 const LENS_LENGTH_MAX = 110;
 
-/** Explains an agent's open log in place: a hover on each known line, and a lens on those to look into. */
+/** Adds a hover to each log line that the catalog knows, and a code lens above those that call for action. */
 function registerLogLines(): vscode.Disposable {
   return vscode.Disposable.from(
     vscode.languages.registerHoverProvider(LOGS, { provideHover }),
@@ -83,6 +88,10 @@ async function provideHover(
   return new vscode.Hover(new vscode.MarkdownString(paragraphs.map(markdownSentence).join("\n\n")), range);
 }
 
+/**
+ * One lens for each group of similar lines that call for action, above the group's first line. A saved file also gets
+ * a lens at the top that diagnoses the whole log.
+ */
 async function provideCodeLenses(document: vscode.TextDocument): Promise<vscode.CodeLens[]> {
   const end = document.lineAt(document.lineCount - 1).range.end;
   const start = document.positionAt(Math.max(0, document.offsetAt(end) - LENSED_LENGTH_MAX));

@@ -1,6 +1,6 @@
 /**
- * The help commands: *Copy Diagnostics*, *Open Walkthrough*, *Show Compatibility*, and a snippet to lint in
- * CI.
+ * The handlers of four small commands: *Copy Diagnostics* (for a bug report), *Open Walkthrough*, *Show
+ * Compatibility* (a page of the docs), and *Copy CI Snippet…* (to run the linter in a pipeline).
  */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
@@ -12,7 +12,7 @@ import type { Sessions } from "../pools/sessions.ts";
 import { chooseOne, showStatusMessage } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 
-/** Settings whose values contain addresses, paths or names of pools. */
+/** Settings whose values contain addresses, paths or names of pools. The diagnostics say only that these are "set". */
 const PRIVATE: ReadonlySet<string> = new Set([
   SETTINGS.pools,
   SETTINGS.bindAddress,
@@ -38,8 +38,8 @@ export function registerSupport({ extension, sessions }: Services): void {
 }
 
 /**
- * VS Code doesn't open a walkthrough while it shows another one, as in a new window. Only the label
- * identifies such a tab.
+ * Closes any visible Welcome or Walkthrough tab first, because VS Code doesn't open a walkthrough while it shows
+ * another one, as it does in a new window. The API gives such a tab no type, so it is recognized by its label.
  */
 async function openWalkthrough({ id }: vscode.Extension<unknown>): Promise<void> {
   const shown = vscode.window.tabGroups.all.flatMap(({ activeTab }) => activeTab ?? []);

@@ -1,4 +1,10 @@
-/** Which events of incidents interrupt the user. Being away, a single server and an end don't. No VS Code here. */
+/**
+ * Decides which incidents are worth a pop-up notification; `notifications.ts` shows them. An incident is one trouble
+ * of a cluster, tracked from its first symptom until it has recovered (`engine/incidents`).
+ *
+ * A merge of two pools, the risk of one, and an outage such as a lost quorum interrupt the user. A single failed
+ * server, a pool that this machine can't reach, and the end of an incident don't. No VS Code here.
+ */
 import { clockText } from "../../engine/view/text/formatting.ts";
 import type { IncidentEvent } from "../../engine/incidents/incident.ts";
 import { isOutage, symptomOf } from "../../engine/incidents/symptom.ts";
@@ -9,6 +15,10 @@ import { showSamePool } from "../../engine/view/cluster/sameCluster.ts";
 import type { PoolFinding } from "../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../webview/l10n.ts";
 
+/**
+ * The kind of notification that an event calls for; undefined for none. `nearMerge` means that a pod's address was
+ * reused, so that two pools may merge at any moment.
+ */
 export function interruptionFor(event: IncidentEvent): "merge" | "nearMerge" | "outage" | undefined {
   if (event.kind !== "opened" && event.kind !== "worsened") return undefined;
 
@@ -16,11 +26,16 @@ export function interruptionFor(event: IncidentEvent): "merge" | "nearMerge" | "
   if (problem.kind === "reusedAddress") return "nearMerge";
   if (!hasNature(problem, "merge")) return isOutage(symptomOf(problem)) ? "outage" : undefined;
 
-  // The first notification is still on screen when a merge becomes certain.
+  // Notify only for the incident's first harmful symptom. When a likely merge later becomes certain, the first
+  // notification is still on screen.
   return incident.symptoms.filter(({ harms }) => harms.length > 0).length === 1 ? "merge" : undefined;
 }
 
-/** Two observed clusters that have merged each have an incident. The one that names members has more to offer. */
+/**
+ * Returns the merges that still need a notification. If fra and ams have merged and both are observed, each has an
+ * incident for the same merge, but the user should be told once. Of two such findings, one that names members is
+ * preferred to one that only comes from comparing the two pools, because its notification can offer firewall rules.
+ */
 export function unannounced<Merge extends PoolFinding>(
   merges: readonly Merge[],
   announced: readonly PoolFinding[],
@@ -34,8 +49,8 @@ export function unannounced<Merge extends PoolFinding>(
 }
 
 /**
- * A notification can't be updated or withdrawn, so it says only what stays true: the place and the start. The diagnosis
- * may change within seconds, from "no leader" to "quorum lost".
+ * `Outage in ams. First signs at 10:36:02.` A notification can't be updated or withdrawn, so it says only what stays
+ * true: the place and the start. The diagnosis may change within seconds, from "no leader" to "quorum lost".
  */
 export function outageText({ subject }: Problem, clusterName: string, sinceMs: number): string {
   const start = t`First signs at ${clockText(sinceMs)}.`;

@@ -1,4 +1,11 @@
-/** Notifies of merges and outages, even if they began before observing did. */
+/**
+ * Shows a VS Code notification when an observed pool has merged with another, is about to, or has an outage, even if
+ * that began before Lanekeeper started observing. An outage reads "Outage in ams. First signs at 10:36:02."
+ *
+ * It listens to the events of incidents (troubles that are tracked from first symptom to recovery), and
+ * `interruptions.ts` decides which of them deserve a notification. Test clusters and pools that the user has muted
+ * get none.
+ */
 import * as vscode from "vscode";
 import {
   copyNotice,
@@ -20,19 +27,24 @@ import type { Services } from "../services.ts";
 import { readSettings } from "../workbench/settings.ts";
 import { showWarning, withoutLinks } from "../workbench/showMessage.ts";
 
-/** How long to wait before notifying, ms, so that the count includes all members of the other pool as they appear. */
+/**
+ * How long a merge's notification is delayed, so that its count includes the other pool's members that are still
+ * arriving.
+ */
 const SETTLE_MS = 2_000;
-/** Workspace state entry: ids of the pools with "Don't Show for This Pool". */
+/** The key in the workspace state for the ids of the pools that the user has muted with "Don't Show for This Pool". */
 const QUIET_POOLS = "lanekeeper.quietPools";
 
 export function registerNotices(services: Services, dashboards: Dashboards): vscode.Disposable {
   const { statuses, workspaceState: memento } = services;
-  /** The merges that wait for their notification, and those that had one, by the id of their incident. */
+  /** The merge incidents whose notification is waiting for `SETTLE_MS` to pass. */
   const settling: Incident[] = [];
+  /** The open merge incidents that have had their notification, by incident id. */
   const announced = new Map<string, Incident>();
 
   const isWanted = (view: PoolView): boolean =>
     !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
+  /** The incident with its finding and pool in the latest report, as a list of one; empty if the report has none. */
   const currentOf = (incident: Incident) => {
     const report = statuses.clusterOf(incident.watch)?.report;
     const live = report && problemOf(incident, report)?.live;
@@ -70,7 +82,7 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
   });
 }
 
-/** It has a link instead of a button, which would keep it on screen. */
+/** "Show" is a link in the text, because a button would keep the notification on screen until it is dismissed. */
 function announceOutage(message: string): void {
   void vscode.window.showErrorMessage(`${withoutLinks(message)} [${t`Show`}](command:${STATUS_CLICK})`);
 }
@@ -81,6 +93,10 @@ async function warnBeforeMerge({ info }: PoolView, { sentence }: FindingRow, das
   if (chosen === show) await dashboards.open(info.id, { page: "overview" });
 }
 
+/**
+ * Shows the notification for a merge, with the config line that caused it if that is known, and runs the chosen
+ * button.
+ */
 async function notify(
   view: PoolView,
   merge: FindingRow,
@@ -88,7 +104,8 @@ async function notify(
   dashboards: Dashboards,
 ): Promise<void> {
   const show = t`Show`;
-  // If isolating now would do harm, offer the runbook in place of firewall rules.
+  // Offer firewall rules only if blocking traffic is safe now and the two sides are known. Otherwise offer the
+  // runbook, which separates the pools step by step.
   const isRulesNext = isIsolationNext(view, merge) && !isCompared({ view, finding: merge });
   const act = isRulesNext ? t`Block Traffic…` : t`Separate Pools…`;
   const never = t`Don't Show for This Pool`;

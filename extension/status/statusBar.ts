@@ -1,4 +1,8 @@
-/** The status bar item: the worst that the observed pools show, in words. A click opens that pool. */
+/**
+ * Lanekeeper's item in VS Code's status bar. It names the worst problem of all observed pools, such as "Quorum lost
+ * in fra", and a click opens that pool's dashboard. The tooltip has a line for each cluster and each running
+ * recording. `statusSummary.ts` chooses the text; this file adds the icon, the colour and the tooltip.
+ */
 import * as vscode from "vscode";
 import { compareNames, statusText, type PoolStatus } from "../../engine/index.ts";
 import { hasProblem, type Tone } from "../../engine/view/report/report.ts";
@@ -9,7 +13,7 @@ import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../workbench/settings.ts";
 import { barSummary } from "./statusSummary.ts";
 
-/** VS Code has only these two backgrounds. */
+/** The icon and background for each tone (the report's class of severity). VS Code allows only these two backgrounds. */
 const LOOKS: Readonly<Record<Tone, { icon: string; background?: "error" | "warning" }>> = {
   merge: { icon: "warning", background: "warning" },
   outage: { icon: "error", background: "error" },
@@ -35,6 +39,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
 
   const show = (): void => {
     const { statusBarShow, mergeNotices } = readSettings();
+    // A cluster can consist of several pools. Keep only its main pool, whose status covers the whole cluster.
     const pools = statuses.list().filter(({ partOf }) => partOf === undefined);
     // Test clusters count only while no real pool is observed.
     const real = pools.filter(({ isTest }) => !isTest);
@@ -68,6 +73,10 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
   );
 }
 
+/**
+ * A line of the tooltip. The member counts are left out while the pool doesn't answer, since they would be out of
+ * date.
+ */
 function poolText(pool: PoolStatus): string {
   const isCurrent = pool.answeredAtMs > 0 && !hasProblem(pool, "silent");
   const { alive, suspect, failed } = pool;

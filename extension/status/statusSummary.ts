@@ -1,4 +1,9 @@
-/** What the status bar says about all pools. No VS Code here. */
+/**
+ * Condenses the statuses of all observed pools into the one short text that `statusBar.ts` shows, such as `merged:
+ * dc1+dc2` or `web-3 failed`. Each status lists its pool's problems, the worst first. A problem has a label of a few
+ * words and a tone: its class of severity, such as `outage`, `trouble` or `well`, which decides the colour. No VS
+ * Code here.
+ */
 import { compareNames, byTone, series, type BriefProblem, type PoolStatus } from "../../engine/index.ts";
 import { mergeLabel, NAMED_MAX } from "../../engine/view/text/formatting.ts";
 import { byCertainty } from "../../engine/incidents/poolStatus.ts";
@@ -10,11 +15,15 @@ import { t, textOf } from "../../webview/l10n.ts";
 export interface BarSummary {
   readonly text: string;
   readonly tone: Tone;
-  /** The pool that a click opens; undefined for all of them. */
+  /** The id of the pool that a click opens. Undefined if no single pool stands out; a click then shows all pools. */
   readonly poolId?: string | undefined;
 }
 
-/** Such as `merged: dc1+dc2`, `no answer: dc1 LAN`, `web-3 failed`, or `dc1 LAN: 12 alive`. */
+/**
+ * Describes the worst problem of any pool, together with similar problems of other pools: `merged: dc1+dc2`, `no
+ * answer: dc1 LAN`, `fra-s1 just left · fra-c1 failed`. Without a problem, the text is like `dc1 LAN: 12 alive`.
+ * `areMergesShown` is false if the user has turned merge notices off; merges are then left out.
+ */
 export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean): BarSummary {
   const isShown = (problem: BriefProblem): boolean => areMergesShown || !isOrWasMerge(problem);
   const troubled = pools
@@ -28,7 +37,8 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
 
   const [worst] = troubled;
   if (worst === undefined) {
-    // What wasn't checked is no all-clear, and neither is a merge whose notices are off.
+    // There is no problem to show. The tone is still "doubt" if a pool wasn't fully checked, or has a merge that the
+    // user's settings hide.
     const tone = pools.every((pool) => pool.tone === "well") ? "well" : "doubt";
     return { text: aliveText(pools), tone, poolId: pools.length === 1 ? pools[0]?.id : undefined };
   }
@@ -60,7 +70,8 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
     if (kind === "waiting") return t`asking ${names} …`;
     if (isKind(problem, "disagreement", "peersApart")) return `${labels}: ${names}`;
 
-    // These labels have their place already, and more wouldn't fit into a narrow window.
+    // These labels already say where the problem is ("Quorum lost in fra"), so the pool's name is left out. It
+    // wouldn't fit into a narrow window.
     if (tone === "outage" || (tone === "trouble" && kind !== "pastMerge")) return downText();
     if (subject.kind === "link") return labels;
     return pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`;
@@ -76,7 +87,7 @@ function isAlike(a: BriefProblem, b: BriefProblem): boolean {
   return a.tone === b.tone && PROBLEMS[a.kind].nature === PROBLEMS[b.kind].nature;
 }
 
-/** No sum for several pools, because a server is a member of two. */
+/** `fra: 12 alive`, or `2 pools: no member down`. Counts aren't added up, because a server is in a LAN and a WAN pool. */
 function aliveText([first, ...others]: readonly PoolStatus[]): string {
   if (first === undefined) return t`No pool is observed`;
   return others.length === 0
@@ -84,7 +95,7 @@ function aliveText([first, ...others]: readonly PoolStatus[]): string {
     : t`${others.length + 1} pools: no member down`;
 }
 
-/** Removes duplicates, because two observed pools may show the same thing. */
+/** Joins the texts into a short, sorted list without duplicates. Two observed pools may report the same problem. */
 function distinctSeries(all: readonly string[]): string {
   return t`${series([...new Set(all)].sort(compareNames), NAMED_MAX)}`;
 }

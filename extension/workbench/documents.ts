@@ -1,4 +1,9 @@
-/** Opens and saves generated output: named untitled documents, files in a new folder, and results. */
+/**
+ * The ways in which commands hand generated output, such as firewall rules or a diagnosis, to the user: as an unsaved
+ * editor tab (`openDocument`), as files on disk (`saveFiles`, `writeInFolder`), in a pool's dashboard (`showResult`),
+ * or as a read-only Markdown page (`ReportPages`). Nothing is overwritten by accident: if `rules.sh` exists, the new
+ * tab is named `rules-2.sh`.
+ */
 import { homedir } from "node:os";
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
@@ -14,10 +19,16 @@ interface MadeFile {
   readonly text: string;
 }
 
-/** The last call. Calls run one after another, because a name counts as taken only once its tab is there. */
+/**
+ * The latest call of `openDocument`. Calls run one after another, because a name counts as taken only once its tab is
+ * open.
+ */
 let last: Promise<void> = Promise.resolve();
 
-/** A language that no installed extension knows is shown as plain text, Terraform as HCL. */
+/**
+ * Opens the text in a new, unsaved tab. If no installed extension knows its language, it is shown as plain text, or
+ * as HCL in the case of Terraform.
+ */
 export function openDocument(file: MadeFile): Promise<void> {
   last = last.catch(() => undefined).then(() => open(file));
   return last;
@@ -69,7 +80,7 @@ async function askForParent(name: string): Promise<vscode.Uri | undefined> {
 }
 
 interface FileToWrite extends Pick<MadeFile, "name" | "text"> {
-  /** The text that the file has now, if it is meant to be replaced. */
+  /** To overwrite an existing file, the text that it is expected to contain. A local file with any other text is kept. */
   readonly replaces?: string | undefined;
 }
 
@@ -101,8 +112,8 @@ function usualFolder(): vscode.Uri {
 }
 
 /**
- * `rules.sh`, or `rules-2.sh` if a file or tab has that name. Checks tabs: one not yet restored has no
- * document.
+ * An `untitled:` URI for `rules.sh`, or for `rules-2.sh` if a file or tab has that name. It looks at tabs rather than
+ * open documents, because a tab that VS Code hasn't restored yet after a reload has no document.
  */
 async function unusedUri(name: string): Promise<vscode.Uri> {
   const tabs = vscode.window.tabGroups.all.flatMap((group) => group.tabs);
@@ -125,7 +136,7 @@ export function exists(file: vscode.Uri): Thenable<boolean> {
   );
 }
 
-/** Shows the result of a check in the pool's dashboard. */
+/** Shows the result of a health check or an isolation check, on the page of the pool's dashboard where it belongs. */
 export async function showResult(poolId: string, result: ShownResult): Promise<void> {
   const page = result.of === "isolation" ? "separate" : "overview";
   await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page, result });
@@ -135,7 +146,7 @@ const SCHEME = "lanekeeper-report";
 /** How many pages are kept; the tabs of older ones lose their text. */
 const PAGES_MAX = 20;
 
-/** Pages that show Markdown rendered. They are kept in memory only. */
+/** Shows generated Markdown, such as a diagnosis, in VS Code's Markdown preview. The texts are kept in memory only. */
 export class ReportPages implements vscode.Disposable {
   private readonly pages = new Map<string, string>();
   private readonly registration: vscode.Disposable;
@@ -160,6 +171,7 @@ export class ReportPages implements vscode.Disposable {
     await vscode.commands.executeCommand(command, uri);
   }
 
+  /** Whether the URI is that of one of these pages. */
   owns({ scheme }: vscode.Uri): boolean {
     return scheme === SCHEME;
   }

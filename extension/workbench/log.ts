@@ -1,4 +1,8 @@
-/** The *Lanekeeper* output channel, and the wrapper that every command uses. Keys are never logged. */
+/**
+ * Registers the extension's commands and reports their failures. A feature sets its handler with `onCommand`, and
+ * simply throws if something goes wrong: the user sees the message in a notification, and the stack goes to the log,
+ * which is the *Lanekeeper* output channel. Gossip keys are never logged.
+ */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { ALL_COMMANDS } from "../contributions.ts";
@@ -6,9 +10,12 @@ import { showError, showInformation } from "./showMessage.ts";
 
 export type Log = vscode.LogOutputChannel;
 
-/** The command needs another step first. The user sees a button for that step, not an error. */
+/**
+ * Thrown by a command that needs another step first. The user sees a button for that step, not an error: for example,
+ * the message "Linting is off." with the button "Open Setting".
+ */
 export class NeedsFirst extends Error {
-  /** The button's title, and the command that it runs with its arguments. */
+  /** `title` is the button's label. A click runs the VS Code command `command` with `args`. */
   constructor(
     message: string,
     readonly title: string,
@@ -29,7 +36,10 @@ export function onCommand(id: string, run: (...args: never[]) => unknown): void 
   handlers.set(id, run);
 }
 
-/** Registers all commands. `load` imports the handlers that activation doesn't need, on first use. */
+/**
+ * Registers every command with VS Code. To keep activation fast, most handlers aren't loaded yet: `load` is called
+ * once, when the user first runs a command that has no handler, and must set the remaining ones.
+ */
 export function registerCommands(log: Log, load: () => Promise<void>): vscode.Disposable[] {
   let loading: Promise<void> | undefined;
   return ALL_COMMANDS.map((id) =>
@@ -63,7 +73,7 @@ async function reportFailure(log: Log, id: string, cause: unknown): Promise<void
   if (chosen === show) log.show();
 }
 
-/** Sets a key of `CONTEXTS`, for `when` clauses. */
+/** Sets a context key (see `CONTEXTS` in `../contributions.ts`), which the `when` clauses in `package.json` can test. */
 export function setContext(key: string, value: unknown): void {
   void vscode.commands.executeCommand("setContext", key, value);
 }

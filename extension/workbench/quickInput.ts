@@ -1,6 +1,10 @@
 /**
- * Prompts for the user, alone or as steps with a back button. All stay open when they lose the focus, because
- * users look up answers in other windows, and a dashboard takes the focus when it loads.
+ * Wrappers for VS Code's pick lists, input boxes, confirmations and progress notifications. A prompt can be shown
+ * alone (`pickOne`, `askText`), or as one step of a wizard with a back button (`runSteps` with `pickStep` or
+ * `inputStep`).
+ *
+ * Pick lists and input boxes stay open when they lose the focus, because users look up answers in other windows, and
+ * a dashboard takes the focus when it loads.
  */
 import * as vscode from "vscode";
 import { showInformation, withoutLinks } from "./showMessage.ts";
@@ -21,11 +25,12 @@ export function noteItem(text: string): vscode.QuickPickItem {
   return { label: `$(info) ${text}`, alwaysShow: true };
 }
 
-/** What a step returns: a value, one step back, or the end of all steps. */
+/** How the user left a step of a wizard: with an answer, with the back button, or by cancelling the whole wizard. */
 export type StepResult<T> =
   | { readonly kind: "next"; readonly value: T }
   | { readonly kind: "back" | "cancelled" };
 
+/** What the title bar of a step shows: the wizard's title, and a position such as 2/4. */
 export interface StepFrame {
   readonly title: string;
   /** Counted from 1. */
@@ -34,8 +39,9 @@ export interface StepFrame {
 }
 
 /**
- * Runs the steps in order, and returns false if the user cancelled. The user can go back, and an answer can change
- * later steps. Starts at index `first`; earlier steps are already answered and appear only on going back.
+ * Runs a wizard's steps in order, and returns false if the user cancelled. `stepsNow` is called again before each
+ * step, so an answer can change the later steps. The wizard starts at index `first`; earlier steps count as answered,
+ * and appear only if the user goes back.
  */
 export async function runSteps(
   title: string,
@@ -114,7 +120,7 @@ export function inputStep(
   },
 ): Promise<StepResult<string>> {
   const box = vscode.window.createInputBox();
-  // A prompt may quote an agent.
+  // The prompt may quote untrusted text from an agent, and VS Code would render links in it.
   box.prompt = withoutLinks(options.prompt);
   box.value = options.value ?? "";
   box.placeholder = options.placeholder ?? "";
@@ -127,13 +133,14 @@ export function inputStep(
   });
 }
 
+/** Shows `input` until the user leaves it. `accept` is called on Enter, and returns undefined to keep the input open. */
 function runStep<T>(
   input: vscode.QuickPick<vscode.QuickPickItem> | vscode.InputBox,
   frame: StepFrame,
   accept: () => StepResult<T> | undefined,
 ): Promise<StepResult<T>> {
   input.title = frame.title;
-  // The number of steps depends on the first answer.
+  // The first step shows no position such as 1/4, because the number of steps depends on its answer.
   if (frame.step > 1) Object.assign(input, { step: frame.step, totalSteps: frame.totalSteps });
   input.ignoreFocusOut = true;
   input.buttons = frame.step > 1 ? [vscode.QuickInputButtons.Back] : [];
@@ -162,15 +169,18 @@ function runStep<T>(
 }
 
 /**
- * Splits a text into the words that fit into `lengthMax` characters and the rest, because rows and lenses
- * don't wrap.
+ * Splits a text into the words that fit into `lengthMax` characters and the rest, for list rows and code lenses,
+ * which don't wrap. With a limit of 10, "web-7 has failed" gives `["web-7 has", "failed"]`.
  */
 export function wordsThatFit(text: string, lengthMax: number): readonly [fits: string, rest: string] {
   const end = text.length > lengthMax ? text.lastIndexOf(" ", lengthMax) : -1;
   return end < 0 ? [text, ""] : [text.slice(0, end), text.slice(end + 1)];
 }
 
-/** The only one, or the one that the user picks. */
+/**
+ * Lets the user pick one of `all`, or returns a single element without asking. Undefined if there is none or they
+ * cancel.
+ */
 export async function chooseOne<T>(
   all: readonly T[],
   placeHolder: string,
@@ -200,7 +210,10 @@ export function showStatusMessage(text: string): void {
   vscode.window.setStatusBarMessage(text, 8_000);
 }
 
-/** Shows the work in a notification with a Cancel button; undefined if it was canceled. */
+/**
+ * Runs `work` while showing a progress notification with a Cancel button. If `work` rejects after the user has
+ * canceled, the result is undefined instead of an error.
+ */
 export function cancellable<T>(
   title: string,
   work: (cancel: vscode.CancellationToken) => Promise<T>,

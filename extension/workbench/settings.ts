@@ -1,6 +1,7 @@
 /**
- * Reads the settings `lanekeeper.*`, cheaply enough for every use. A number out of bounds counts as the
- * nearest allowed one.
+ * Reads the user's `lanekeeper.*` settings into typed objects, with defaults filled in and units converted (for
+ * example, minutes to ms). A number that is out of bounds is clamped. Reading is cheap, so call `readSettings` or
+ * `readLintSettings` at each use instead of keeping the result. The keys are in `../contributions.ts`.
  */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
@@ -68,6 +69,7 @@ export function readLintSettings() {
   };
 }
 
+/** The error for a lint command to throw while linting is disabled. The user gets a button that opens the setting. */
 export function lintingIsOff(): NeedsFirst {
   return new NeedsFirst(t`Linting is off.`, t`Open Setting`, "workbench.action.openSettings", [
     `lanekeeper.${SETTINGS.lintEnable}`,

@@ -1,4 +1,7 @@
-/** VS Code's notifications, made safe for texts that name members: a link in a name could run a command. */
+/**
+ * Shows VS Code notifications with Markdown links disabled. Messages often quote member names, which come from the
+ * network, and a member named `[click](command:…)` would otherwise appear as a link that runs a command.
+ */
 import * as vscode from "vscode";
 
 type Choice = Thenable<string | undefined>;
@@ -15,7 +18,10 @@ export function showError(text: string, ...buttons: string[]): Choice {
   return vscode.window.showErrorMessage(withoutLinks(text), ...buttons);
 }
 
-/** Notifications render `[text](command:…)` as a link. */
+/**
+ * Breaks up Markdown links by inserting a space: `[text](command:…)` becomes `[text] (command:…)`, which is plain
+ * text.
+ */
 export function withoutLinks(text: string): string {
   return text.replaceAll("](", "] (");
 }

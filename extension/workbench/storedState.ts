@@ -1,7 +1,11 @@
 /**
- * Wraps VS Code's stored state with format versions. The version is stored next to the values, so release
- * 0.1.0, which wrote none (version 1), can still read them. Values from a newer release are left untouched,
- * and changes to them are kept in memory until the window closes. No VS Code here.
+ * Wraps VS Code's key-value stores (`workspaceState` and `globalState`), so that an older release of Lanekeeper
+ * doesn't misread or overwrite what a newer one has stored. Each entry (a key such as `lanekeeper.knownPools`) has a
+ * format version. An entry with a newer version than ours reads as empty and is left untouched; changes to it are
+ * kept in memory until the window closes.
+ *
+ * The versions are stored under a key of their own, not inside the values, so release 0.1.0, which knows no versions
+ * and writes format 1, can still read the values. No VS Code here.
  */
 import type { Memento } from "vscode";
 import { t } from "../../webview/l10n.ts";
@@ -11,9 +15,10 @@ import { t } from "../../webview/l10n.ts";
  * format in `get`.
  */
 const VERSION = 1;
+/** The key under which the format version of each entry is stored. */
 const VERSIONS = "lanekeeper.versions";
 
-/** What users call the values, by their entry. */
+/** A description of each entry, for the warning "A newer version of Lanekeeper saved remembered pools. …" */
 export const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
   "lanekeeper.clusters": t`remembered clusters`,
@@ -35,7 +40,7 @@ export class StoredState implements Memento {
   /** This window's values for the entries that a newer release stored. */
   private readonly instead = new Map<string, unknown>();
 
-  /** `warn` is called with one sentence if a newer release stored something here. */
+  /** `warn` is called once, with a message for the user, if a newer release has stored any entry of `memento`. */
   constructor(
     private readonly memento: Memento,
     warn: (message: string) => void,
@@ -72,7 +77,7 @@ export class StoredState implements Memento {
   }
 }
 
-/** One sentence about stored things that only a newer release can read. */
+/** The warning that `what`, such as "remembered pools", was stored by a newer release and can't be used. */
 export function newerText(what: string): string {
   return t`A newer version of Lanekeeper saved ${what}. Update the extension to use this data. Until then, it isn't changed.`;
 }

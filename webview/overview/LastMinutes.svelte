@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** The last minutes of the timeline, small enough to be in view below the picture. */
+  /**
+   * The "Last 10 minutes" section of the Overview page: a small timeline with up to four lanes. A lane is a row of
+   * bars for one incident or one member, such as a bar for the time in which web-7 was suspect, followed by one since
+   * it failed. `lanes.ts` computes the lanes, and a button leads to the full Timeline page.
+   */
   import { clockText, durationText } from "../../engine/view/text/formatting.ts";
   import { findMember, memberName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
@@ -16,6 +20,7 @@
   const fromMs = $derived(nowMs - SPAN_MS);
   const entries = $derived(pool.isLive ? story.map((entry) => asInHeadline(entry, lead)) : []);
   const warned = $derived([...(marks?.members ?? [])].filter(([, { look }]) => look === "warned"));
+  /** The warning for each member that runs but has a problem, by member name: "web-7" → "cut off". */
   const warnings = $derived(new Map(warned.map(([id, { word }]) => [memberName(view, id), word])));
   const lanes = $derived(lanesWithin({ fromMs, toMs: nowMs }, entries, log, warnings));
   const more = $derived(lanes.length - LANES_MAX);

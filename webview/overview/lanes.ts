@@ -1,4 +1,9 @@
-/** The lanes below the picture: the incidents of the last minutes, then the members that changed. Pure. */
+/**
+ * Computes the small timeline that `LastMinutes.svelte` draws. A lane is one row of it, with a bar for each period of
+ * trouble. There is a lane for each incident of the cluster's story (its history of incidents, such as "Quorum lost
+ * in ams (ongoing)"), for each period in which the cluster wasn't watched, and for each member that was suspected,
+ * failed or left according to the event log. Pure.
+ */
 import type { EventLog } from "../../engine/view/pool/event.ts";
 import { escapeControlChars } from "../../engine/view/text/formatting.ts";
 import type { Lead } from "../../engine/incidents/lead.ts";
@@ -12,13 +17,14 @@ import type { SignKind } from "./signs.ts";
 
 interface Bar extends TimeWindow {
   readonly kind: SignKind;
+  /** What the bar stands for, such as "failed". It begins the bar's tooltip. */
   readonly word: string;
 }
 
 interface Lane {
   readonly title: string;
   readonly isMember: boolean;
-  /** It is over, and so drawn pale. */
+  /** The lane's trouble is over, so the lane is drawn pale. */
   readonly isPast: boolean;
   readonly bars: readonly Bar[];
 }
@@ -30,7 +36,10 @@ const STATE_KINDS: Partial<Record<MemberState, SignKind>> = {
   left: "known",
 };
 
-/** What lasts comes first, then what has ended last. `warnings` has words such as `cut off`, by member. */
+/**
+ * The lanes that have a bar within the time window: ongoing trouble first, then the most recently ended. `warnings`
+ * has the report's warnings about running members, by member name: "web-7" → "cut off".
+ */
 export function lanesWithin(
   { fromMs, toMs }: TimeWindow,
   story: readonly StoryEntry[],
@@ -48,7 +57,11 @@ export function lanesWithin(
     .sort((a, b) => Number(a.isPast) - Number(b.isPast) || lastMs(b) - lastMs(a));
 }
 
-/** The headline says "recovering" until the lists have caught up, which can be after its incident has ended. */
+/**
+ * Changes an ended incident back to "recovering" while the headline still calls it that, so that the two agree. The
+ * headline does so until the member lists have caught up with the repair. `lead` is the trouble that the headline is
+ * about.
+ */
 export function asInHeadline(entry: StoryEntry, lead: Lead | undefined): StoryEntry {
   const isOwn = entry.kind === "incident" && entry.state === "over" && entry.incident === lead?.incident?.id;
   return isOwn && lead.state === "recovering" ? { ...entry, state: "recovering" } : entry;
@@ -68,7 +81,10 @@ function ofEntry(entry: StoryEntry, nowMs: number): Lane[] {
   return [{ title, isMember: false, isPast: entry.state === "over", bars }];
 }
 
-/** A member's trouble isn't over while the report warns of it, even if the lists have it as alive again. */
+/**
+ * Extends a member's lane up to now with a bar for the report's warning `word`, such as "cut off". The member's
+ * trouble isn't over while the report warns of it, even if the member lists have it as alive again.
+ */
 function withWarning(lane: Lane, word: string | undefined, nowMs: number): Lane {
   const last = lane.bars.at(-1);
   if (word === undefined || last === undefined || !lane.isPast) return lane;
@@ -83,7 +99,7 @@ function ofMember({ member, spans }: Swimlane): Lane {
     if (state === "reaped" && spans[at - 1]?.state === "alive")
       return [{ kind: "question", word: t`dropped from the list`, fromMs, toMs: fromMs }];
 
-    // A leftover that is listed for the first time hasn't changed.
+    // Draw no bar for a member that had already failed or left when it was first listed: no change was observed.
     const isFirstListing = state !== "suspect" && spans[at - 1]?.state === "unknown";
     const kind = isFirstListing ? undefined : STATE_KINDS[state];
     return kind === undefined ? [] : [{ kind, word: STATE_WORDS[state], fromMs, toMs }];

@@ -1,4 +1,7 @@
-/** The colour and the sign of a headline, a check, a box or a link. The style sheet has a class `kind-…` for each. */
+/**
+ * The sign and the colour with which the Overview page shows the state of a headline, a check, a datacenter's box or
+ * a link. A `SignKind` selects both: `broken` has the sign ✕, and gets its colour from the CSS class `kind-broken`.
+ */
 import type { Tone } from "../../engine/view/report/report.ts";
 
 /** The signs are for readers who can't tell the colours apart. `separated`: a merge whose sides no longer gossip. */
@@ -15,6 +18,7 @@ export const KIND_SIGNS = {
 
 export type SignKind = keyof typeof KIND_SIGNS;
 
+/** The sign and colour for each tone, which is the class of severity that the report gives to a problem. */
 export const TONE_KINDS: Readonly<Record<Tone, SignKind>> = {
   merge: "merge",
   outage: "broken",

@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** The unnamed members of a group as small dots. They are one button, for the member at the pointer or the arrow keys. */
+  /**
+   * Draws the crowd of a card (the box of one datacenter): the members for whose names there is no room, as a grid of
+   * small dots. There can be thousands, so they are a few SVG paths inside a single button. The button acts for the
+   * member that the mouse or the arrow keys point at: its tooltip reads "web-7: alive", and a click selects web-7.
+   */
   import { shownName, type MemberId } from "../../../engine/view/pool/poolView.ts";
   import { memberMenu } from "../../members/memberMenu.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";

@@ -1,5 +1,11 @@
 <script lang="ts">
-  /** Up to four boxes, with a line for each link. CSS places the boxes, and the lines are then drawn between them. */
+  /**
+   * Draws a picture (see `picture.ts`) of up to four groups of members, usually datacenters: a box for each group, a
+   * labelled line for each link between two groups, and an arrow from a member to one that it suspects. CSS places
+   * the boxes; they are then measured, and the lines are drawn in an SVG. `Matrix.svelte` takes over for more groups.
+   *
+   * `onrules` is called when the user asks for firewall rules that block a link.
+   */
   import GroupCard from "./GroupCard.svelte";
   import { layoutOf } from "./layout.ts";
   import { arrowPath, linesOf, type Box, type Seat } from "./lines.ts";
@@ -18,7 +24,7 @@
   const { boxPx, gapPx, isTight, crowdSize } = $derived(layoutOf(cards, widthPx));
   const lines = $derived(linesOf(picture, boxes));
 
-  /** Finds the boxes and the ends of arrows, from the picture's top left corner. */
+  /** Measures the boxes and the members at the ends of arrows, relative to the picture's top left corner. */
   function measure(): void {
     const { x, y } = element.getBoundingClientRect();
     const boxOf = (part: Element): Box => {
@@ -37,7 +43,8 @@
     });
   }
 
-  // A ResizeObserver also fires once initially, after the browser's next layout.
+  // No direct call of `measure` is needed: a ResizeObserver also fires once initially, after the browser's next
+  // layout.
   $effect(() => {
     if (widthPx === 0 || (cards.length === 1 && suspicions.length === 0)) return undefined;
 

@@ -1,12 +1,16 @@
 <script lang="ts">
-  /** A member's mark: the shape of its look, and a star for the leader. A server's frame shows its state in the WAN pool. */
+  /**
+   * The icon of one member in the picture and its legend. The shape shows the member's look (how the report rates
+   * it), such as a circle for alive or a cross for failed. A server has a frame, coloured by its state in the WAN
+   * pool, and the Raft leader has a star.
+   */
   import type { Look } from "../../../engine/view/report/memberMarks.ts";
   import { LEADERS, type Dot } from "./dots.ts";
   import { TONE_KINDS } from "../signs.ts";
   import { shapePath } from "./shapes.ts";
 
   interface Props extends Partial<Pick<Dot, "isServer" | "wan" | "leader">> {
-    /** The legend shows frames without one. */
+    /** Omitted by the legend, to show a server's frame with no shape inside. */
     look?: Look;
   }
   let { look, isServer = false, wan, leader }: Props = $props();

@@ -1,5 +1,11 @@
 <script lang="ts">
-  /** One datacenter or side with its members. They are one tab stop, and the arrow keys go through them. */
+  /**
+   * The box of one group in the picture: a datacenter, or one side of a merged or split pool. `picture.ts` computes
+   * the `card`. Below the title and the counts ("3 of 3 servers · 12 clients") come the named servers and clients,
+   * the missing peers that no list has any more, the remaining members as small dots, and Lanekeeper's own observers.
+   *
+   * The named members are a single tab stop, and the arrow keys move between them.
+   */
   import { memberName, stateOf } from "../../../engine/view/pool/poolView.ts";
   import { t } from "../../l10n.ts";
   import { memberMenu } from "../../members/memberMenu.ts";

@@ -1,5 +1,8 @@
 <script lang="ts">
-  /** Explains the marks that the picture has now. */
+  /**
+   * The legend below the picture of the cluster. It lists only the symbols that the picture currently contains: the
+   * cross for "failed", for example, appears only while a member has failed.
+   */
   import { t } from "../../l10n.ts";
   import { ALIVE_MARK, LEADERS, wanText } from "./dots.ts";
   import Glyph from "./Glyph.svelte";
@@ -11,6 +14,7 @@
 
   const { cards, links, suspicions } = $derived(picture);
   const marks = $derived([
+    // Members that are alive and well have no entry in a card's `marks`.
     ...(cards.some(({ ids, marks }) => marks.size < ids.length) ? [ALIVE_MARK] : []),
     ...cards.flatMap(({ marks, forgotten }) => [...marks.values(), ...forgotten]),
   ]);

@@ -1,5 +1,8 @@
 <script lang="ts">
-  /** The state of a link, which opens its details. A merge also has the button that ends it. */
+  /**
+   * The label of a link between two groups of members, on the link's line or in the table: "✓ 8 ms", "✕ broken" or "⇄
+   * merged". A click opens the link's details. The label of a merge also has a button for separating the two sides.
+   */
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS } from "../signs.ts";
   import { linkText, type GroupLink } from "./links.ts";

@@ -1,5 +1,11 @@
 <script lang="ts">
-  /** More than four boxes: a row for each, and a cell for each link. The cells are one tab stop, and the arrow keys go through them. */
+  /**
+   * Draws a picture (see `picture.ts`) of more than four groups of members, where lines between boxes would be
+   * unreadable. Each group, usually a datacenter, gets a row and a column. The cell in the row of fra and the column
+   * of ams shows the round-trip time of their link, or the sign of its state.
+   *
+   * The cells are a single tab stop, and the arrow keys move between them.
+   */
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import GroupCard from "./GroupCard.svelte";
   import { KIND_SIGNS } from "../signs.ts";
@@ -10,7 +16,10 @@
 
   let { picture, nowMs }: { picture: Picture; nowMs: number } = $props();
 
-  /** The width of a letter. Names that don't fit above a cell stand upright. */
+  /**
+   * The estimated width of a letter. If the longest title is wider than a cell, the column heads are written
+   * vertically.
+   */
   const LETTER_PX = 9;
 
   let element: HTMLElement;
@@ -29,6 +38,7 @@
 
     const cells = [...element.querySelectorAll<HTMLElement>(".cell")];
     let at = cells.indexOf(event.currentTarget) + step;
+    // Skip the cells without a link, which are spans rather than buttons.
     while (cells[at] instanceof HTMLSpanElement) at += step;
     cells[at]?.focus();
   }

@@ -1,5 +1,8 @@
 <script lang="ts">
-  /** The same as the drawing, for screen readers and for copying. */
+  /**
+   * The picture of the cluster (see `picture.ts`) as two tables, for screen readers and for copying: one of the
+   * groups of members, usually datacenters, and one of the links between them. "Show as Table" switches to it.
+   */
   import Button from "../../controls/Button.svelte";
   import Table from "../../controls/Table.svelte";
   import { t } from "../../l10n.ts";

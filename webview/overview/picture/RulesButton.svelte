@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** Leads to the rules that block a link: a button for a merge, and a menu for a federation, which is rarely unwanted. */
+  /**
+   * Offers firewall rules that block a link of the picture, by calling `onrules`. A link between two merged pools
+   * gets the button "Block Traffic…", or "How to Separate" if rules are unsafe or unsuitable. A WAN link between
+   * federated datacenters is usually intended, so there the offer is tucked into a menu. A past moment gets neither.
+   */
   import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
   import Button from "../../controls/Button.svelte";
   import MoreMenu from "../../controls/MoreMenu.svelte";

@@ -1,5 +1,12 @@
 <script lang="ts">
-  /** The details of the member, box or link that is selected in the picture. */
+  /**
+   * The details panel beside the picture of the cluster. It shows what the user has clicked: a member, a card (the
+   * box of a datacenter or side), or a link between two cards. Cards and links are the picture's "parts";
+   * `details.ts` computes their texts.
+   *
+   * For a failed client, the panel offers a force-leave, provided that the failure is its only problem and nothing
+   * suggests a merge.
+   */
   import type { Snippet } from "svelte";
   import { isServer } from "../../../engine/view/members/datacenters.ts";
   import { isListedFailed } from "../../../engine/view/kinds/problemKinds.ts";
@@ -26,6 +33,10 @@
   const { selection } = dashboard;
   const { report } = $derived(dashboard);
   const { whole } = $derived(picture);
+  /**
+   * The selected member, as an index into the cluster's combined member list; undefined unless exactly one is
+   * selected.
+   */
   const [row] = $derived(selection.ids.size === 1 ? selection.ids : []);
   const card = $derived(picture.cards.find(({ key }) => key === selection.part));
   const link = $derived(picture.links.find(({ key }) => key === selection.part));
@@ -33,7 +44,7 @@
   let panel: HTMLElement;
   let opener: HTMLElement | null = null;
 
-  // The keyboard's focus goes into the details, and back when they close.
+  // If the details were opened with the keyboard, move the focus into them, and give it back when they close.
   $effect(() => {
     if (row === undefined && selection.part === undefined) {
       if (document.hasFocus()) opener?.focus();

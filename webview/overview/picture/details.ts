@@ -1,4 +1,10 @@
-/** The facts in the details of a box or a link. The verdict and the step stand above the picture. Pure. */
+/**
+ * Computes the texts that `Selected.svelte` shows when the user clicks a card (the box of a datacenter or side) or a
+ * link in the picture: member counts, the Raft leader, ports, and what each reporter says. A reporter is a member or
+ * API that Lanekeeper has asked for its member list.
+ *
+ * These are only facts. What is wrong and what to do about it is shown above the picture. Pure.
+ */
 import { datacenterTexts } from "../../../engine/view/members/datacenters.ts";
 import { listed, momentText } from "../../../engine/view/text/formatting.ts";
 import type { Problem } from "../../../engine/view/report/report.ts";
@@ -12,13 +18,16 @@ import { roundTripWords } from "./roundTrips.ts";
 type Fact = readonly [name: string, value: string];
 
 export interface PartDetails {
-  /** Why a link is thought to be broken. The lists below may well say that all are alive, because gossip goes around it. */
+  /**
+   * Why a link is thought to be broken. `accounts` may still say that all members are alive, because gossip can go
+   * around a broken link by way of a third datacenter.
+   */
   readonly reasons?: readonly Message[];
-  /** Those without a value aren't shown. */
+  /** Pairs such as `["Round trip", "about 8 ms"]`. A pair whose value is "" isn't shown. */
   readonly facts: readonly Fact[];
-  /** What the asked members say. */
+  /** What the reporters say, one sentence each; see `accountsOf`. */
   readonly accounts: readonly string[];
-  /** Their evidence is folded away. */
+  /** The problems whose evidence is shown in a collapsed section. */
   readonly problems: readonly Problem[];
 }
 
@@ -48,6 +57,7 @@ export function linkDetails({
   proofs = [],
   problems = [],
 }: GroupLink): PartDetails {
+  /** What the reporters at one end of the link say about the members at the other end. */
   const saidBy = (end: DrawnGroup, other: DrawnGroup): string[] => {
     const asked = end.view.reporters.filter(({ member = -1 }) => end.ids.includes(member));
     const accounts = accountsOf(other, asked);
@@ -68,7 +78,10 @@ export function linkDetails({
   };
 }
 
-/** The sentence of an earlier check says when that was. */
+/**
+ * For a finding of a live pool, its evidence. Any other problem begins with its sentence, because the sentence of one
+ * from an earlier health check says when that check ran.
+ */
 function reasonsFor({ live, finding, sentence }: Problem): readonly Message[] {
   const evidence = finding?.evidence ?? [];
   return live !== undefined && evidence.length > 0 ? evidence : [sentence, ...evidence];
@@ -79,7 +92,10 @@ function lastChangeIn({ view, ids }: DrawnGroup): string {
   return changedMs === 0 ? t`none seen` : momentText(changedMs, view.atMs);
 }
 
-/** One sentence for all reporters that agree. */
+/**
+ * How many of a group's members are alive according to each reporter that answers. Reporters with the same count
+ * share a sentence, and the lowest count comes first: `fra-s1: 2 of 3 alive in ams, as of 14:02:11`.
+ */
 function accountsOf({ view, ids, title }: DrawnGroup, reporters: readonly Reporter[]): string[] {
   const answering = reporters.filter(
     ({ answeredAtMs, problem }) => answeredAtMs > 0 && problem === undefined,

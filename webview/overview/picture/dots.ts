@@ -1,4 +1,10 @@
-/** The members of a group that the picture draws with their names, and what it says about each. */
+/**
+ * Chooses the members of a group (a datacenter or side) that the picture draws with their names, and words their
+ * tooltips, such as "server, suspect 3 s, suspected by web-1". A named member is a `Dot`; the others form the group's
+ * crowd of small, unnamed dots. `picture.ts` calls this for each group.
+ *
+ * A member's mark comes from the report: a look, which selects its shape and colour, and a word such as "cut off".
+ */
 import { suspectingIds } from "../../../engine/view/members/beliefs.ts";
 import { durationText } from "../../../engine/view/text/formatting.ts";
 import { isActive } from "../../../engine/view/members/memberStates.ts";
@@ -18,11 +24,13 @@ import {
 import { t } from "../../l10n.ts";
 import type { DrawnGroup } from "./groups.ts";
 
-/** A group with the marks that the report gives its members, by the ids of its pool. */
+/** A group with what the report says about its members. The maps are keyed by the member ids of the group's `view`. */
 export interface MarkedGroup extends DrawnGroup {
+  /** Members that are alive and well have no entry. */
   readonly marks: ReadonlyMap<MemberId, MemberMark>;
+  /** The state of each server in the WAN pool, where that is known. */
   readonly wan: ReadonlyMap<MemberId, Tone>;
-  /** The suspicions that are told beside their dots. */
+  /** The suspicions of the last minute that are described beside their members' dots. */
   readonly recent: ReadonlyMap<MemberId, RecentSuspicion>;
 }
 
@@ -34,13 +42,13 @@ export interface Dot extends MemberMark {
   readonly id: MemberId;
   readonly name: string;
   readonly isServer: boolean;
-  /** `heardOf`: it was elected last, but may no longer lead. */
+  /** `now`: Raft names it as the leader. `heardOf`: gossip last announced it as elected, but it may no longer lead. */
   readonly leader: "now" | "heardOf" | undefined;
   /** A server's state in the WAN pool, if that is known. */
   readonly wan: Tone | undefined;
-  /** The members that are known to suspect it. */
+  /** The members that are known to suspect this one. */
   readonly accusers: readonly MemberId[];
-  /** Its suspicion of the last minute, in words; "" if there was none. */
+  /** Such as "suspected by web-1 at 09:12:03, refuted 2 s later"; "" if it wasn't suspected in the last minute. */
   readonly suspicion: string;
   /** When its state began, ms since 1970; 0 if unknown. */
   readonly sinceMs: number;
@@ -49,14 +57,14 @@ export interface Dot extends MemberMark {
 /** Groups up to this size show every member's name. */
 const ALL_NAMED_MAX = 16;
 const SERVERS_NAMED_MAX = 7;
-/** The limit applies to each kind of trouble separately. */
+/** How many members a large group names for each troubled look: warned, suspect and failed. */
 const TROUBLED_NAMED_MAX = 3;
 
 export function dotKey(view: PoolView, id: MemberId): string {
   return `${id} ${view.info.id}`;
 }
 
-/** Without the datacenter that ends a name in a WAN pool. */
+/** The member's name without the suffix that it has in a WAN pool: `srv-1.fra` becomes `srv-1`. */
 function shortName(view: PoolView, id: MemberId): string {
   const name = shownName(view, id);
   const suffix = `.${memberDatacenter(view, id)}`;
@@ -64,8 +72,8 @@ function shortName(view: PoolView, id: MemberId): string {
 }
 
 /**
- * The named dots: servers first, then by name. A large group, or the row of a matrix, names only its servers, the members in
- * trouble or lately suspected, and their accusers.
+ * The members to draw with their names: servers first, then by name. A small group names all. A large group, or one
+ * that is a row of the matrix (`isRow`), names only those that `notable` picks.
  */
 export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
   const { view, ids, marks, wan, recent } = group;
@@ -110,6 +118,10 @@ export const LEADERS = {
   heardOf: { star: "☆", words: t`last elected` },
 } as const;
 
+/**
+ * The members worth naming when there is no room for all: servers, members in trouble and the first accuser of each,
+ * and members that were suspected in the last minute.
+ */
 function notable(group: MarkedGroup): MemberId[] {
   const { view, ids, marks } = group;
   const shown = TROUBLED.flatMap((look) =>
@@ -120,21 +132,28 @@ function notable(group: MarkedGroup): MemberId[] {
   return [...new Set([...servers, ...shown, ...group.recent.keys(), ...accusers])];
 }
 
-/** The members that suspect `id`. Falls back to member lists only in a test cluster, where they are fresh enough. */
+/**
+ * The members that suspect `id`, according to the suspect messages that were heard in gossip. Only for a built-in
+ * test cluster does it fall back to each member's own list, since those are read from memory and so are fresh enough.
+ */
 function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const isSuspect = stateOf(view.columns.state[id]) === "suspect";
   const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
   if (heard.length > 0 || !isReadFromMemory(view)) return heard.map(({ accuser }) => accuser);
-  // A list may lag behind a refutation. Draw such a stale suspicion only if the original was seen too.
+  // A member's list may still say "suspect" after `id` has refuted that. Count such a member as an accuser only if
+  // `id` is suspect now, or was seen to change its state.
   return isSuspect || view.columns.stateSinceMs[id] !== 0 ? suspectingIds(view, id) : [];
 }
 
-/** `failed 4 min`, `suspect 3 s`. No countdown: that depends on how many members agree, which a guest can't see. */
+/**
+ * The state and how long it has lasted: `failed 4 min`, `suspect 3 s`. There is no countdown to a suspect's failure:
+ * the timeout depends on how many members confirm the suspicion, which Lanekeeper can't see from outside the pool.
+ */
 function stateText({ look, word, sinceMs }: Dot, nowMs: number): string {
   return sinceMs === 0 || look === "alive" ? word : `${word} ${durationText(nowMs - sinceMs)}`;
 }
 
-/** What a server's frame says; "" if nothing. */
+/** A server's state in the WAN pool, which the frame around its icon shows, in words; "" if there is nothing to say. */
 export function wanText(tone: Tone | undefined): string {
   if (isOffWan(tone)) return t`out of reach over the WAN`;
   if (tone === "recovering") return t`returning to the WAN`;

@@ -1,4 +1,11 @@
-/** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
+/**
+ * Divides the members of one pool into groups, each of which the picture draws as a box. Normally there is one group
+ * per datacenter. A datacenter is divided further into sides if it holds two clusters that have (or may have) merged,
+ * or if it has split into halves that can't reach each other.
+ *
+ * For example, a WAN pool gives the groups fra and ams, while a LAN pool in which two clusters that are both named
+ * dc1 have merged gives the groups prod and dev. `picture.ts` combines the groups of all pools of a cluster.
+ */
 import { isServer, ownDatacenter, shownDatacenter } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/members/nameOrder.ts";
 import { hasNature } from "../../../engine/view/kinds/problemKinds.ts";
@@ -11,18 +18,27 @@ import { t } from "../../l10n.ts";
 import { datacenterText } from "../../words.ts";
 
 export interface DrawnGroup extends Pick<ShownSide, "isUnnamed"> {
-  /** The datacenter's name, followed by a number for its second and later groups. */
+  /**
+   * `fra` for a datacenter's first group, and `fra\n1`, `fra\n2` for further ones. So `key === datacenter` marks the
+   * first.
+   */
   readonly key: string;
   readonly datacenter: string;
-  /** Why its datacenter has several groups; `unplaced` for the members that belong to neither side. */
+  /**
+   * `datacenter`: the group is a whole datacenter. `merge` or `split`: it is one side of a merge or a split.
+   * `unplaced`: it holds the members of a divided datacenter whose side is unknown.
+   */
   readonly by: "datacenter" | ShownSide["by"] | "unplaced";
   readonly title: string;
   readonly view: PoolView;
   readonly ids: readonly MemberId[];
   readonly servers: readonly MemberId[];
-  /** Lanekeeper's own members, which aren't among `ids`. */
+  /**
+   * The members with which Lanekeeper itself has joined the pool. They aren't in `ids`, and only the first group has
+   * them.
+   */
   readonly observers: readonly MemberId[];
-  /** State codes by member. */
+  /** The members' state codes, indexed by member id. A half of a split has the states as that half sees them. */
   readonly states: Uint8Array;
 }
 
@@ -32,8 +48,9 @@ const LEFT = stateCode("left");
 const REAPED = stateCode("reaped");
 
 /**
- * The pool's own datacenter first, then the others by name. A datacenter has several groups only if the report speaks of a
- * split or a merge. Without a report, it has all that its lists suggest.
+ * The pool's groups: its own datacenter first, then the others by name. With a `report`, a datacenter is divided into
+ * sides only if the report mentions a split or a merge. Without one, it is divided whenever the member lists suggest
+ * sides. `meant` has the merges that the user has declared to be intended.
  */
 export function groupsOf(
   { view, meant }: Pick<ClusterPool, "view" | "meant">,
@@ -63,6 +80,7 @@ function isReported({ by }: ShownSide, view: PoolView, report: Report): boolean 
   return [...report.problems, ...report.notes].some(({ check }) => check === "merges");
 }
 
+/** The report's problems that say that this pool has split, or that its parts have never joined. */
 export function splitsIn(report: Report, view: PoolView): Problem[] {
   return shareOf(report, view).problems.filter(
     (problem) => hasNature(problem, "split") || problem.kind === "notJoined",
@@ -104,7 +122,7 @@ function withUnplaced(ids: readonly MemberId[], sides: readonly Side[]): Side[] 
   return rest.size === 0 ? placed : [...placed, { by: "unplaced", title: t`side unknown`, ids: [...rest] }];
 }
 
-/** Whether all its members have left, so that it is no longer part of the pool. */
+/** Whether all members of the group have left, so that the group is no longer part of the pool. */
 export function hasLeft({ ids, states }: DrawnGroup): boolean {
   return ids.every((id) => states[id] === LEFT);
 }

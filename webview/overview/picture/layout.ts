@@ -1,9 +1,13 @@
 /**
- * How much room the boxes take. Up to four stand so that a straight line joins each pair. More become the rows of a matrix.
+ * Computes the sizes in the picture of the cluster from the available width. Each group of members, usually a
+ * datacenter, is a box. `Drawing.svelte` arranges up to four boxes so that a straight line can join each pair:
  *
  *     [a]──[b]        [a]         [a]──[b]
  *                    ╱   ╲         │ ╳  │
  *                  [b]───[c]      [c]──[d]
+ *
+ * With more, `Matrix.svelte` makes each box a row of a matrix. A box's crowd is its grid of small dots, for the
+ * members whose names aren't shown.
  */
 import type { DrawnGroup } from "./groups.ts";
 
@@ -15,17 +19,21 @@ export interface Size {
 }
 
 interface Layout {
-  /** The width of each box. No state has a say in it, so that trouble moves no box sideways. */
+  /** The width of each box. It doesn't depend on the members' states, so a failure never shifts the boxes sideways. */
   readonly boxPx: number;
-  /** Between two boxes that stand side by side, for the label of their link. */
+  /** The gap between two boxes in a row, which holds the label of their link. */
   readonly gapPx: number;
   /** The boxes have room only for the names of members in trouble. */
   readonly isTight: boolean;
-  /** Calculated, because measuring it would lay out the page once for each box. */
+  /** The room for a box's crowd. It is calculated, because measuring it would lay out the page once for each box. */
   readonly crowdSize: Size;
 }
 
 const GAP_PX = { min: 108, max: 200, share: 0.18 };
+/**
+ * A box is `perRootOfMembers` × √(members of the largest group) wide and at least `min`, if there is that much room.
+ * Below `withNames`, it hides most names. `frame` is the part of its width that the crowd can't use.
+ */
 const BOX_PX = { min: 370, withNames: 250, frame: 26, perRootOfMembers: 125 };
 const CROWD_HEIGHT_PX = { alone: 260, pair: 180, more: 70 };
 
@@ -47,12 +55,16 @@ export function layoutOf(cards: readonly DrawnGroup[], widthPx: number): Layout 
   };
 }
 
+/** The cells together take `share` of the width. A cell narrower than `withTime` has no room for a round-trip time. */
 const CELL_PX = { min: 24, withTime: 34, max: 72, share: 0.5 };
 const ROW = { crowdHeightPx: 22, crowdShare: 0.3 };
 
 interface MatrixLayout {
   readonly cellPx: number;
-  /** The cells have room only for signs, and the rows for no counts. */
+  /**
+   * The matrix is so narrow that cells show a sign instead of a round-trip time, and rows hide their counts and
+   * crowds.
+   */
   readonly isTight: boolean;
   readonly crowdSize: Size;
 }

@@ -1,4 +1,8 @@
-/** The picture's links and suspicions as SVG paths between the laid-out boxes. */
+/**
+ * The geometry for `Drawing.svelte`, which measures its elements on screen and gets SVG path data back: a straight
+ * line for each link between two boxes (datacenters or sides), and an arrow from a member to one that it suspects.
+ * Coordinates are in px from the picture's top left corner.
+ */
 import { linksByPair, pairKey, type GroupLink } from "./links.ts";
 import type { Picture } from "./picture.ts";
 
@@ -19,7 +23,7 @@ interface Line {
   readonly labelAt: Point;
 }
 
-/** `boxes` are those of the picture's cards, in their order. */
+/** A line for each pair of cards that has a link. `boxes[i]` is the measured rectangle of `cards[i]`. */
 export function linesOf({ cards, links: all }: Picture, boxes: readonly Box[]): Line[] {
   const pairs = linksByPair(all);
   return cards.flatMap((card, at) =>
@@ -47,7 +51,7 @@ export function linesOf({ cards, links: all }: Picture, boxes: readonly Box[]): 
 /** A line ends this far from the corner of a box, which is rounded. */
 const CORNER_PX = 12;
 
-/** `to` stands to the right of `from`, or in the row below. */
+/** The end points of the line between two boxes. `to` must be to the right of `from`, or in the row below. */
 function endsBetween(from: Box, to: Box, isTriangle: boolean): readonly [Point, Point] {
   const [fromX, y] = centerOf(from);
   const [toX] = centerOf(to);
@@ -76,16 +80,23 @@ function centerOf({ left, top, right, bottom }: Box): Point {
 
 const ARROW = { bendShareMax: 0.45, bendPxMax: 44, gapPx: 2, headPx: 8, headRadians: 0.5 };
 
-/** A member's button, with its name, and the mark in it. */
+/** Where a member is on screen: `dot` is its whole button, including the name, and `glyph` is the icon inside. */
 export interface Seat {
   readonly dot: Box;
   readonly glyph: Box;
 }
 
-/** The free room to the left of a mark that has a name. */
+/**
+ * The free room to the left of a named member's icon. A larger distance is taken to hold a name or a gap between
+ * rows.
+ */
 const LANE_PX = 10;
 
-/** The most direct way that crosses no name. */
+/**
+ * The path of an arrow between two members, by the most direct route that crosses no name. That is an arc if the
+ * target shows no name. If the target's name is below its icon, it is an arc within a row, and a straight line
+ * between rows that are apart. Otherwise the arrow runs along the edges of the buttons.
+ */
 export function arrowPath(from: Seat, to: Seat): string {
   const { dot, glyph } = to;
   const hasName = dot.right - glyph.right > LANE_PX;
@@ -98,7 +109,10 @@ export function arrowPath(from: Seat, to: Seat): string {
   return pathBetweenNames(from, to);
 }
 
-/** Along the edges of the buttons, and into the mark from its left. */
+/**
+ * An arrow of horizontal and vertical segments along the edges of the buttons. It enters the target's icon from the
+ * left.
+ */
 function pathBetweenNames(from: Seat, to: Seat): string {
   const [, y1] = centerOf(from.glyph);
   const [, y2] = centerOf(to.glyph);
@@ -107,7 +121,7 @@ function pathBetweenNames(from: Seat, to: Seat): string {
   return `${way}m-4 -4l4 4l-4 4`;
 }
 
-/** It bends upwards, and ends with an arrowhead. */
+/** An arrow between two icons that bends upwards, or is straight if `bendPx` is 0. */
 function arcPath(from: Box, to: Box, bendPx = ARROW.bendPxMax): string {
   const [x1, y1] = centerOf(from);
   const [x2, y2] = centerOf(to);

@@ -1,4 +1,11 @@
-/** The links between the groups of one pool, as the report sees them. */
+/**
+ * Works out which groups of the picture (datacenters, or the sides of a merge or split) are joined by a link, and
+ * labels each link from the report: "good" or "broken" between the datacenters fra and ams, "merged" between two
+ * clusters that share a pool, "split" between two halves of one. `picture.ts` calls `linksOf` for each pool.
+ *
+ * An edge (`view.edges`) is the engine's record of a contact between datacenters, such as members of ams in the LAN
+ * pool of fra. Its ends are equal if two clusters with the same datacenter name have merged.
+ */
 import { clockText, mergeLabel } from "../../../engine/view/text/formatting.ts";
 import { hasTwoSides } from "../../../engine/view/kinds/findingKinds.ts";
 import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
@@ -15,28 +22,30 @@ import { TONE_KINDS, type SignKind } from "../signs.ts";
 import { roundTripText } from "./roundTrips.ts";
 
 export interface GroupLink {
-  /** The same from both ends, because the pools of both sides of a merge show the same link. */
+  /** The pool type and the keys of both groups, in sorted order. Two merged pools thus give their link the same key. */
   readonly key: string;
   readonly from: DrawnGroup;
   readonly to: DrawnGroup;
   readonly kind: SignKind;
-  /** A word or two on the line. */
+  /** The word or two on the line, such as "good", "broken" or "likely merged". */
   readonly label: string;
-  /** Below the label; "" if there is nothing to add. */
+  /** The text below the label, such as "since 14:02:11"; "" if there is nothing to add. */
   readonly detail: string;
   /** The finding that the link shows. */
   readonly finding?: FindingRow | undefined;
   readonly problems?: readonly Problem[];
+  /** What was seen to cross a good link: pings, requests or gossip. */
   readonly proofs?: LinkMark["proofs"];
-  /** Only a good link has one. */
+  /** The estimated round-trip time. `picture.ts` sets it, and only for a good link. */
   readonly roundTripMs?: number | undefined;
 }
 
 type Described = Omit<GroupLink, "key">;
 
 /**
- * Every two datacenters have a link, but those that came into a LAN pool are linked only to its own. A side is linked
- * to the first side of its datacenter.
+ * The links between the groups of one pool. Every pair of datacenters has a link, with one exception: if foreign
+ * datacenters have merged into a LAN pool, they are linked only to the pool's own datacenter. In a divided
+ * datacenter, each further side is linked to the first.
  */
 export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: Report): GroupLink[] {
   const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));
@@ -53,7 +62,10 @@ export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: R
   return links.map((link) => ({ ...link, key: `${view.info.poolType}\t${pairKey(link.from, link.to)}` }));
 }
 
-/** The links of the datacenters that no pool lists. They have the keys of the WAN pool's. */
+/**
+ * The links to forwarded datacenters: those that Lanekeeper knows only from the API of an agent in another
+ * datacenter. They get the same keys as the WAN pool's links, so that no pair is linked twice.
+ */
 export function forwardedLinks(groups: readonly DrawnGroup[], report: Report): GroupLink[] {
   const datacenters = groups.filter(({ key, datacenter }) => key === datacenter);
   return datacenters.flatMap((to, at) =>
@@ -68,7 +80,10 @@ export function pairKey({ key: one }: DrawnGroup, { key: other }: DrawnGroup): s
   return one < other ? `${one}\t${other}` : `${other}\t${one}`;
 }
 
-/** Two datacenters have two links if their LAN pools have merged. The one with a problem comes first. */
+/**
+ * Groups the links by `pairKey`. Two datacenters have two links, one over the WAN and one in the LAN, if their LAN
+ * pools have merged. A link with a problem comes first.
+ */
 export function linksByPair(links: readonly GroupLink[]): Map<string, GroupLink[]> {
   const pairs = new Map<string, GroupLink[]>();
   for (const link of links) {
@@ -90,14 +105,20 @@ export function endsText({ from, to }: GroupLink): string {
   return `${from.title} ↔ ${to.title}`;
 }
 
-/** Whether it links two datacenters over the WAN, and no finding of the cluster rules out firewall rules. */
+/**
+ * Whether the link joins two datacenters over the WAN, and no finding of the cluster rules out blocking it with a
+ * firewall.
+ */
 export function isFederation({ from, to }: GroupLink, whole: WholeCluster): boolean {
   return (
     to.view.info.poolType === "wan" && from.datacenter !== to.datacenter && offersRules(whole.view, undefined)
   );
 }
 
-/** The two sides of a merge, for firewall rules. */
+/**
+ * Tells the firewall rule generator what to separate: the edge between the two datacenters, or else the members of
+ * `to`.
+ */
 export function sidesOf({ from, to }: GroupLink): RulesSubject {
   const ends = [from.datacenter, to.datacenter].sort().join("\n");
   const edge = to.view.edges.find((each) => [each.from, each.to].sort().join("\n") === ends);
@@ -119,7 +140,10 @@ function splitLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described 
   };
 }
 
-/** Between two datacenters that are meant to share a pool. */
+/**
+ * A link that is neither a merge nor a split. It shows whether traffic passes, such as "good", "broken" or "not
+ * checked".
+ */
 function plainLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const { tone, word, problems, proofs } = linkMark(report, [from.datacenter, to.datacenter]);
   return {
@@ -134,7 +158,7 @@ function plainLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described 
   };
 }
 
-/** A merge that names no members is placed by its subject. */
+/** The first of `merges` that names a member of the group. A merge that names no members is matched by datacenter. */
 function mergeAbout({ view, ids, datacenter }: DrawnGroup, merges: readonly Problem[]): Problem | undefined {
   const members = new Set(ids);
   return merges.find(({ live, subject }) =>
@@ -144,12 +168,14 @@ function mergeAbout({ view, ids, datacenter }: DrawnGroup, merges: readonly Prob
   );
 }
 
+/** The link between two sides within one datacenter that have, or may have, merged. */
 function sidesLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const ofSides = mergesIn(report).filter(({ finding }) => finding === undefined || hasTwoSides(finding));
   const merge = mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides);
   return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
 }
 
+/** The link between two datacenters that appear in the same LAN pool. */
 function lanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const { view } = to;
   const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
@@ -162,7 +188,10 @@ function lanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
 }
 
-/** Two sides that no merge names are in question, unless the report has nothing to say about merges. */
+/**
+ * The link between two groups that no reported merge is about. It asks "one pool?" if the report's Merges check has
+ * any problem or note, and is an ordinary link otherwise.
+ */
 function unmergedLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const isOpen = [...report.problems, ...report.notes].some(({ check }) => check === "merges");
   return isOpen
@@ -181,6 +210,10 @@ function mergeLink(from: DrawnGroup, to: DrawnGroup, merge: Problem): Described 
   return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
 }
 
+/**
+ * The link between two datacenters of a WAN pool. It shows a merge if the report finds that two federations have
+ * joined.
+ */
 function wanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const federations = mergesIn(report).filter(({ finding }) => finding?.kind === "federation");
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);

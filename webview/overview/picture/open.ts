@@ -1,9 +1,14 @@
-/** Selects and opens what the picture shows. */
+/**
+ * Connects the picture of the cluster to the dashboard's state: selects the member that the user clicks, and opens a
+ * group on the Members page. The picture identifies a member by its pool and its id there (a `MemberRef`), while the
+ * selection holds rows of the cluster's combined member list, so these functions convert from one to the other.
+ */
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { MemberRef } from "../../../engine/view/cluster/wholeCluster.ts";
 import { dashboard } from "../../state/dashboard.svelte.ts";
 import type { DrawnGroup } from "./groups.ts";
 
+/** Whether this is the pool that the dashboard was opened for, rather than another pool of the same cluster. */
 export function isOwn({ info }: PoolView): boolean {
   return info.id === dashboard.pool.view?.info.id;
 }
@@ -18,7 +23,10 @@ export function isSelected(place: MemberRef): boolean {
   return ids.size === 1 && ids.has(dashboard.whole?.rowOf(place) ?? -1);
 }
 
-/** No filter describes a side, so its members are selected instead. */
+/**
+ * Opens the Members page with a filter for the group's datacenter, such as `dc:"fra"`. No filter can express one side
+ * of a merge or a split, so the members of a side are selected as well.
+ */
 export function openGroup({ view, by, datacenter, ids }: DrawnGroup): void {
   if (by !== "datacenter")
     dashboard.selection.all(ids.flatMap((id) => dashboard.whole?.rowOf({ view, id }) ?? []));

@@ -1,4 +1,14 @@
-/** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
+/**
+ * Builds the model of the Overview page's picture from a cluster's pools and its report: a card (a box) for each
+ * group of members, the links between the cards, and the arrows for suspicions. A group is a datacenter, or one side
+ * of a merge or a split (`groups.ts`).
+ *
+ * A datacenter can appear in several pools, but is drawn once. With the LAN pool of fra and the WAN pool observed,
+ * the card fra has the LAN pool's servers and clients, the card ams has the servers that the WAN pool lists, and a
+ * link joins the two.
+ *
+ * Pure, and without positions: `Drawing.svelte`, `Matrix.svelte` and `PictureTable.svelte` render the result.
+ */
 import { datacenterTexts } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/members/nameOrder.ts";
 import { isByGossip } from "../../../engine/view/members/poolFacts.ts";
@@ -21,6 +31,7 @@ import { BOXES_MAX } from "./layout.ts";
 import { forwardedLinks, linksOf, type GroupLink } from "./links.ts";
 import { LinkRoundTrips } from "./roundTrips.ts";
 
+/** A pool with all its groups and links, before those that other pools also have are dropped. */
 export interface DividedPool extends ClusterPool {
   readonly groups: readonly DrawnGroup[];
   readonly links: readonly GroupLink[];
@@ -29,15 +40,15 @@ export interface DividedPool extends ClusterPool {
 export interface Card extends MarkedGroup {
   /** The members that have their names in the picture. */
   readonly dots: readonly Dot[];
-  /** The others, which are small dots; servers first. */
+  /** The other members, which are drawn as small, unnamed dots; servers first. */
   readonly crowd: readonly MemberId[];
-  /** If a datacenter has several boxes, only the first has these. */
+  /** Missing peers that the report names, but no member list has any more. Only a datacenter's first card has them. */
   readonly forgotten: readonly ForgottenPeer[];
   readonly problems: readonly Problem[];
   readonly tone: Tone;
-  /** Its own pool no longer answers. */
+  /** The pool from which this card's members come no longer answers. */
   readonly isStale: boolean;
-  /** No pool does. */
+  /** No pool of the cluster answers, so all states are only the last known ones. */
   readonly isLastKnown: boolean;
 }
 
@@ -45,18 +56,22 @@ export interface Picture {
   readonly whole: WholeCluster;
   readonly pools: readonly DividedPool[];
   readonly cards: readonly Card[];
-  /** Groups beyond `CARDS_MAX`. */
+  /** How many groups aren't drawn, because there are more than `CARDS_MAX`. */
   readonly hidden: number;
   readonly links: readonly GroupLink[];
-  /** By the keys of their dots. */
+  /** The arrows from an accuser to the member that it suspects. Both ends are given as a `Dot.key`. */
   readonly suspicions: readonly { readonly from: string; readonly to: string }[];
 }
 
-/** A member can report any datacenter, so their number has no other limit. */
+/** Any member can claim any datacenter name, so nothing else limits the number of cards. */
 const CARDS_MAX = 40;
 /** More arrows would hide the members. The earliest accusers take priority. */
 const ARROWS_MAX = 5;
 
+/**
+ * `roundTrips` keeps the links' times steady from one call to the next. `recent` has the suspicions of the last
+ * minute; they are described beside their members unless there are many.
+ */
 export function pictureOf(
   whole: WholeCluster,
   report: Report,
@@ -92,6 +107,10 @@ function cardOf(group: MarkedGroup, whole: WholeCluster, report: Report, isRow: 
   };
 }
 
+/**
+ * Adds what the report says about each member of the group. The report's marks and the suspicions in `told` are keyed
+ * by row of the cluster's combined member list, and are converted to the member ids of the group's pool.
+ */
 function withMarks(
   group: DrawnGroup,
   whole: WholeCluster,
@@ -109,7 +128,7 @@ function withMarks(
     return marks;
   };
 
-  // Each half of a split counts its members as it sees them itself.
+  // A half of a split keeps its own view of the states, because the other half lists its members as failed.
   const states = group.by === "split" ? group.states : whole.statesIn(view);
   return {
     ...group,
@@ -120,7 +139,7 @@ function withMarks(
   };
 }
 
-/** Each link between the boxes once, from the first pool that has it. */
+/** The links whose ends are both drawn. If several pools have the same link, the first pool's is used. */
 function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], report: Report): GroupLink[] {
   const keys = new Set(cards.map(({ key }) => key));
   const byKey = new Map<string, GroupLink>();
@@ -132,7 +151,10 @@ function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], repo
   return links.filter((link) => !isRedundant(link, merges));
 }
 
-/** A merge replaces a question about the same sides, and the WAN pool's copy of a merge within one datacenter. */
+/**
+ * Whether a merge link between the same two groups makes this link superfluous. That holds for a link of the kind
+ * `question`, and for a merge within one datacenter that the WAN pool shows when a LAN pool shows it too.
+ */
 function isRedundant({ kind, from, to }: GroupLink, allMerges: readonly GroupLink[]): boolean {
   const merges = allMerges.filter((link) => link.from.key === from.key && link.to.key === to.key);
   if (kind === "question") return merges.length > 0;
@@ -147,8 +169,11 @@ function divide(pool: ClusterPool, report: Report): DividedPool {
 }
 
 /**
- * Takes each datacenter from the pool that shows most of it: its own LAN pool rather than the WAN pool. But
- * what is wrong in the page's own pool is never replaced.
+ * Chooses the one pool from which each datacenter is drawn. In order of preference:
+ * 1. the dashboard's own pool, if it is a LAN pool or divides that datacenter into sides, so its trouble is never
+ *    hidden;
+ * 2. the datacenter's own LAN pool, which has clients as well as servers;
+ * 3. any other pool, such as the WAN pool, preferably one in which not all of the datacenter's members have left.
  */
 function chooseGroups(pools: readonly DividedPool[]): DrawnGroup[] {
   const [own, ...others] = pools;
@@ -160,7 +185,8 @@ function chooseGroups(pools: readonly DividedPool[]): DrawnGroup[] {
   const sources = new Map<string, PoolView>();
   for (const { datacenter, view } of preferred) if (!sources.has(datacenter)) sources.set(datacenter, view);
 
-  // No state changes the order. A WAN pool has no home: it is seen from whichever member runs.
+  // Sort the datacenter of the dashboard's own LAN pool first, and the rest by name, so that no failure reorders the
+  // cards. A WAN pool puts none first, because its "own" datacenter is just that of whichever member answers.
   const home = own?.groups.find(isLan)?.datacenter;
   const isHome = ({ datacenter }: DrawnGroup): number => Number(datacenter === home);
   return pools
@@ -169,7 +195,12 @@ function chooseGroups(pools: readonly DividedPool[]): DrawnGroup[] {
     .sort((a, b) => isHome(b) - isHome(a) || compareNames(a.datacenter, b.datacenter));
 }
 
-/** What an API tells of a datacenter has more than its list of the WAN pool. Only a guest there has suspicions too. */
+/**
+ * Adds the forwarded datacenters: those that an agent's API describes, but whose LAN pool isn't read. Such a
+ * description replaces the WAN pool's group for that datacenter, since it has more (Raft's state, failed clients).
+ * The existing group is kept if it is from a LAN pool, is read by gossip (which alone shows suspicions), or is one of
+ * several sides.
+ */
 function withForwarded(
   groups: readonly DrawnGroup[],
   { forwarded }: WholeCluster,
@@ -204,6 +235,7 @@ export function countsText(card: Card): string {
   return card.forgotten.length === 0 ? counts : t`${counts} · ${card.forgotten.length} more missing`;
 }
 
+/** The arrows between named members. An accuser that is drawn only as a small dot gets no arrow. */
 function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {
   const dots = cards.flatMap((card) => card.dots);
   const keys = new Set(dots.map(({ key }) => key));

@@ -1,11 +1,18 @@
-/** The round-trip time of a link, where it is known. */
+/**
+ * Estimates the round-trip time between two groups of members, such as the "8 ms" on the link between fra and ams.
+ * Nothing is pinged for this: the time is the median distance between the two groups' network coordinates, which Serf
+ * computes for each member (Vivaldi).
+ */
 import type { Coordinate } from "../../../engine/view/pool/poolView.ts";
 import { t } from "../../l10n.ts";
 import type { DrawnGroup } from "./groups.ts";
 
 /** The maximum number of members sampled per group. */
 const SAMPLE = 24;
-/** A coordinate starts with a relative error of 1.5, and says nothing until that has fallen. */
+/**
+ * Coordinates with a larger relative error are ignored. A new one starts at 1.5, and means nothing until it has
+ * settled.
+ */
 const ERROR_MAX = 0.5;
 
 /** Source: serf coordinate/coordinate.go, DistanceTo. */
@@ -15,14 +22,17 @@ function estimatedMs(a: Coordinate, b: Coordinate): number {
   return 1_000 * (adjusted > 0 ? adjusted : raw);
 }
 
-/** An estimate has to move by this share before the page shows the new one. */
+/** An estimate has to change by more than this fraction, and by more than 1 ms, before the page shows the new one. */
 const CHANGE_MIN = 0.2;
 
-/** Remembers the time of each link, because Serf's coordinates keep moving, and come and go. */
+/**
+ * Remembers the time shown for each link, so that it doesn't flicker as Serf's coordinates drift or briefly go
+ * missing.
+ */
 export class LinkRoundTrips {
   private readonly shown = new Map<string, number>();
 
-  /** In ms. Undefined until the coordinates have settled once. */
+  /** The time to show for a link, in ms. Undefined until both groups have had a settled coordinate. */
   of({
     key,
     from,
@@ -55,7 +65,7 @@ export function roundTripText(ms: number): string {
   return t`${roundTripFigure(ms)} ms`;
 }
 
-/** For where there is room to say that it is an estimate. */
+/** `about 8 ms`: the longer wording for the details panel, which has room to say that the time is an estimate. */
 export function roundTripWords(ms: number): string {
   return ms < 1 ? t`under 1 ms` : t`about ${roundTripText(ms)}`;
 }

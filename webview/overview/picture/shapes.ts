@@ -1,4 +1,8 @@
-/** The outlines of members as SVG paths: one shape for each look, and thousands of members in a few paths. */
+/**
+ * SVG path data for the members in the picture. Each look (how the report rates a member) has a shape, such as a
+ * circle for alive, a cross for failed, or a triangle for a warning. `Glyph.svelte` draws one shape. `Crowd.svelte`
+ * draws a crowd: up to thousands of unnamed members on a grid, combined into a few paths.
+ */
 import type { Look } from "../../../engine/view/report/memberMarks.ts";
 import type { MemberId } from "../../../engine/view/pool/poolView.ts";
 import type { Card } from "./picture.ts";
@@ -11,7 +15,10 @@ function cross(x: number, y: number, r: number): string {
   return `M${x - r} ${y - r}l${2 * r} ${2 * r}m0 ${-2 * r}l${-2 * r} ${2 * r}`;
 }
 
-/** The style sheet says which shapes are filled. The second half of a suspect cuts a hole into the first. */
+/**
+ * The shape for a look, centred on (x, y) with radius `r`. The style sheet decides which shapes are filled. A suspect
+ * is a half-filled circle: the second subpath cuts a hole into the first.
+ */
 export function shapePath(look: Look, x: number, y: number, r: number): string {
   if (look === "failed") return cross(x, y, 0.9 * r);
   if (look === "known") return cross(x, y, 0.7 * r);
@@ -23,25 +30,29 @@ export function shapePath(look: Look, x: number, y: number, r: number): string {
 }
 
 export interface Grid {
-  /** From one member to the next, px. */
+  /** The distance between the centres of two neighbouring members, px. */
   readonly pitch: number;
   readonly columns: number;
   readonly heightPx: number;
 }
 
-/** The largest dots, of 4 to 16 px, with which all members fit into about `heightPx`. */
+/** The grid with the largest pitch, from 4 to 16 px, at which `count` members fit into about `heightPx`. */
 export function gridFor(count: number, widthPx: number, heightPx: number): Grid {
   const pitch = Math.max(4, Math.min(16, heightPx / 2, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
   const columns = Math.max(1, Math.floor(widthPx / pitch));
   return { pitch, columns, heightPx: pitch * Math.ceil(count / columns) };
 }
 
+/**
+ * The index of the grid cell at a point; -1 to the left or right of the grid. The index may be beyond the last
+ * member.
+ */
 export function indexAt({ pitch, columns }: Grid, x: number, y: number): number {
   const column = Math.floor(x / pitch);
   return column < 0 || column >= columns ? -1 : Math.floor(y / pitch) * columns + column;
 }
 
-/** Around the member at `index`. */
+/** A ring around the member at `index`, to highlight it. */
 export function ringPath({ pitch, columns }: Grid, index: number): string {
   return circle(
     ((index % columns) + 0.5) * pitch,
@@ -54,8 +65,9 @@ export function ringPath({ pitch, columns }: Grid, index: number): string {
 const TROUBLED_RADIUS_MIN = 3;
 
 /**
- * One SVG path per layer. Members that are `alive`, or `hidden` by the filter, are drawn as dotted lines, which need
- * far less path data than one circle each. `server` has the frames around servers.
+ * The paths of a crowd, one per layer. There is a layer for each look, `hidden` for the members that the user's
+ * filter excludes, and `server` for the frames around servers. A run of `alive` or `hidden` members in a row is a
+ * single line, which the style sheet dashes into dots; that needs far less path data than a circle for each.
  */
 export function crowdPaths(
   { crowd: ids, servers, marks }: Pick<Card, "crowd" | "servers" | "marks">,
@@ -84,7 +96,7 @@ export function crowdPaths(
   });
 
   const edge = pitch / 2 - 0.5;
-  // Servers come first.
+  // A crowd lists its servers first, so the loop can stop at the first member that isn't one.
   for (let index = 0; servers.includes(ids[index] ?? -1); index += 1) {
     const x = xOf(index);
     const y = yOf(index);

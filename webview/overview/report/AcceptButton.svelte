@@ -1,5 +1,10 @@
 <script lang="ts">
-  /** Sets a known problem aside. It shows nothing for a problem that can't be accepted. */
+  /**
+   * The "Accept as Known" button beside a problem of the report. With it the user says, for example, that web-7 is
+   * down on purpose, and the problem then stays out of the headline and the notifications. `Background.svelte` has
+   * the button that undoes this. Nothing is rendered if the problem can't be accepted, or while the page shows a past
+   * moment.
+   */
   import { conditionText } from "../../../engine/view/report/background.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
   import Button from "../../controls/Button.svelte";

@@ -1,5 +1,10 @@
 <script lang="ts">
-  /** The quiet lines below the picture: retired servers, the leftovers, and what is accepted. */
+  /**
+   * The grey lines below the Overview page's picture, for what the report knows but doesn't treat as news:
+   * - retired servers: the old names of servers that were rebuilt;
+   * - leftovers: clients that failed long ago and are still listed, with a button to clean them up;
+   * - the conditions that the user has accepted as known, each with a button such as "Stop Accepting web-7".
+   */
   import { conditionText } from "../../../engine/view/report/background.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";

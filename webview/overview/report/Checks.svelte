@@ -1,5 +1,11 @@
 <script lang="ts">
-  /** The report's checks as one strip of marks. A click opens a check's facts and findings. */
+  /**
+   * The strip of checks on the Overview page, one mark for each row of the report: "✓ Members  ✕ Servers  – Leader".
+   * A click on a mark shows that check's facts and problems below the strip. A check that lacks data can have a
+   * button that would supply it, such as "Add Agent URL…"; `checkMarks.ts` chooses the titles and buttons.
+   *
+   * An extra mark, "Connection", appears if Lanekeeper can't read some of the cluster's members or pools.
+   */
   import { RANGES_NAMED_MAX } from "../../../engine/incidents/poolStatus.ts";
   import { checkTitle, type Report } from "../../../engine/view/report/report.ts";
   import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
@@ -26,6 +32,7 @@
 
   const { isLive } = $derived(dashboard.pool);
   const statuses = $derived(isLive ? whole.pools.map(({ view }) => dashboard.statusOf(view.info.id)) : []);
+  /** The IP ranges in which members are listed, but which Lanekeeper doesn't contact until the user allows it. */
   const ranges = $derived(statuses[0]?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
   const obstacles = $derived(connectionNotes(whole));
   const notes = $derived(
@@ -38,10 +45,11 @@
 
   const hasNetworkGap = $derived(report.problems.some(({ check }) => check === "network"));
 
+  /** The check whose details are shown, or "connection"; "" if none. */
   let opened = $state("");
   const row = $derived(report.rows.find(({ check }) => check === opened));
 
-  /** Its first answer may be on the way. */
+  /** Whether to hide an "Add…" button, because a source was already added and its first answer is still awaited. */
   function isAddedAlready(action: CheckAction): boolean {
     const isWayAwaited = report.problems.some(({ kind, check }) => kind === "awaited" && check !== "wan");
     return isWayAwaited && (action === "addApi" || action === "addGossip");
@@ -66,7 +74,7 @@
 <ul class="check-strip" aria-label={t`Checks`}>
   {#each checkMarks(whole, report) as { check, title, kind, status, action } (check)}
     <li>
-      <!-- The network is checked only on request, so until then its button stands alone. -->
+      <!-- The network is checked only on request. Until then, show its button without a mark, unless it has a problem. -->
       {#if check !== "network" || status !== "unchecked" || hasNetworkGap}
         {@render mark(check, title, kind, STATUS_WORDS[status])}
       {/if}

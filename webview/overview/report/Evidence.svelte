@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** The evidence for some problems. Their verdicts and steps stand elsewhere on the page. */
+  /**
+   * A collapsed "Evidence" section that lists the observations behind some problems of the report. The picture's
+   * details panel uses it. It doesn't repeat what is wrong or what to do, since the page says that elsewhere. Only
+   * problems that are findings of an observed pool contribute lines.
+   */
   import type { Problem } from "../../../engine/view/report/report.ts";
   import Sentence from "../../controls/Sentence.svelte";
   import { t } from "../../l10n.ts";

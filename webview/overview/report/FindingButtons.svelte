@@ -1,5 +1,12 @@
 <script lang="ts">
-  /** What can be done about a finding: the config lines behind a merge, one main button, and a menu. */
+  /**
+   * The buttons for one finding (something that a detector has found, such as a merge of two pools).
+   * `findingActions.ts` chooses the actions and their order; this file gives each its label and its handler.
+   *
+   * The first action is the main button, such as "Start Runbook…", and the others go into a menu. "Block Traffic…"
+   * gets a second button if that is the safe next step. Above the buttons of the pool's first merge, the config lines
+   * that joined the two pools are shown, if any were found.
+   */
   import { isIsolationNext } from "../../../engine/view/separation/safeRemedies.ts";
   import { edgeOfFinding } from "../../../engine/view/separation/mergedPool.ts";
   import { countAlive, firstContact, incidentSummary } from "../../../engine/view/separation/mergeSummary.ts";
@@ -26,6 +33,10 @@
     hasRunbook: remedy.runbook?.now !== undefined,
   });
 
+  /**
+   * The pool in which the finding was made, and the finding with that pool's member ids. `finding` itself has the ids
+   * of the cluster's combined member list.
+   */
   const source = $derived(whole.sourceOf(finding));
   const command = (name: PoolCommand) => () =>
     dashboard.send("poolCommand", { command: name, pool: source.view.info.id });

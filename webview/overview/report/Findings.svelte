@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** Each finding as a card: what is wrong with which members, the first safe step, and one main button. */
+  /**
+   * A list of findings: what the detectors have found in an observed pool, such as a merge or a flapping member. Each
+   * is a card with its certainty and sentence, the members concerned, the first safe step, buttons, and the evidence.
+   * It is used for "Other findings" on the Overview page, under an opened check, and on the Separate page.
+   */
   import { firstContact } from "../../../engine/view/separation/mergeSummary.ts";
   import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";
   import { compareNames } from "../../../engine/view/members/nameOrder.ts";
@@ -22,7 +26,10 @@
   interface Props {
     whole: WholeCluster;
     findings: readonly LiveProblem[];
-    /** The problem of the headline. Its step stands there, and so do its buttons if it is a merge. */
+    /**
+     * The problem that the page's headline is about. Its card omits the step, and for a merge also the buttons,
+     * because `NextStep.svelte` already shows those below the headline.
+     */
     lead?: Problem | undefined;
   }
   let { whole, findings, lead }: Props = $props();
@@ -33,7 +40,10 @@
   const { pool, remedy } = dashboard;
   let isAllShown = $state(false);
 
-  /** The comparisons with several other pools can have one id. */
+  /**
+   * A unique key for the list. Findings that come from comparing this pool with other observed pools can share an id,
+   * so they are keyed by their position.
+   */
   function keyOf({ live }: LiveProblem): string | number {
     return isCompared(live) ? findings.findIndex((each) => each.live === live) : live.shown.id;
   }

@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** The report's headline, and since when its trouble has lasted. */
+  /**
+   * The top of the Overview page: the report's headline, such as "Client web-7 of fra has failed; all else is
+   * healthy", with its sign and colour. If there is trouble in a live pool, its time follows: "seen since 14:02:11 ·
+   * 4 min", or, once it is recovering, "began at 14:02:11 · lasted 4 min".
+   */
   import { durationText, escapeControlChars, momentText } from "../../../engine/view/text/formatting.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
   import Sentence from "../../controls/Sentence.svelte";

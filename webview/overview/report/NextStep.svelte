@@ -1,5 +1,13 @@
 <script lang="ts">
-  /** The report's one step, with its commands or buttons. */
+  /**
+   * The "What to do" section below the Overview page's headline: the one step that the report recommends for its
+   * worst problem. A step consists of sentences, each of which may have shell commands to copy. Where the dashboard
+   * can do the job itself, a button replaces the commands: to restart a test cluster's agents (`revives`), to write
+   * rules that open ports (`opens`), or to show the recovery with peers.json (`needsSource`).
+   *
+   * If the worst problem is a merge with a runbook (a guided procedure that separates the pools) under way, the
+   * runbook's current step is shown instead.
+   */
   import { isMerge } from "../../../engine/view/kinds/findingKinds.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
@@ -19,6 +27,7 @@
 
   const { step } = $derived(report);
   const worst = $derived(report.problems[0]);
+  /** The finding behind the worst problem; undefined if that problem isn't a finding of an observed pool. */
   const lead = $derived(worst?.live?.shown);
   const runbookStep = $derived(lead && runbookStepFor(lead, whole, dashboard.remedy.runbook));
 

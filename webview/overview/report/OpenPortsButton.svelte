@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** Leads to the rules that open the ports, if this problem's step offers them. */
+  /**
+   * The button beside a problem that a firewall may be causing. It shows the firewall rules that would open the
+   * blocked path, and reads "Admit This Machine…" if that path involves the machine that Lanekeeper runs on. Nothing
+   * is rendered unless the report's step for the problem offers such rules.
+   */
   import { HERE } from "../../../engine/view/kinds/closedPath.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
   import Button from "../../controls/Button.svelte";

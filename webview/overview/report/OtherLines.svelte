@@ -1,5 +1,8 @@
 <script lang="ts">
-  /** The lines below the step: the other errors. If the headline is about what is no longer read, any other trouble gets a line too. */
+  /**
+   * The lines such as "Also: Quorum lost in ams" below the Overview page's next step. The headline covers only the
+   * report's worst problem, so each further error gets a line here.
+   */
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
   import Sentence from "../../controls/Sentence.svelte";
@@ -12,6 +15,10 @@
 
   const OTHERS_MAX = 7;
 
+  /**
+   * The headline is about an incident whose source Lanekeeper can no longer read, so that incident may be over.
+   * Lesser trouble then gets a line too, so that an outdated headline doesn't hide it.
+   */
   const mayBeOver = $derived(dashboard.lead?.state === "unread");
   const others = $derived(
     report.problems

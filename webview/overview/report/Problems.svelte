@@ -1,5 +1,8 @@
 <script lang="ts">
-  /** Some problems of the report: a sentence for each, or a card if it is a finding. */
+  /**
+   * Lists the problems of the check that the user has opened in `Checks.svelte`. A problem that a detector has found
+   * in an observed pool (it has `live`) gets a full card from `Findings.svelte`. Any other gets just its sentence.
+   */
   import { liveAmong } from "../../../engine/view/report/places.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
   import Sentence from "../../controls/Sentence.svelte";

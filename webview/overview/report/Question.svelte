@@ -1,5 +1,10 @@
 <script lang="ts">
-  /** If groups could each be a cluster, asks whether they are one pool; and shows the answers given before. */
+  /**
+   * Asks the user what Lanekeeper can't tell by itself. If a pool's members fall into groups that could each be a
+   * cluster, such as prod-1 to prod-9 and dev-1 to dev-3, they may be one pool on purpose, or two that have merged.
+   * The user answers with "They Are Meant to Be One Pool" or "Separate Them…". Earlier answers that groups are one
+   * pool are listed below, each with "Undo".
+   */
   import { unansweredQuestion } from "../../../engine/view/separation/declaredPools.ts";
   import { hasProblem, shareOf } from "../../../engine/view/report/report.ts";
   import type { PoolView } from "../../../engine/view/pool/poolView.ts";
@@ -12,13 +17,14 @@
   let { view }: { view: PoolView } = $props();
 
   const views = $derived(dashboard.whole?.pools.map((pool) => pool.view) ?? [view]);
+  /** The first pool of the cluster that has an open question. */
   const asked = $derived(views.find(isAskedAbout));
   const answers = $derived(
     views.flatMap(
       ({ info }) => dashboard.statusOf(info.id)?.meant?.map((each) => ({ ...each, pool: info.id })) ?? [],
     ),
   );
-  /** APIs and the WAN pool repeat the answers of the main pool. */
+  /** The answers without duplicates: the cluster's APIs and its WAN pool repeat the answers of its main pool. */
   const meant = $derived(
     answers.filter((each) => each === answers.find(({ finding }) => finding === each.finding)),
   );

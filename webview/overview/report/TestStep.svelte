@@ -1,5 +1,9 @@
 <script lang="ts">
-  /** A step in a test cluster that this page steers: the button that does it. */
+  /**
+   * Replaces the report's advice when the pool is a test cluster that this page controls, since one click can then
+   * repair it. It offers to start the stopped agents ("Start srv-1"), or else to undo the faults that the user has
+   * injected. If there are neither, it says to wait.
+   */
   import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
   import Button from "../../controls/Button.svelte";
   import { passFocus } from "../../controls/passFocus.ts";
@@ -7,7 +11,7 @@
   import type { ShownCluster } from "../../protocol.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
 
-  /** `agents`: those that the trouble names, and that may have stopped. */
+  /** `agents` has the names of the agents that the problem is about. Some of them may have been stopped. */
   let { cluster, agents }: { cluster: ShownCluster; agents: readonly string[] } = $props();
 
   const stopped = $derived(agents.filter((agent) => actionsOn(cluster, agent).includes("start")));

@@ -1,4 +1,8 @@
-/** The marks of a report's headline and checks, and the buttons beside them. Pure. */
+/**
+ * Turns the rows of the report (the checks Members, Servers, Leader and so on) into the marks that `Checks.svelte`
+ * shows. A mark has a title, a sign with a colour, and perhaps an action that would supply missing data. For example,
+ * if the leader couldn't be checked and no agent's API is known, the action `addApi` is offered. Pure.
+ */
 import { NAMED_MAX } from "../../../engine/view/text/formatting.ts";
 import {
   CHECK_TITLES,
@@ -35,12 +39,16 @@ export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
     status: row.status,
     title: titleOf(row, report),
     kind: kindOf(row),
-    // Checks that need the same action share one button.
+    // If several checks need the same action, only the last of them gets the button.
     action: actions.includes(actions[at], at + 1) ? undefined : actions[at],
   }));
 }
 
-/** A grey "Leader" would contradict a leader in the picture, and a green one a dead datacenter. So it says whose. */
+/**
+ * The check's title, with the datacenters that it covers where the bare title would mislead. A passed check reads
+ * "Leader of east" if the cluster also has remote datacenters, which the check doesn't cover. An unchecked one reads
+ * "Leader of west" if only that leader is unknown, since the picture shows the leaders of the others.
+ */
 function titleOf({ check, status }: CheckRow, { survey }: Report): string {
   const { clusters, remote } = survey;
   if (status === "ok" && remote.length > 0 && ["members", "servers", "leader"].includes(check))
@@ -54,6 +62,10 @@ function titleOf({ check, status }: CheckRow, { survey }: Report): string {
   return unread.length === 1 ? t`Leader of ${unread.join()}` : t`${unread.length} leaders`;
 }
 
+/**
+ * The action that would let a check run: a health check for the network, a token if an API refuses access, or a
+ * further source (a gossip address or an agent's URL). Undefined if none would help.
+ */
 function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): CheckAction | undefined {
   if (check === "network" && canPing(own)) return "checkHealth";
   if (status !== "unchecked" || isTest(own)) return undefined;

@@ -1,4 +1,8 @@
-/** What can be done about a finding. The first action gets the main button, the others are listed under “…”. Pure. */
+/**
+ * Decides which actions the dashboard offers for a finding (something that a detector has found), and in which order.
+ * A merge of two pools usually leads with `startRunbook`, the guided procedure that separates them; a member that may
+ * be unhealthy leads with `checkHealth`. `FindingButtons.svelte` makes the first action the main button. Pure.
+ */
 import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";
 import { mayBeOnePool } from "../../../engine/view/separation/declaredPools.ts";
 import { isOver } from "../../../engine/view/members/poolFacts.ts";
@@ -24,11 +28,14 @@ export type FindingAction =
   | "timeline";
 
 export interface ActionContext {
-  /** False for a recording, and for a pool that is no longer observed: nothing acts on those. */
+  /**
+   * False for a recording, and for a pool that is no longer observed. Actions that need a live pool are then left
+   * out.
+   */
   readonly isObserved: boolean;
   /** Whether a runbook of this pool is unfinished. */
   readonly hasRunbook: boolean;
-  /** False for a finding of another pool of the cluster, which is separated on its own page. */
+  /** False if the finding is from another pool of the cluster than the dashboard's. That pool's own page separates it. */
   readonly isOwn?: boolean;
 }
 
@@ -45,8 +52,10 @@ function ofMerge(
   { isObserved, hasRunbook, isOwn }: ActionContext,
 ): Offered {
   if (isOwn === false) return ["otherPool", isObserved && mayBeOnePool(finding) && "onePool"];
+  // A merge that was found only by comparing two observed pools names no members, so only the runbook applies.
   if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
+  /** Whether Lanekeeper already gets a member list from one of the merge's members. If not, it offers to include them. */
   const isAsked = view.reporters.some(
     ({ member }) => member !== undefined && finding.members.includes(member),
   );
@@ -67,13 +76,18 @@ function ofOther(view: PoolView, finding: FindingRow, { isObserved }: ActionCont
   return finding.certainty === "certain" ? [members, "timeline", check] : [check, members, "timeline"];
 }
 
+/** Whether a health check can ping this pool's members, which needs access by gossip rather than through an API. */
 export function canPing({ info }: PoolView): boolean {
-  // The key of built-in members stays in their thread.
+  // A built-in test cluster can be pinged only if it is unencrypted, because its gossip key never leaves its thread.
   if (info.attach === "cluster") return info.encrypted !== true;
   return info.attach === "shadow" || info.attach === "member";
 }
 
-/** Once a merge has a runbook, its current step replaces the finding's advice. */
+/**
+ * The text that replaces a merge's advice while a runbook is under way: the runbook's alarm if it has one, or else
+ * the title of its current step. Undefined for other findings, and for a merge of another pool whose members aren't
+ * all in the dashboard's own pool, since the runbook doesn't cover that.
+ */
 export function runbookStepFor(
   finding: FindingRow,
   whole: WholeCluster,
