@@ -1,37 +1,44 @@
 /**
- * Where a firewall may be in the way: the traffic that is missing, and the two ends. Rules that open ports are made for one.
+ * A "closed path" is traffic that a firewall may be blocking: the kind of traffic, and its two ends. The diagnosis
+ * attaches one to a finding such as "UDP blocked", and `engine/remediate/firewall/allow` writes the rules that open it.
+ *
+ * On the command line (`--only`), a path is written as `traffic:at:to`:
  *
  *     udp:web-2.fra                   UDP gossip to web-2
  *     rpc:srv-1.fra                   Raft and requests between srv-1 and the rest of its datacenter
- *     wan:ams:nyc                     all that the servers of ams and nyc exchange
- *     gossip:web-2.fra:this-machine   our own pings and reads
+ *     wan:ams:nyc                     all traffic between the servers of ams and nyc
+ *     gossip:web-2.fra:this-machine   Lanekeeper's own pings and reads of web-2
  */
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitList } from "../../base/shell.ts";
 
-/** `udp` and `tcp` are gossip that doesn't arrive. The others may be missing in either direction. */
+/** `udp` and `tcp` mean gossip that doesn't arrive at the end `at`. The other kinds may be blocked in either direction. */
 export const TRAFFIC = ["udp", "tcp", "gossip", "rpc", "wan"] as const;
 export type PathTraffic = (typeof TRAFFIC)[number];
 
 export interface ClosedPath {
   readonly traffic: PathTraffic;
-  /** Members, or datacenters, which stand for their servers. If it is empty, all members are meant. */
+  /** One end, as names of members or datacenters. A datacenter means its servers. An empty list means all members. */
   readonly at: readonly string[];
-  /** The other end, in the same way. If it is empty, that is all who exchange this traffic with `at`. */
+  /** The other end, named like `at`. An empty list means every member that exchanges this traffic with `at`. */
   readonly to: readonly string[];
 }
 
-/** The end at which Lanekeeper runs. */
+/** The name, in `to`, of the machine on which Lanekeeper runs. */
 export const HERE = "this-machine";
 
-/** The members on the two sides of rules that the user has saved to block traffic. */
+/**
+ * The two sides that the user keeps apart on purpose with saved firewall rules. We don't offer to open a path between
+ * them.
+ */
 export type SavedBlock = readonly [a: readonly Blocked[], b: readonly Blocked[]];
 
 interface Blocked {
   readonly ip: string;
 }
 
+/** The path as text, such as `wan:ams:nyc`. `parsePath` reads it back. */
 export function pathText({ traffic, at, to }: ClosedPath): string {
   return [traffic, at.join(), to.join()].join(":").replace(/:+$/, "");
 }
@@ -48,7 +55,7 @@ function namesIn(list: string): string[] {
   return splitList(list).filter((name) => name !== "");
 }
 
-/** Whether only the near end needs rules. */
+/** Whether only the hosts in `at` need firewall rules, and those in `to` need none. */
 export function isOneWay({ traffic, to }: ClosedPath): boolean {
   return traffic === "udp" || traffic === "tcp" || to.includes(HERE);
 }

@@ -1,14 +1,23 @@
 /**
- * The kinds of finding, one row each: title, nature, row of the report, and what to do first. A detector
- * reports a kind and its `Facts`. `diagnose/steps/firstStep.ts` looks up the step, and `steps.ts` beside it
- * has its words.
+ * The table of all kinds of finding. A finding is a detector's conclusion about a cluster, such as "Quorum lost". Each
+ * entry gives the title, the row of the report in which the finding is shown (`check`), its category (`nature`), and
+ * the name of its first step: the advice on what to do first. `kindRow.ts` explains all fields.
+ *
+ * A detector reports a kind and its `StepFacts`. For `udpBlocked` with `platform: "kubernetes"`, the entry's `when`
+ * selects the step `checkPolicies`; if nothing in `when` matches, the step is `openUdp`. `diagnose/steps/firstStep.ts`
+ * does this lookup, and `diagnose/steps/steps.ts` has the text of each step.
+ *
+ * A "merge" means that pools which should be separate have joined. A "ring" is a hash ring of Loki, Mimir or Tempo.
  */
 import { msg, type Message } from "../../base/message.ts";
 import type { KindRow } from "./kindRow.ts";
 
 export { CERTAINTIES, type Certainty, type StepFacts, type KindRow } from "./kindRow.ts";
 
-/** Firewall rules through a shared Raft would cost both sides their quorum. */
+/**
+ * The cases in which two merged pools may share one Raft cluster. Separating them with firewall rules would cost both
+ * sides their quorum, so the first step is to save Raft's data.
+ */
 const RAFT_AT_RISK = [
   { program: "nomad", step: "saveNomadRaft" },
   { raft: "merged", step: "saveRaft" },
@@ -24,7 +33,10 @@ const BROKEN_PATH = {
   when: [{ fault: "tls", step: "checkRpcCertificates" }],
   step: "checkRpcPath",
 } as const;
-/** Restarting a server with its old data is safe only while it is still a Raft peer. */
+/**
+ * The steps for missing servers. They differ because a restart with the old data is safe only while the server is a
+ * Raft peer.
+ */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
   { missing: "removed", step: "addEmptyServers" },
@@ -336,7 +348,8 @@ export const KINDS = {
   highLatency: { ...HEALTH, title: msg`High latency`, check: "network", step: "checkLatency" },
   packetLoss: {
     ...HEALTH,
-    // It comes before the suspicions that it may cause.
+    // Even if it is only possible, packet loss is listed before the suspected members (rank 7), since it may be the
+    // cause.
     rankInDoubt: 6,
     title: msg`Packet loss`,
     check: "network",
@@ -365,7 +378,7 @@ export const KINDS = {
     step: "checkThisMachine",
   },
   alone: { title: msg`No peers`, check: "members", nature: "hint", step: "findPeers" },
-  /** No member answers any more, so all else is out of date. No detector finds it, but alarms have it as their finding. */
+  /** No member answers any more, so everything else is out of date. No detector reports this kind, but alarms name it. */
   silent: {
     title: msg`No member answers`,
     nature: "gap",
@@ -474,12 +487,12 @@ export const KINDS = {
 export type FindingKind = keyof typeof KINDS;
 type StepsOf<Row> = Row extends KindRow<infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
-/** These names are public: they appear in JSON output, mapped by `toPublicStep`. */
+/** The name of a first step, such as `openUdp`. These names are public: JSON output has them, mapped by `toPublicStep`. */
 export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
 export type MergeKind = KindsWith<{ nature: "merge" }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
 
-/** A recording of a later release may have kinds without a row. */
+/** `KINDS` for lookup by any string, since a recording made by a later release may have kinds that this table lacks. */
 const ROWS: ReadonlyMap<string, KindRow> = new Map(Object.entries(KINDS));
 
 export const FINDING_KINDS = [...ROWS.keys()];
@@ -509,6 +522,7 @@ export function countsServers({ kind }: { readonly kind: string }): boolean {
   return ROWS.get(kind)?.countsServers === true;
 }
 
+/** Whether firewall rules or a force-leave would make this merge worse. */
 export function forbidsCut({ kind }: { readonly kind: string }): boolean {
   return ROWS.get(kind)?.forbidsCut === true;
 }
@@ -526,6 +540,7 @@ export function hasTwoSides({ kind }: { readonly kind: string }): boolean {
   return kind === "pools" || kind === "raft";
 }
 
+/** For a merge: whether it must be dealt with before other problems are repaired. */
 export function holdsUpRepairs({ kind }: { readonly kind: string }): boolean {
   return ROWS.get(kind)?.holdsUpNothing !== true;
 }

@@ -1,4 +1,12 @@
-/** What a row of `problemKinds.ts` or `findingKinds.ts` can say, and the facts by which it chooses a first step. */
+/**
+ * The fields of one entry ("row") in the tables `problemKinds.ts` and `findingKinds.ts`. A finding is a detector's
+ * conclusion, such as "UDP blocked". A problem is anything that a report lists: a finding, a member's state, or
+ * something that wasn't read.
+ *
+ * A kind of finding also chooses its "first step", the advice on what to do first, from the `StepFacts` that the
+ * detector reports. For example, `when: [{ platform: "kubernetes", step: "checkPolicies" }], step: "openUdp"` gives the
+ * step `checkPolicies` in Kubernetes, and `openUdp` elsewhere.
+ */
 import type { Mark } from "../../base/document.ts";
 import type { Sentence } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
@@ -8,7 +16,7 @@ import type { Check, ReleasedKind } from "./reportParts.ts";
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
 export type Certainty = (typeof CERTAINTIES)[number];
 
-/** What a problem is. Code that treats several kinds alike asks for this, and keeps no list of them. */
+/** The broad category of a problem. Code that treats several kinds alike tests their nature, instead of listing kinds. */
 export type Nature =
   | "merge" //    two pools are one
   | "question" // they may be, and only their owners know
@@ -22,35 +30,39 @@ export type Nature =
 
 export interface ProblemRow {
   readonly nature: Nature;
-  /** Its row in the report. */
+  /** The row of the report in which the problem is shown, such as "servers". */
   readonly check: Check;
-  /** By default it is an error, unless its finding is in doubt. */
+  /** The problem's status. If absent, it is an error, unless its finding is only "possible" or a hint. */
   readonly status?: Mark;
-  /** As a warning it has the colour of trouble, because something is missing. Other warnings have that of a doubt. */
+  /**
+   * Set if members or datacenters are missing. Even as a warning, such a problem is shown in the color for trouble.
+   * Other warnings get the color for doubt.
+   */
   readonly isMissing?: true;
-  /** It is only what a list says of its members. */
+  /** Set if the problem says no more than that members are listed as failed or suspect. */
   readonly isListedDown?: true;
   /** Among problems that are otherwise equal, a lower rank comes first. `judge/rate/order.ts` has the defaults. */
   readonly rank?: number;
-  /** Its rank while its finding is only possible. */
+  /** The rank to use instead of `rank` if the finding is only "possible" or a hint. */
   readonly rankInDoubt?: number;
-  /** Its kind in JSON. That of a finding depends on its certainty. */
+  /** The problem's `kind` in JSON. If absent, `releasedKind` in `publicNames.ts` derives it from nature and certainty. */
   readonly released?: ReleasedKind;
-  /** Its kind in stored incidents, if that differs from the name in JSON. */
+  /** The problem's kind in stored incidents, if that differs from the name in JSON. */
   readonly stored?: "leftovers" | "peering";
-  /** Alarms need a kind of finding. This one stands in, if it has none. */
+  /** Every alarm names a kind of finding. This is the one to name if the problem has no finding. */
   readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown";
 }
 
+/** Which of our settings a member has refused: the memberlist label or the gossip key. */
 export type Refused = "label" | "key";
 
-/** All that a first step may depend on. */
+/** The facts that a detector reports with a finding, and by which `KindRow.when` chooses the first step. */
 export interface StepFacts {
   readonly certainty: Certainty;
-  /** In `when`, `ring` stands for Loki, Mimir and Tempo too. */
+  /** The program whose commands the advice names. In `when`, the value `ring` also matches Loki, Mimir and Tempo. */
   readonly program: ProductId;
   readonly platform: "kubernetes" | "docker" | "unknown";
-  /** What is known of Raft between the two sides. */
+  /** For a merge of two pools: what is known about whether the Raft clusters of the two sides have merged too. */
   readonly raft?:
     | "apart" //      each side has its own, or one has none
     | "otherNames" // not read, but no datacenter name has servers on both sides
@@ -61,17 +73,20 @@ export interface StepFacts {
     | "split" //      several Raft clusters, which may be parts of one
     | "merged"
     | undefined;
-  /** One agent saw something fail, and nothing shows why. The step only reads. */
+  /** Set if an agent logged a failure, and nothing shows its cause. The step then only gathers more evidence. */
   readonly isEffect?: true;
-  /** An agent has logged the likely reason for that effect, in words that the catalog doesn't know. */
+  /** With `isEffect`: an agent has also logged the likely cause, in a message that our catalog of log messages lacks. */
   readonly hasOwnError?: true;
-  /** The list that would say more about that effect was given too. */
+  /** With `isEffect`: whether the input also has the list that would say more, such as the members after a failed join. */
   readonly isListed?: boolean;
   /** The other end accepted the connection, so something listens there. */
   readonly isCut?: boolean;
   /** The port that the step is about. */
   readonly port?: number;
-  /** Where the trouble is, unless it is at the members that the finding names. */
+  /**
+   * The extent of the trouble, if it isn't just the members that the finding names: a host, the paths between some
+   * members, an IP range (`network`), or a whole datacenter.
+   */
   readonly scope?: "host" | "paths" | "network" | "datacenter";
   /** What is known of the servers that are missing. */
   readonly missing?:
@@ -83,19 +98,28 @@ export interface StepFacts {
     | undefined;
   /** Why the servers have no leader. `ownEntry`: Raft lacks a server's entry, or has a wrong ID or port in it. */
   readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
-  /** Only some servers say that they know no leader. The others run, and are enough to have one. */
+  /** Set if only some servers say that they know no leader. The rest weren't asked, but run and are enough to elect one. */
   readonly areOthersUnasked?: true;
   /** Why requests don't reach a leader. */
   readonly fault?: PathFault;
-  /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
+  /** Set if the page of a hash ring (Loki, Mimir, Tempo) was compared with the pods, which show what is safe to forget. */
   readonly isOfPods?: true;
-  /** The ring itself was read, but no pods. */
+  /** Set if the hash ring was read, but not the pods. */
   readonly isOfRing?: true;
-  /** The instances work in another member's copy of the ring. */
+  /** Set if instances that look unhealthy in one member's copy of the ring are working in another member's copy. */
   readonly isApart?: true;
   /** The peer refuses the label or the key that the others accept. */
   readonly refuses?: Refused;
-  /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
+  /**
+   * Another explanation that the evidence doesn't rule out. `findingKinds.ts` has the first step for each.
+   * - `intended`: the members are meant to share one pool.
+   * - `misnamed`: only their names suggest that the members belong to another product.
+   * - `namedTwice`: the user gave two addresses of the same pool.
+   * - `oneAgent`: a single agent is in the wrong pool, and the pools as a whole haven't merged.
+   * - `otherKey`: the refused agent belongs here, but has another gossip key.
+   * - `scraper`: the refused connections come from a health check or a scraper.
+   * - `thisMachine`: UDP is blocked only between the members and the machine that Lanekeeper runs on.
+   */
   readonly otherExplanation?:
     | "intended"
     | "misnamed"
@@ -109,19 +133,22 @@ export interface StepFacts {
 
 export interface KindRow<Step extends string = string> extends ProblemRow {
   readonly title: Sentence;
-  /** It counts a datacenter's running servers, and names the missing ones. */
+  /** Set if the finding counts a datacenter's running servers, and names the missing ones. */
   readonly countsServers?: true;
-  /** It rests on a count, so a watch needn't wait to see whether it comes back. */
+  /**
+   * Set if a live watch drops the finding as soon as it is no longer detected, as when a server is back. Other findings
+   * stay on screen for a while, in case they recur.
+   */
   readonly endsAtOnce?: true;
   /** Only for merges: the title of the runbook, and what helps a user to choose it. */
   readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
   /** Firewall rules or a force-leave make this merge worse. */
   readonly forbidsCut?: true;
-  /** Stopping one agent ends this merge. That risks no data, so it holds up no other repair. */
+  /** Set if stopping one agent ends this merge. That risks no data, so the repair of other problems needn't wait for it. */
   readonly holdsUpNothing?: true;
-  /** `diagnose/health` finds it. */
+  /** Set if the finding comes from the detectors in `diagnose/health`. */
   readonly isAboutHealth?: true;
-  /** The first entry whose facts all match decides the step. */
+  /** Special cases. The first entry whose fields all match the finding's `StepFacts` decides the step. */
   readonly when?: readonly (Partial<StepFacts> & { readonly step: Step })[];
   /** The step if no entry of `when` matches. */
   readonly step: Step;

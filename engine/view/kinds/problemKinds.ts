@@ -1,6 +1,11 @@
 /**
- * The kinds of problem, one row each. Most findings are problems of their own kind, and `findingKinds.ts` has those rows,
- * with their titles and steps. `publicNames.ts` maps a kind to what JSON and stored incidents call it.
+ * The table of all kinds of problem. A problem is anything that a cluster's report lists as wrong or unknown: a finding
+ * (a detector's conclusion, such as "Quorum lost"), a member's state (web-7 is failed), or a gap (something that wasn't
+ * read). `engine/judge` looks up a problem's kind here to rate and order it.
+ *
+ * The table has all kinds of finding from `findingKinds.ts`, and adds the rest. `kindRow.ts` explains the fields. For
+ * example, `election` is an outage, is shown in the report's "leader" row, and is called `noLeader` in alarms.
+ * `publicNames.ts` maps a kind to its name in JSON and in stored incidents.
  */
 import { KINDS, type Certainty } from "./findingKinds.ts";
 import type { Nature, ProblemRow } from "./kindRow.ts";
@@ -14,32 +19,36 @@ const UNREAD = { nature: "gap", check: "members", status: "unchecked" } as const
 const ROWS = {
   ...KINDS,
 
-  // These come from findings too. `judge/reason.ts` and `judge/explain/leftovers.ts` tell them apart.
+  // Problems of the next five kinds come from findings too, but get another kind than their finding has.
+  // `judge/reason.ts` and `judge/explain/leftovers.ts` assign them.
 
   /** A `wanUnreachable` that is about a whole datacenter or a link, and not about single servers. */
   datacenterCut: { nature: "cut", check: "wan", isMissing: true },
-  /** The two sides no longer gossip, but still list each other's members. */
+  /** A merge of two pools that has ended: the two sides no longer gossip, but still list each other's members. */
   pastMerge: { nature: "fault", check: "merges", rank: 3, released: "pastMerge" },
-  /** A `federation` that is only possible. Most are intended, and an alarm that never ends gets turned off. */
+  /**
+   * A `federation` finding whose certainty is only "possible". Most federations are intended, so it counts as a
+   * question and not as a merge: users would turn off an alarm that never ends.
+   */
   newFederation: { nature: "question", check: "merges" },
-  /** A count of failed clients, none of which we saw fail. */
+  /** A `clientsDown` or `networkDown` finding about clients that had all failed before we began to watch. */
   manyLeftovers: { nature: "absence", check: "members", stored: "leftovers" },
-  /** From a recording of a later release. */
+  /** A finding of a kind that this release doesn't know, from a recording made by a later release. */
   unknownFinding: { nature: "fault", check: "members" },
 
-  // The others have no finding. They stand in the order of their ranks.
+  // Problems of the remaining kinds have no finding behind them. They are listed in the order of their ranks.
 
-  /** Two members that run have each other's side as failed. */
+  /** Two members both answer us, but each lists the other's part of the pool as failed. */
   disagreement: { nature: "split", check: "network", rank: 1, released: "split" },
-  /** Peers that the user has named answer, but don't all list each other. */
+  /** The user gave the addresses of several peers, such as Alertmanagers. They answer, but don't all list each other. */
   peersApart: { nature: "split", check: "network", rank: 1, released: "split" },
-  /** A peer that the user has named doesn't answer, and runs in no list. */
+  /** A peer whose address the user gave doesn't answer, and no other peer lists it as running. */
   peerMissing: { nature: "absence", check: "members", released: "problem" },
   /** A client lists no server, not even a failed one. */
   noServer: { nature: "fault", check: "servers", released: "problem" },
-  /** An agent's data folder would join strangers at the next start. */
+  /** An agent's data directory remembers members of another pool, and the agent would join them at its next start. */
   joinsAtStart: { nature: "fault", check: "members", released: "problem" },
-  /** A peering of Consul. The far end of its link is the peering's name, and no datacenter. */
+  /** A Consul cluster peering is failing. Its subject is a link whose second end is the peering's name, not a datacenter. */
   peeringFails: {
     nature: "fault",
     check: "wan",
@@ -47,7 +56,7 @@ const ROWS = {
     stored: "peering",
     alarm: "wanUnreachable",
   },
-  /** Servers that run, but that the WAN pool has lost. */
+  /** Servers that are running, but that the WAN pool doesn't list as alive. */
   offWan: {
     nature: "absence",
     check: "wan",
@@ -63,7 +72,10 @@ const ROWS = {
   /** A server has just left and may be restarting. Autopilot also marks a crashed server as left. */
   serverLeft: { ...SERVER_GONE, rank: 5, released: "serverLeft" },
   failed: { ...LISTED_DOWN, rank: 6, released: "failed", alarm: "clientsDown" },
-  /** Failed clients that are no news: we didn't see them fail lately, and they belong to no open wave. */
+  /**
+   * Clients that failed long ago, as autoscaling leaves them behind: we didn't see them fail in the last ten minutes,
+   * and they aren't part of a mass failure that is still an open incident.
+   */
   leftovers: { ...LISTED_DOWN, rank: 6, released: "failed", stored: "leftovers" },
   suspect: { ...LISTED_DOWN, rank: 7, released: "suspect" },
   /** One pool of the cluster is silent, while others answer. */
@@ -72,7 +84,7 @@ const ROWS = {
   serverUnready: { ...SERVERS_WARNING, nature: "hint", rank: 9, released: "doubt" },
   /** Fewer servers run than a datacenter should have, and no list names the missing ones. */
   fewServers: { ...SERVERS_WARNING, nature: "hint", rank: 9, released: "doubt" },
-  /** A peering connects anew after each election, so that alone is only a warning. */
+  /** A Consul cluster peering is still connecting. That happens after each election, so it is only a warning. */
   peeringConnects: {
     nature: "hint",
     check: "wan",
@@ -81,11 +93,11 @@ const ROWS = {
     released: "doubt",
     stored: "peering",
   },
-  /** A new peer has taken the place of one that the user has named. */
+  /** A new peer has replaced one whose address the user gave. */
   peerReplaced: { ...MEMBERS_WARNING, nature: "absence", rank: 9, released: "doubt" },
   /** What a health check found some time ago. It may have been repaired since. */
   earlierCheck: { ...MEMBERS_WARNING, nature: "hint", rank: 9, released: "doubt" },
-  /** One member and the others list each other as failed. Its state or a finding usually explains that. */
+  /** One running member and the rest of the pool list each other as failed. Another problem usually explains why. */
   oneApart: { nature: "absence", check: "network", status: "warning", rank: 9, released: "doubt" },
   /** Only the user knows whether some groups of members are meant to be one pool. */
   question: { nature: "question", check: "merges", status: "warning", rank: 10, released: "question" },
@@ -95,15 +107,15 @@ const ROWS = {
   awaited: { ...UNREAD, rank: 12, released: "gap" },
   /** A source was asked, and has never answered. */
   unreached: { ...UNREAD, rank: 12, released: "gap" },
-  /** One request to a datacenter's leader has failed. It takes several to make a finding. */
+  /** One request to a datacenter's leader has failed. Only repeated failures become a finding. */
   requestFailed: { ...UNREAD, rank: 12, released: "gap" },
   /** Anything else that wasn't read, asked or explained. */
   gap: { ...UNREAD, rank: 12, released: "gap" },
-  /** Members that failed and came back. It takes several rounds to call that flapping. */
+  /** Members that failed and came back. Only if that repeats does it become the finding `flapping`. */
   returned: { ...MEMBERS_WARNING, nature: "absence", rank: 13, released: "returned" },
-  /** Members that are or were just accused, although they run. No finding says why yet. */
+  /** Running members that are, or just were, listed as suspect or failed. No finding says why yet. */
   unsteady: { ...MEMBERS_WARNING, nature: "absence", rank: 14, released: "unsteady" },
-  /** There has been no answer yet. */
+  /** We have only begun to observe, and have had no answer yet. */
   waiting: { ...UNREAD, rank: 15, released: "waiting" },
 } as const satisfies Readonly<Record<string, ProblemRow>>;
 
@@ -126,23 +138,24 @@ export function hasNature({ kind }: OfKind, ...natures: readonly Nature[]): bool
   return natures.includes(PROBLEMS[kind].nature);
 }
 
-/** Whether it is a finding that is merely possible, or a hint. A merge is never taken that lightly. */
+/** Whether the problem comes from a finding that is only "possible" or has the nature "hint". Always false for a merge. */
 export function isDoubt(problem: OfKind & { readonly finding?: { readonly certainty: Certainty } }): boolean {
   if (problem.finding === undefined || hasNature(problem, "merge") || problem.kind === "pastMerge")
     return false;
   return problem.finding.certainty === "possible" || hasNature(problem, "hint");
 }
 
+/** Whether the problem is about clients that failed long ago. */
 export function isLeftovers(problem: OfKind): boolean {
   return isKind(problem, "leftovers", "manyLeftovers");
 }
 
-/** Whether it says only that members are listed as failed, be that news or not. */
+/** Whether the problem says no more than that members are listed as failed, recently or long ago. */
 export function isListedFailed(problem: OfKind): boolean {
   return isKind(problem, "failed", "leftovers");
 }
 
-/** The same, or that they are suspected. */
+/** Whether the problem says no more than that members are listed as failed or suspect. */
 export function isListedDown({ kind }: OfKind): boolean {
   return PROBLEMS[kind].isListedDown === true;
 }

@@ -1,6 +1,9 @@
 /**
- * Maps names in the code to the public names in JSON output, metrics, settings and stored files. Public names are
- * released and never change. All code that reads or writes such data must translate with these functions.
+ * Maps names in the code to the public names in JSON output, metrics, settings and stored files. For example, the field
+ * `poolType` is written as `plane`, and the kind of merge `pools` as `P`.
+ *
+ * Public names have been released and never change. All code that reads or writes such data must translate with these
+ * functions.
  */
 import type { Mark } from "../../base/document.ts";
 import { MERGE_KINDS, type Certainty, type MergeKind } from "./findingKinds.ts";
@@ -8,7 +11,7 @@ import { isDoubt, isProblemKind, PROBLEMS, type ProblemKind } from "./problemKin
 import type { ReleasedKind } from "./reportParts.ts";
 import type { Subject } from "./subject.ts";
 
-/** Public field names, by the code's. */
+/** From a field's name in the code to its public name. */
 const PUBLIC_FIELDS = {
   poolType: "plane",
   firewallFormat: "dialect",
@@ -27,7 +30,7 @@ export type WithPublicFields<Value> = Renamed<Value, PublicFields>;
 const TO_PUBLIC = new Map<string, string>(Object.entries(PUBLIC_FIELDS));
 const FROM_PUBLIC = new Map([...TO_PUBLIC].map(([field, publicField]) => [publicField, field]));
 
-/** A copy with the public names of its own fields, in the same order. Nested objects are not changed. */
+/** A copy of the object with public field names, in the same order. Nested objects are not changed. */
 export function toPublicFields<Value extends object>(value: Value): WithPublicFields<Value> {
   return renameFields(value, TO_PUBLIC) as WithPublicFields<Value>;
 }
@@ -40,7 +43,7 @@ function renameFields(value: object, names: ReadonlyMap<string, string>): object
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [names.get(key) ?? key, field]));
 }
 
-/** The kinds of merge as finding ids, JSON, metrics and stored files have them. */
+/** The letter for each kind of merge in finding ids, JSON, metrics and stored files. */
 export const KIND_LETTERS = {
   pools: "P",
   raft: "R",
@@ -52,12 +55,15 @@ export const KIND_LETTERS = {
 
 export type KindLetter = (typeof KIND_LETTERS)[MergeKind];
 
-/** The letter of a kind of merge. Other kinds of finding have only one name. */
+/** The public name of a kind of finding: the letter for a merge, and the unchanged name for any other kind. */
 export function toPublicKind(kind: string): string {
   return Object.hasOwn(KIND_LETTERS, kind) ? KIND_LETTERS[kind as MergeKind] : kind;
 }
 
-/** Two pools that the user named, and that turn out to be one: the start of that finding's id, and its public kind. */
+/**
+ * The public kind, and the id's prefix, of the finding that two pools which the user named separately are really one
+ * pool. In the code, that finding has the kind `pools`.
+ */
 export const ONE_POOL = "onePool";
 
 export function publicKindOf({ id, kind }: { readonly id: string; readonly kind: string }): string {
@@ -77,7 +83,7 @@ interface Named {
   readonly finding?: { readonly kind: string; readonly certainty: Certainty };
 }
 
-/** The `kind` of a reason in JSON. */
+/** The problem's `kind` in JSON. Most findings have no name of their own there, and become `merge`, `doubt` or `problem`. */
 export function releasedKind(problem: Named): ReleasedKind {
   const { nature, released } = PROBLEMS[problem.kind];
   if (released !== undefined) return released;
@@ -85,12 +91,15 @@ export function releasedKind(problem: Named): ReleasedKind {
   return isDoubt(problem) ? "doubt" : "problem";
 }
 
-/** Its name among the `reasons` of an assessment. */
+/**
+ * The problem's name in the JSON list `reasons`: its finding's public kind, such as `quorumLost`, or else its
+ * `releasedKind`.
+ */
 export function releasedName(problem: Named): string {
   return toPublicKind(problem.finding?.kind ?? releasedKind(problem));
 }
 
-/** What an incident calls the kind of a symptom. It is stored so, and alerts carry it from one release to the next. */
+/** A problem's kind as stored incidents and alerts have it. Those outlive an upgrade, so these names must not change. */
 export type StoredKind = ProblemKind | ReleasedKind | "peering";
 
 export function storedKind(problem: Named): StoredKind {
@@ -99,12 +108,15 @@ export function storedKind(problem: Named): StoredKind {
   return stored ?? (isProblemKind(found) ? found : releasedKind(problem));
 }
 
-/** A later release may have stored a kind that this one lacks. It is only compared, and stored again as it is. */
+/**
+ * Accepts any text, since a later release may have stored an unknown kind. Such a kind is only compared and stored
+ * again.
+ */
 export function fromStoredKind(text: string): StoredKind {
   return text as StoredKind;
 }
 
-/** The nearest kind of problem. Several may have been stored under one name. */
+/** The approximate reverse of `storedKind`. It can't be exact, because several kinds are stored under one name. */
 export function problemKindOf({
   kind,
   subject,
@@ -116,7 +128,7 @@ export function problemKindOf({
   return isProblemKind(kind) ? kind : "unknownFinding";
 }
 
-/** The kind of finding that an alarm has for a problem without one. */
+/** Every alarm names a kind of finding. This chooses one for a problem that has no finding: `election` gives `noLeader`. */
 export function alarmKind(problem: Named & { readonly status: Mark }): string {
   return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedName(problem));
 }

@@ -1,9 +1,15 @@
-/** What findings and gaps bring along for the report: their row and their step. */
+/**
+ * The small types from which a cluster's report is built. The diagnosis fills them in for each finding, and
+ * `engine/judge` assembles the report.
+ *
+ * - A "check" is one row of the report, such as "servers" or "leader".
+ * - A "step" is the advice on what to do first, such as "Start srv-2 again:" followed by a command.
+ */
 import type { Mark } from "../../base/document.ts";
 import type { Message } from "../../base/message.ts";
 import type { ClosedPath } from "./closedPath.ts";
 
-/** In the order of the rows. JSON and metrics have these names. */
+/** The rows of a report, from top to bottom. JSON and metrics use these names. */
 export const CHECKS = ["members", "servers", "leader", "wan", "rings", "merges", "network"] as const;
 export type Check = (typeof CHECKS)[number];
 
@@ -31,36 +37,48 @@ export const RELEASED_KINDS = [
 ] as const;
 export type ReleasedKind = (typeof RELEASED_KINDS)[number];
 
-/** What a problem means for one row. */
+/** The status that a problem gives to one row of the report, such as a warning in the row "wan". */
 export interface Effect {
   readonly check: Check;
   readonly status: Mark;
 }
 
-/** Without its commands and cautions, it has at most 25 words. */
+/** Advice on what to do first. Not counting its commands and cautions, a step has at most 25 words. */
 export type Step = readonly StepPart[];
 
 export interface StepPart {
   readonly text: Message;
-  /** Each gets a line of its own. */
+  /** Commands to run. Each is shown on a line of its own, below the text. */
   readonly commands?: readonly Message[];
-  /** It protects data, so it is never cut. An `urgent` one is shown even if another trouble leads the report. */
+  /**
+   * Marks a warning that protects data, and so is never left out to shorten the step. An `urgent` one is shown even if
+   * the report's headline and step are about another problem.
+   */
   readonly caution?: "always" | "urgent";
-  /** It is for when the first step fails, or another way to take it. A page to a person leaves it out. */
+  /** Marks a fallback, or another way to take the step. Notifications about incidents leave such parts out. */
   readonly isAlternative?: true;
-  /** Its commands are Lanekeeper's, and lack the arguments that reach the cluster. */
+  /**
+   * Set if the commands are Lanekeeper's own, such as `lanekeeper peers-json`, and still lack the arguments that say
+   * how to reach the cluster. The report appends the ones that the user typed.
+   */
   readonly needsSource?: true;
-  /** Those arguments, if they aren't the ones that the user typed. */
+  /** With `needsSource`: arguments to append instead of the user's, such as the URL of a surviving server. */
   readonly source?: string;
-  /** The failed clients may be force-left, but `commands` doesn't have them all. A page offers a button. */
+  /**
+   * Set if the failed clients may be force-left, but `commands` doesn't cover them all. The dashboard then offers a
+   * button.
+   */
   readonly offersForceLeave?: boolean;
-  /** It ends a test cluster's fault, which may have stopped these agents. A page that steers the cluster has a button instead. */
+  /**
+   * Set if this part undoes a fault in a test cluster. It lists the agents that the fault may have stopped. A dashboard
+   * that controls the test cluster shows a button instead of the text.
+   */
   readonly revives?: readonly string[];
-  /** Its command writes the rules that open this path. A page has a button instead. */
+  /** Set if the command writes firewall rules that open this path. The dashboard shows a button instead of the command. */
   readonly opens?: ClosedPath;
 }
 
-/** Cautions stay on every page. */
+/** Marks the parts with `isAlternative`, except for cautions, which must never be left out. */
 export function asAlternative<Part extends StepPart>(parts: readonly Part[]): Part[] {
   return parts.map((part) => (part.caution === undefined ? { ...part, isAlternative: true } : part));
 }
@@ -69,15 +87,17 @@ export function isUrgent({ caution }: StepPart): boolean {
   return caution === "urgent";
 }
 
-/** A finding as a report has it. */
+/** What a report needs of a finding: the members concerned, and the short form of the first step. */
 export interface Brief {
+  /** The names of the members that the finding is about. */
   readonly names: readonly string[];
-  /** Those that are listed as failed. */
+  /** The names of those members that are listed as failed. */
   readonly failed?: readonly string[];
+  /** Whether any of the members is a server. */
   readonly hasServers?: boolean;
   readonly step: Step;
-  /** Where its step says to open ports. */
+  /** The blocked traffic, if the step says to open ports. */
   readonly closed?: ClosedPath | undefined;
-  /** Gossip has forgotten the address of one of its members. */
+  /** True if the address of one of the members is unknown, so that no firewall rules can be written for it. */
   readonly lacksAddress?: boolean;
 }

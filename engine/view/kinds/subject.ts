@@ -1,20 +1,26 @@
 /**
- * What a finding or a problem is about. Its detector knows that; it is never taken from where the evidence was read.
- * A "datacenter" is also a region of Nomad. A ring or a plain pool has the name "".
+ * The subject of a finding or a problem: which members, datacenter or link it is about. The detector that makes a
+ * finding sets its subject, and the report uses it to show the trouble in the right place. The subject doesn't depend
+ * on where the evidence was read: if a server in fra logs that ams has no leader, the subject is ams.
+ *
+ * "Datacenter" also means a Nomad region. A pool without datacenters, such as Loki's, uses the name "".
  */
 export type Subject =
-  /** web-7 has failed. `datacenters` are theirs, as far as known. */
+  /** Some members, as in "web-7 has failed". `datacenters` are the ones that they belong to, as far as known. */
   | { readonly kind: "members"; readonly names: readonly string[]; readonly datacenters: readonly string[] }
-  /** ams has no leader, or is cut off from all others. */
+  /** A whole datacenter, as in "ams has no leader" or "ams is cut off from all other datacenters". */
   | { readonly kind: "datacenter"; readonly name: string }
-  /** fra doesn't reach ams, and nothing shows which is at fault. The end that misses the other comes first. */
+  /** The link between two datacenters. `["fra", "ams"]`: fra doesn't reach ams, and nothing shows which is at fault. */
   | { readonly kind: "link"; readonly between: readonly [string, string] }
-  /** A merge or a split, in or between these datacenters. */
+  /** The sides of a merge (two pools became one) or of a split (one pool fell apart), and their datacenters. */
   | { readonly kind: "sides"; readonly datacenters: readonly string[] }
-  /** Our own way in: a key, a token, a route. `address` is "" if it is about this machine. `datacenter` is the one that it reads. */
+  /**
+   * Lanekeeper's own access to the cluster, such as a wrong gossip key, a refused token or a missing route. `address`
+   * is the address that we asked, or "" if the trouble is on this machine. `datacenter` is the one that we read there.
+   */
   | { readonly kind: "source"; readonly address: string; readonly datacenter?: string };
 
-/** The datacenters in which the trouble is. A link blames neither of its ends. */
+/** The datacenters that the subject blames. Empty for a link, since either end may be at fault, and for our own access. */
 export function datacentersIn(subject: Subject): readonly string[] {
   switch (subject.kind) {
     case "members":
@@ -28,7 +34,10 @@ export function datacentersIn(subject: Subject): readonly string[] {
   }
 }
 
-/** Whether two cuts are one trouble: they are the same, or one is of a datacenter and the other of one of its links. */
+/**
+ * Whether two subjects describe the same loss of connectivity between datacenters. True for the same datacenter, for
+ * the same link in either direction, and for a datacenter and one of its links, such as ams and fra-ams.
+ */
 export function areOneCut(a: Subject | undefined, b: Subject | undefined): boolean {
   const [fewer = [], more = []] = [a, b]
     .map((subject): readonly string[] => {
@@ -44,18 +53,24 @@ export function distinctDatacenters(names: Iterable<string>): string[] {
   return [...new Set(names)].filter((name) => name !== "").sort();
 }
 
-/** Stands for the address in a command about another datacenter. The name comes from the network, so it is made plain. */
+/**
+ * A placeholder for a URL that the user must fill in, such as `URL_OF_A_SERVER_IN_ams`. The datacenter's name is
+ * untrusted and ends up in a shell command, so unusual characters become `_`.
+ */
 export function urlPlaceholder(datacenter: string): string {
   return `URL_OF_A_SERVER_IN_${datacenter.replace(/[^\w.-]/g, "_")}`;
 }
 
-/** Where to look for the trouble. For a link, that is the end that isn't reached: a dead datacenter looks like a cut link at first. */
+/**
+ * The datacenters in which to look for the trouble. Unlike `datacentersIn`, this also has an answer for our own access
+ * and for a link. If fra doesn't reach ams, it is ams, because a dead datacenter looks like a cut link at first.
+ */
 export function whereIs(subject: Subject): readonly string[] {
   if (subject.kind === "source") return subject.datacenter ? [subject.datacenter] : [];
   return subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
 }
 
-/** Removes the `.datacenter` that a WAN pool adds to a name. */
+/** Removes the suffix that a WAN pool adds to a name: `srv-1.fra` becomes `srv-1` if `places` has the datacenter `fra`. */
 export function withoutDatacenter(name: string, places: readonly string[]): string {
   const place = places.find((each) => name.endsWith(`.${each}`));
   return place === undefined ? name : name.slice(0, -place.length - 1);

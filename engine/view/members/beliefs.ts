@@ -1,4 +1,7 @@
-/** What each reporter believes about one member. Their beliefs may differ. */
+/**
+ * What each reporter (a member or API that we asked for its member list) says about one member. Reporters can disagree:
+ * srv-1 may list web-7 as alive while srv-2 lists it as suspect. The dashboard shows this in a member's details.
+ */
 import {
   memberRow,
   stateOf,
@@ -20,7 +23,10 @@ export interface ReporterBelief {
   readonly answeredAtMs: number;
 }
 
-/** What each reporter says about member `id`. A filtered list that lacks the member is left out. */
+/**
+ * What each reporter says about member `id`. Omits reporters that never answered, and filtered lists that lack the
+ * member.
+ */
 export function beliefsOf(view: PoolView, id: MemberId): ReporterBelief[] {
   return view.reporters.flatMap(({ member, address, answeredAtMs, states, incarnations, partial }) => {
     const state = stateOf(states[id]);

@@ -1,4 +1,10 @@
-/** Which datacenter a member is shown in, and the one line that sums a datacenter up on every screen. */
+/**
+ * Decides which datacenter a member is shown in and whether it counts as a server, and writes the one-line summary of a
+ * datacenter that all screens use, such as `3 of 3 servers · 12 clients, 1 failed · leader srv-1 · 1 server to spare`.
+ *
+ * Both decisions need fallbacks, because gossip forgets the tags and the address of a member that failed long ago. An
+ * "observer" is a Lanekeeper that has joined the pool as a member.
+ */
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { hasRaft, isWanPool, productOfRole, PRODUCTS } from "../../base/products.ts";
@@ -30,8 +36,8 @@ export function ownDatacenter(view: PoolView): string {
 }
 
 /**
- * The member's datacenter. For a member that failed long ago, gossip keeps only the name, so this falls back to a LAN
- * pool's own datacenter, or to the name's suffix in a WAN pool. An observer is where it has joined.
+ * The member's datacenter. If gossip has kept only the member's name, this falls back to a LAN pool's own datacenter,
+ * or to the name's suffix in a WAN pool (`srv-1.ams`). An observer in a LAN pool is shown in that pool's datacenter.
  */
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
@@ -46,7 +52,10 @@ export function shownDatacenter(view: PoolView, id: MemberId): string {
   return hasRaft(view.info.kind) ? suffix : "";
 }
 
-/** Whether this is Nomad's pool, which spans its regions. A gossip address doesn't say so, but the members' tags do. */
+/**
+ * Whether this is Nomad's pool, which has the servers of all regions. `info.kind` may not say so, but the members' tags
+ * do.
+ */
 const hasOnlyServers = memoize((view: PoolView): boolean => {
   const agent = view.columns.state.findIndex((code, id) => isActive(stateOf(code)) && !isObserver(view, id));
   const product = productOfRole(tagRecord(view, Math.max(0, agent))["role"]);
@@ -58,15 +67,19 @@ export function isServer(view: PoolView, id: MemberId): boolean {
   const role = roleOf(view, id);
   if (role !== "") return role === "server";
   if (isWanPool(view.info.kind, view.info.poolType)) return true;
-  // An older recording has only its findings.
+  // Older recordings lack `view.servers`, so also check the findings.
   return (
     view.servers?.some(({ gone }) => gone?.includes(memberName(view, id))) === true || isMissed(view, id)
   );
 }
 
-/** Whether a server is missing without a name, and one of these members has lost its tags. */
+/**
+ * Whether one of these members may really be a server: a server is missing whose name we don't know, and one of the
+ * members has lost its tags.
+ */
 function mayHoldServer({ view, ids }: MemberGroup): boolean {
-  // The answer that another datacenter has forwarded lists none of its servers.
+  // Ignore other datacenters with no running server listed: we know them only from a forwarded answer, which lists
+  // none.
   const listed = view.servers?.filter(
     ({ cluster, running }) => running > 0 || cluster === ownDatacenter(view),
   );
@@ -101,7 +114,10 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
   return { counts: [size, noLeader, clients].filter((text) => text !== "").join(" · "), leader, spare };
 }
 
-/** For a screen that has an order of its own. `size` counts the servers, or all members if there is none. */
+/**
+ * The same parts one by one, for a screen that orders them itself. `size` counts the servers, or all members if there
+ * are none.
+ */
 export function datacenterParts(
   group: MemberGroup,
 ): Record<"size" | "noLeader" | "clients" | "leader" | "spare", string> {
@@ -118,7 +134,8 @@ export function datacenterParts(
     };
   const clients = ids.filter((id) => !isServer(view, id) && !isObserver(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
-  // A summary counts only voters. If it has more running than we see, it goes beyond this side or is out of date.
+  // Prefer the counts of the `ServerSummary`, which has only voters. But if it has more running servers than this group
+  // does, it is out of date or covers more than the group (such as both sides of a merge), so don't use it.
   const name = shownDatacenter(view, servers[0] ?? 0);
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
@@ -143,7 +160,7 @@ function clientsPart(group: MemberGroup, clients: readonly MemberId[]): string {
   return poolType === "wan" ? t`only servers seen` : "";
 }
 
-/** The catalog is asked only for those that have failed. */
+/** For a datacenter that is read through another one's API, where we ask the catalog only for the failed clients. */
 function failedClientsText(count: number): string {
   return count === 0 ? t`only servers seen` : t`${wholeText(count)} ${count}{failed client|failed clients}`;
 }
@@ -153,6 +170,7 @@ function spareText(mayFail: number | undefined): string {
   return mayFail === 0 ? t`no server to spare` : t`${mayFail}{1 server|# servers} to spare`;
 }
 
+/** How many servers there should be: those that are listed or missed, or the highest `bootstrap_expect` if that is more. */
 function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number {
   const listed = ids.filter((id) => !hasLeft(stateOf(states[id])) || isMissed(view, id));
   return Math.max(listed.length, ...listed.map((id) => Number(tagRecord(view, id)["expect"]) || 0));

@@ -1,9 +1,13 @@
 /**
- * The one filter language, the same in tree, dashboard and command line: `state:suspect|failed -role:server
- * addr:10.2.0.0/16 rtt>50ms "web 1" | name:db tag:build=1.8`. A space means "and", a lone `|` means "or", `|`
- * inside a value lists alternatives, `-` negates, quotes keep spaces. `version:1.8` is the beginning of a
- * version, `since:10m` a state that began in the last ten minutes. `name:=db` is the whole name, `"=db 1"`
- * one with a space.
+ * Parses and evaluates the filter language for members, which the side bar, the dashboard and the command line share. A
+ * space means "and", a lone `|` means "or", a `|` inside a value lists alternatives, and `-` negates.
+ *
+ *     state:suspect|failed -role:server   suspect or failed members that aren't servers
+ *     addr:10.2.0.0/16 rtt>50ms           members in that range with a round trip over 50 ms
+ *     "web 1" | name:db                   names that contain "web 1" or "db"; quotes keep spaces
+ *     name:=db | "=db 1"                  exactly these names
+ *     tag:build=1.8                       the tag `build` begins with 1.8; `version:1.8` means the same
+ *     since:10m                           the member's state began in the last ten minutes
  */
 import { cidrContains, parseCidr } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
@@ -186,7 +190,10 @@ function comparisonTest({ key, operator, limit }: Extract<FilterTerm, { key: "rt
   };
 }
 
-/** Keys that take values, and keys that are compared. */
+/**
+ * `VALUE_KEYS` take a list of values, as in `dc:fra|ams`. `NUMBER_KEYS` are compared, as in `rtt>50ms` or `inc>3`
+ * (incarnation).
+ */
 export const VALUE_KEYS = ["state", "dc", "role", "version", "addr", "name", "tag", "since", "is"] as const;
 export const NUMBER_KEYS = ["rtt", "inc"] as const;
 export const FILTER_KEYS = [...VALUE_KEYS, ...NUMBER_KEYS] as const;
@@ -235,6 +242,7 @@ export function readTerms(text: string): FilterTerms {
 
 interface Word {
   readonly text: string;
+  /** Whether the word begins with a quote. It is then always a name, never a key or an operator. */
   readonly isQuoted: boolean;
 }
 

@@ -1,6 +1,5 @@
 /**
- * What the states of a member mean. `undefined` stands for a member that a list doesn't have, and `unknown`
- * proves nothing.
+ * Predicates for the states of a member, and the states' display names. An x marks the states for which each is true:
  *
  *              alive  suspect  leaving  failed  left  reaped
  *   isActive     x       x
@@ -9,6 +8,8 @@
  *   isDown               x                x
  *   isGone                                x      x      x
  *   hasLeft                                      x      x
+ *
+ * `undefined` means that a list doesn't have the member, and counts like `reaped`. For `unknown`, all are false.
  */
 import { msg, type Message } from "../../base/message.ts";
 import type { MemberState } from "../pool/poolView.ts";
@@ -34,7 +35,7 @@ export function takesPart(state: Listed): boolean {
   return isActive(state) || state === "leaving";
 }
 
-/** The others keep trying to reach a failed member, so it can still connect two pools. */
+/** Includes failed members: the pool keeps trying to reach them, so one that returns can still connect two pools. */
 export function isInPool(state: Listed): boolean {
   return takesPart(state) || state === "failed";
 }
@@ -48,7 +49,7 @@ export function isGone(state: Listed): boolean {
   return state === "failed" || hasLeft(state);
 }
 
-/** No member tries to reach it any more. */
+/** Whether the pool has stopped trying to reach the member. */
 export function hasLeft(state: Listed): boolean {
   return state === undefined || state === "left" || state === "reaped";
 }

@@ -1,6 +1,8 @@
 /**
- * Turns a filter into a command line for the pool's own agents, for people who have a shell there but not
- * Lanekeeper.
+ * Turns a member filter (see `filter.ts`) into a shell command that lists the same members with the agent's own tools.
+ * The dashboard offers it for people who have a shell on an agent's host, but no Lanekeeper there.
+ *
+ * For a Consul pool, `state:failed` becomes `consul members | awk 'NR == 1 || ($3 == "failed")'`.
  */
 import { parseCidr } from "../../base/address.ts";
 import { bytesFromText } from "../../base/bytes.ts";
@@ -14,7 +16,7 @@ export interface MembersCommand {
   readonly leftOut: readonly string[];
 }
 
-/** The columns that an agent prints. */
+/** An agent's command that lists members. `dc` and `role` build the awk conditions for those columns of its output. */
 interface Listing {
   readonly command: string;
   /** Whether the first line names the columns. */
@@ -71,10 +73,7 @@ function listingOf(kind: PoolInfo["kind"], isWan: boolean): Listing | undefined 
   }
 }
 
-/**
- * Undefined for what the listing does not have: round trips, incarnations, and suspicions, which agents do
- * not report.
- */
+/** The awk condition for a term. Undefined for what agents don't print, such as round trips, incarnations and suspicions. */
 function conditionOf(term: FilterTerm, listing: Listing): string | undefined {
   if (!("values" in term)) return undefined;
   const test = valueTest(term.key, listing);
@@ -115,7 +114,7 @@ function addressStart(value: string): string | undefined {
   return `index($2, ${quoted(`${start}${bytes === 4 ? ":" : "."}`)}) == 1`;
 }
 
-/** Quotes text for awk. A filter may be foreign text, so all but printable ASCII is written as its bytes. */
+/** Quotes text for awk. A filter may be untrusted, so everything but printable ASCII is written as octal escapes. */
 function quoted(text: string): string {
   const octal = (characters: string): string =>
     Array.from(bytesFromText(characters), (byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");

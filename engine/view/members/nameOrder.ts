@@ -1,4 +1,4 @@
-/** The order of names on every surface: `web-2` before `web-10`, whatever the case. */
+/** The natural order in which all screens sort names: `web-2` comes before `web-10`, and letter case is ignored. */
 import type { MemberId, PoolView } from "../pool/poolView.ts";
 
 const DIGITS_PADDED = "000000000000";

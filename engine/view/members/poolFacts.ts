@@ -1,4 +1,10 @@
-/** Plain questions to the view of one pool: does it answer, is its list whole, who has just left or come back. */
+/**
+ * Small questions about the view of one pool, which the report and the screens share: does the pool answer, is its
+ * member list complete, who has just left or come back.
+ *
+ * A "reporter" is a member or API that we asked for its member list. A "finding" is a conclusion of the diagnosis. A
+ * "merge" means that two pools which should be separate have joined.
+ */
 import { isMissed, ownDatacenter } from "./datacenters.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
 import { isDown, isGone } from "./memberStates.ts";
@@ -15,15 +21,16 @@ import {
   type Reporter,
 } from "../pool/poolView.ts";
 
-/** A change has been read and examined after this time. */
+/** The time that it takes us to notice and diagnose a change in the pool. */
 const EXAMINED_AFTER_MS = 15_000;
 /** The largest pools are read about once a minute, so a member's older answer says nothing about now. */
 const OLD_AFTER_MS = 150_000;
-/** A member that stays for longer has restarted. One that keeps failing becomes a finding. */
+/** How long a member counts as "just returned". If it stays up for longer, we assume an ordinary restart. */
 export const RETURNED_WITHIN_MS = 45_000;
 /** No member is declared failed after a shorter suspicion. Source: memberlist config.go, DefaultLocalConfig. */
 const SUSPICION_MS_MIN = 3_000;
 
+/** Who leads each datacenter, as far as the view knows. */
 export function leadershipIn(view: PoolView): readonly Leadership[] {
   if (view.servers !== undefined) return view.servers;
   // An older recording has only the peers that each reporter listed.
@@ -34,7 +41,11 @@ export function leadershipIn(view: PoolView): readonly Leadership[] {
   }));
 }
 
-/** A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool. */
+/**
+ * Whether the member is a server whose state changed so recently that no finding can report it as missing yet. A
+ * finding takes `SETTLED_MS` plus the time to notice, which grows by 1 ms per member in a very large pool. The caller
+ * checks the state.
+ */
 export function hasServerJustLeft(view: PoolView, id: MemberId, nowMs: number): boolean {
   const forMs = nowMs - (view.columns.stateSinceMs[id] || -Infinity);
   return forMs < SETTLED_MS + Math.max(EXAMINED_AFTER_MS, view.count) && roleOf(view, id) === "server";
@@ -103,7 +114,10 @@ export function mayLackMembers({ reporters, problems }: Pick<PoolView, "reporter
   return isPartial && !isOnePartition({ problems });
 }
 
-/** An admin partition is a whole pool, but firewall rules need the members of the other partitions too. */
+/**
+ * Like `mayLackMembers`, but also true if the list has only one Consul admin partition. A partition is a whole pool,
+ * but firewall rules need the members of the other partitions too.
+ */
 export function isIncomplete(view: Pick<PoolView, "reporters" | "problems">): boolean {
   return mayLackMembers(view) || isOnePartition(view);
 }
@@ -112,27 +126,33 @@ export function isOnePartition({ problems }: Pick<PoolView, "problems">): boolea
   return problems.some(({ kind }) => kind === "onePartition");
 }
 
-/** Whether no member may be missing, and Kubernetes has refused nothing. */
+/** Whether the member list is known to be complete, and we lack no permission in Kubernetes. */
 export function isSeenWhole(view: PoolView): boolean {
   return !mayLackMembers(view) && !view.problems.some(({ kind }) => kind === "rights");
 }
 
-/** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */
+/**
+ * Whether a merge has ended because all members of the other pool are gone. Only for the kind `pools`: if the Raft
+ * clusters merged too, the damage outlasts those members.
+ */
 export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
   return kind === "pools" && members.length > 0 && members.every((id) => isGone(stateOf(columns.state[id])));
 }
 
-/** Whether a real pool is read on its gossip port, by a guest or by a member. */
+/** Whether a real pool is read on its gossip port, either from outside (`shadow`) or after joining it. */
 export function isByGossip({ info }: PoolView): boolean {
   return info.attach === "shadow" || info.attach === "member";
 }
 
-/** Only guests and API readers poll. Other sources push their changes. */
+/** Whether we poll the pool, on its gossip port or through an API. Other sources push their changes. */
 function isPolled({ info }: PoolView): boolean {
   return info.attach === "shadow" || info.attach === "api";
 }
 
-/** False while the pool is silent. Before the first silence, and in older recordings, only the reporters tell. */
+/**
+ * Whether any asked member still answers. `isSilent` is unset until the first silence, and in older recordings; then
+ * the reporters' last requests decide.
+ */
 export function isAnswering(view: PoolView): boolean {
   const { isSilent, reporters } = view;
   if (isSilent !== undefined || !isPolled(view)) return isSilent !== true;
@@ -178,7 +198,7 @@ export function unjoinedReporters(reporters: readonly Reporter[]): readonly [Rep
   return one && other && [one, other];
 }
 
-/** The view's problems, keeping only one of those that say a member is down. */
+/** The problems with our access to the pool. Of those that mean "a member doesn't answer", only the last is kept. */
 export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
   const keyOf = (problem: PoolProblem) =>
     ["noListener", "unreachable", "timeout"].includes(problem.kind) ? "down" : problem;
@@ -191,7 +211,7 @@ export function mergedSides({ edges }: PoolView): string[] {
   return [...new Set(ends.filter((name) => name !== ""))];
 }
 
-/** Whether the pool shows a merge by itself, or asks whether its members belong together. */
+/** Whether the view has a finding of a merge, or asks the user whether its members belong together. */
 export function looksMerged({ findings, census }: PoolView): boolean {
   return findings.some(isMerge) || census?.question !== undefined;
 }

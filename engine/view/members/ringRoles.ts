@@ -1,6 +1,10 @@
 /**
- * The rings of Loki, Tempo and Mimir, and the pool of Alertmanager: what keys and names reveal about a
- * member.
+ * Works out the product and the roles of a member of Loki, Tempo, Mimir or Alertmanager, which have no tags to say so.
+ *
+ * The first three gossip a key-value store in which each key holds a hash ring: the instances of one role, with their
+ * heartbeats. A member with a heartbeat under the key `collectors/index-gateway` has the role `index-gateway`, and its
+ * product ("system") must be Loki, since no other has that key. Members' names give further hints, as in
+ * `mimir-compactor-0`.
  */
 import { PRODUCTS, RING_PRODUCTS, type ProductId } from "../../base/products.ts";
 import { isRandomName } from "../pool/peerName.ts";
@@ -27,7 +31,7 @@ interface Ring {
  * Source: the ring keys and routes of Loki 2.9 and 3.7, Tempo 2.8 and 3.0; mimir pkg/api/api.go.
  */
 const RINGS: readonly Ring[] = [
-  // Alertmanager has no ring, but every peer has the silences.
+  // Alertmanager has no ring, but every peer gossips its silences under this key, which identifies the product.
   { key: "sil", role: "", system: ALERTMANAGER, pages: [] },
   { key: "rulers/ring", role: "ruler", pages: ["/ruler/ring"] },
   { key: "ring", role: "ingester", pages: [...new Set(INGESTER_PAGES)] },
@@ -85,7 +89,10 @@ export function ringOfInstance(name: string): Pick<Ring, "role" | "pages"> | und
   return named.sort((a, b) => b.role.length - a.role.length)[0] ?? ringOfRole("ingester");
 }
 
-/** The page of the ring that a log message names. Other parts, such as rulers, also ask the ingesters' ring. */
+/**
+ * The HTTP page of the ring that a log message mentions, such as `/compactor/ring`; undefined if it mentions none. Only
+ * the message counts, not who logged it, because components such as rulers also use the ingesters' ring.
+ */
 export function ringPageIn(message: string): string | undefined {
   if (/\bpartition \d+: /.test(message))
     return message.includes("live-store") ? "/partition-ring" : "/ingester/partition-ring";
@@ -98,7 +105,7 @@ export function ringPageIn(message: string): string | undefined {
   return RINGS.find((ring) => ring.role === role)?.pages[0];
 }
 
-/** `ingester,distributor`. */
+/** The roles for a value of the column `rings`, such as `ingester,distributor`. */
 export function ringRoles(bits: number): string {
   return [...new Set(ringsIn(bits).map(({ role }) => role))].join();
 }
@@ -130,8 +137,8 @@ export function isAlertmanager(members: readonly { readonly system?: string }[])
 }
 
 /**
- * Whether it is a pool of Loki, Tempo, Mimir or Alertmanager. These are separated by labels and have no
- * force-leave.
+ * Whether this is a pool of Loki, Tempo, Mimir or Alertmanager. These have no force-leave, and merged pools are
+ * separated by giving them different memberlist labels.
  */
 export function isRingView({ info, columns }: Pick<PoolView, "info" | "columns">): boolean {
   if (info.kind === "ring") return true;
@@ -140,13 +147,16 @@ export function isRingView({ info, columns }: Pick<PoolView, "info" | "columns">
   return false;
 }
 
-/** Whose words and ports apply. Loki, Tempo and Mimir are all `ring`. */
+/** The product whose terms and default ports the advice should use. Loki, Tempo and Mimir are all `ring`. */
 export function productIn(view: PoolView): ProductId {
   if (!isRingView(view)) return view.info.kind;
   return view.columns.rings.includes(ringBit("sil")) ? ALERTMANAGER : "ring";
 }
 
-/** A member's name without the random suffix that it gets at each start. This is its default id in the rings. */
+/**
+ * Removes the random suffix that a member gets at each start: `ingester-0-5f3a9c1e` becomes `ingester-0`, its default
+ * id in rings.
+ */
 export function hostOf(name: string): string {
   return name.replace(/-[0-9a-f]{8}$/, "");
 }

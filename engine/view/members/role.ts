@@ -1,4 +1,10 @@
-/** A member's role, from its tags, Raft or its rings, and the reasons why a member needs attention. */
+/**
+ * A member's role, and the reasons why a member may need attention, for member lists and the filter language. The role
+ * comes from the member's tags (Consul's `role=consul` means `server`), from Raft (`leader`), or from the hash rings of
+ * Loki, Mimir or Tempo (`ingester`).
+ *
+ * A "reporter" is a member or API that we asked for its member list. An "edge" is a contact between two datacenters.
+ */
 import { memoize } from "../../base/collections.ts";
 import { productOfRole, raftProductOf } from "../../base/products.ts";
 import { ringRoles } from "./ringRoles.ts";
@@ -15,7 +21,10 @@ import {
 /** Cached by tag set, because each change of the view asks all members for their role. */
 const rolesByTagSet = memoize((_tagSets: readonly TagSet[]): (string | undefined)[] => []);
 
-/** `server` or `client` for Consul and Nomad; for other pools the `role` tag as it is, "" without one. */
+/**
+ * `server` or `client` for Consul and Nomad, and roles such as `ingester,distributor` for a member of hash rings.
+ * Otherwise the `role` tag as it is, or "" without one.
+ */
 export function roleOf(view: PoolView, id: MemberId): string {
   const rings = view.columns.rings[id] ?? 0;
   if (rings !== 0) return ringRoles(rings);
@@ -35,6 +44,7 @@ export function isObserver(view: PoolView, id: MemberId): boolean {
   return roleOf(view, id) === "observer" && tagRecord(view, id)["by"] === "lanekeeper";
 }
 
+/** A server's IP address with the RPC port from its tag `port`, such as `10.1.0.4:8300`. */
 export function rpcAddressOf(view: PoolView, id: MemberId): string {
   return addressOf(view, id).replace(/\d+$/, () => tagRecord(view, id)["port"] ?? "");
 }
@@ -89,7 +99,10 @@ export function isInFinding({ findings }: PoolView, id: MemberId): boolean {
   return idsInFindings(findings).has(id);
 }
 
-/** A sort rank: 0 for strangers and those `named` by a finding, `TROUBLE_NONE` for those that need no attention. */
+/**
+ * A sort key that puts members in trouble first: 0 for members of a foreign datacenter and for those in `named` (the
+ * ones that a finding names), 1 for suspect, 2 for failed, and `TROUBLE_NONE` for the rest.
+ */
 export function troubleOf(view: PoolView, id: MemberId, named: ReadonlySet<MemberId>): number {
   const state = stateOf(view.columns.state[id]);
   if (state !== "reaped" && (isForeign(view, id) || named.has(id))) return 0;

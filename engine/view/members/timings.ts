@@ -1,5 +1,6 @@
 /**
- * How long probes and suspicions take in a pool, by memberlist's LAN or WAN defaults. These are estimates,
+ * How long probes and suspicions take in a pool, by memberlist's LAN or WAN defaults. For example, in a LAN pool of 100
+ * members, a suspect is declared failed after 8 to 48 s. The diagnosis and the dashboard use these as estimates,
  * because agents may be configured differently.
  */
 import { PRODUCTS } from "../../base/products.ts";

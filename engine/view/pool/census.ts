@@ -1,4 +1,10 @@
-/** The groups that a pool's members fall into, in a few lines. `diagnose/census` makes it. */
+/**
+ * A census sorts a pool's members into groups by their tags, names or networks, to show whether the pool may hold two
+ * clusters. For example, if prod-1 to prod-5 are in 10.1.0.0/24 and stage-1 to stage-5 in 10.2.0.0/24, there are two
+ * groups, and the user may be asked whether they are meant to be one pool.
+ *
+ * `diagnose/census` computes it. This file has the result as screens and JSON get it.
+ */
 import type { Message } from "../../base/message.ts";
 import type { Step } from "../kinds/reportParts.ts";
 
@@ -8,29 +14,33 @@ export interface CensusView {
   readonly groups: readonly CensusGroup[];
   /** Present if several groups could each be a cluster, and the user hasn't said that they are one pool. */
   readonly question?: CensusQuestion;
-  /** The two sides that rules and runbooks propose; only in an observed pool that has merged with another. */
+  /**
+   * The two sides that we propose to separate with firewall rules or a runbook. Only for an observed pool that has
+   * merged.
+   */
   readonly proposed?: readonly { readonly label: Message; readonly ids: readonly number[] }[];
 }
 
 export interface CensusGroup {
-  /** Selects the group as `--lane`, `--a` or `--b`; "" for all members that are in no other group. */
+  /** The value that selects this group in `--lane`, `--a` or `--b`; "" for the members that are in no other group. */
   readonly selector: string;
   readonly label: Message;
   readonly members: number;
-  /** Its rows in the view; only in an observed pool, and not for the group of all other members. */
+  /** The members' ids in the `PoolView`. Only for an observed pool, and not for the group whose selector is "". */
   readonly ids?: readonly number[];
   /** Such as `3 servers, 2 clients; 10.1.0.0/24; 1.17.2`. */
   readonly description: Message;
 }
 
+/** The question to the user whether the groups are meant to be one pool. */
 export interface CensusQuestion {
   readonly id: string;
   readonly sentence: Message;
   /** The selectors of the groups that could each be a cluster. Empty if only the number of servers is in question. */
   readonly sides: readonly string[];
-  /** What to know before answering with no; "" if nothing. */
+  /** What the user should know before answering "no"; "" if there is nothing. */
   readonly caution: Message;
-  /** What a report advises. */
+  /** The advice that the report gives while the question is unanswered. */
   readonly step?: Step;
 }
 

@@ -1,6 +1,9 @@
 /**
- * The columns that store a pool's members. Types, copies, deltas, the page's checks and the recording format
- * are all derived from `COLUMNS`, so a new column needs one line here and one where it is filled.
+ * The typed arrays in which a `PoolView` stores its members: one array per field, indexed by the member's id. For
+ * example, `columns.port[3]` is the gossip port of member 3.
+ *
+ * Types, copies, deltas, the dashboard's validation and the recording format are all derived from `COLUMNS`, so a new
+ * column needs one line here and one where it is filled.
  */
 
 export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float32Array | Float64Array;
@@ -8,8 +11,11 @@ export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float32Array | Fl
 export interface ColumnKind {
   readonly array: new (length: number) => Numbers;
   /**
-   * text, tagSet: an index into the view's `strings` or `tagSets`. state: a code of `MEMBER_STATES`. time: ms
-   * since 1970, 0 while unknown. duration: ms, NaN while unknown.
+   * What the numbers mean:
+   * - `text`, `tagSet`: an index into the view's `strings` or `tagSets`.
+   * - `state`: an index into `MEMBER_STATES`.
+   * - `time`: ms since 1970, 0 while unknown.
+   * - `duration`: ms, NaN while unknown.
    */
   readonly holds: "text" | "tagSet" | "state" | "number" | "time" | "duration";
   /** Entries per member, 1 if left out. */
@@ -23,24 +29,27 @@ export const COLUMNS = {
   state: { array: Uint8Array, holds: "state" },
   incarnation: { array: Uint32Array, holds: "number" },
   tags: { array: Uint32Array, holds: "tagSet" },
-  /** From the tags or the WAN name; for a member of a ring, its product. "" if unknown. */
+  /** From the member's tags or its WAN name; "" if unknown. For Loki, Mimir and the like, this holds the product's name. */
   datacenter: { array: Uint32Array, holds: "text" },
-  /** pMin pMax pCur dMin dMax dCur, zeros when unknown. */
+  /** memberlist's protocol and delegate versions: pMin pMax pCur dMin dMax dCur. Zeros if unknown. */
   versions: { array: Uint8Array, holds: "number", width: 6 },
   /** The last round trip. */
   rttMs: { array: Float32Array, holds: "duration" },
   stateSinceMs: { array: Float64Array, holds: "time" },
   /** When it last came back after it had failed. */
   returnedAtMs: { array: Float64Array, holds: "time" },
-  /** 1 if it was suspect or failed just before its present state. For a suspect, the last 45 s count. */
+  /** 1 if the member's previous state was suspect or failed. Also 1 if it is suspect again within 45 s of recovering. */
   wasDown: { array: Uint8Array, holds: "number" },
-  /** 1 if an agent or a leader has dropped it on purpose. One that restarts only forgets. */
+  /**
+   * 1 if an agent or the leader removed the member on purpose, as by `force-leave -prune`. It stays 0 if the member is
+   * only missing from the list of an agent that has restarted.
+   */
   wasRemoved: { array: Uint8Array, holds: "number" },
   firstSeenMs: { array: Float64Array, holds: "time" },
   lastSeenMs: { array: Float64Array, holds: "time" },
   /** Index into `ORIGINS`: which pool the member joined first. */
   origin: { array: Uint8Array, holds: "number" },
-  /** The rings in which it has a fresh heartbeat, as bits of `../members/ringRoles.ts`. */
+  /** The hash rings in which the member has a fresh heartbeat, as a bit set. `../members/ringRoles.ts` defines the bits. */
   rings: { array: Uint32Array, holds: "number" },
   /** Its installation in Kubernetes, such as `prod/loki`; `?` if no pod that could be seen has its address. */
   release: { array: Uint32Array, holds: "text" },
@@ -49,15 +58,16 @@ export const COLUMNS = {
 } as const satisfies Record<string, ColumnKind>;
 
 /**
- * Where a member came from. Recordings store the position, so add new values at the end.
+ * Where a member came from, which tells the two sides apart after two pools have merged. Recordings store the position,
+ * so add new values at the end.
  * - `here`: it joined this pool.
  * - `elsewhere`: it was in another pool, which merged with this one.
  * - `unheard`: it has just appeared, and the next answer will show when it joined.
  * - `bridge`: it was in the other pool, and its join to this one caused the merge.
- * - `either`: it joined after the merge.
+ * - `either`: it joined after the merge, so it may belong to either side.
  * - `inviter`: it was in this pool, and its join to the other one caused the merge.
  * - `brought`: it didn't join this pool itself, but arrived with a member that did.
- * - `ahead`: it appeared when the pool's clock jumped by more than the joins explain.
+ * - `ahead`: it appeared when Serf's Lamport clock jumped by more than the joins explain, which suggests a merge.
  */
 export const ORIGINS = [
   "unknown",
@@ -113,7 +123,10 @@ function emptyColumn({ array: Column, holds, width = 1 }: ColumnKind, capacity: 
   return holds === "duration" ? column.fill(NaN) : column;
 }
 
-/** The first of the ids, if they have no gaps. Such rows can be copied in one piece, which is many times faster. */
+/**
+ * The first id if the ids are consecutive, as 4, 5, 6; otherwise undefined. Such rows can be copied much faster, in one
+ * piece.
+ */
 export function startOfRun(ids: Uint32Array): number | undefined {
   const [first] = ids;
   return ids.every((id, at) => id - at === first) ? first : undefined;

@@ -1,6 +1,9 @@
 /**
- * What changed between two revisions of a view, small enough to post a few times a second.
- * Snapshot first, then deltas in order; a gap in `revision` means: ask for a snapshot again.
+ * A delta is what changed between two revisions of a `PoolView`. If web-7 becomes suspect, the delta has that member's
+ * row and none of the unchanged ones, so it is small enough to post between threads a few times a second.
+ *
+ * A receiver gets a whole view (a snapshot) first, and then the deltas in order. If it misses a `revision`, it must ask
+ * for a new snapshot; `poolMirror.ts` does that.
  */
 import { assert } from "../../base/assert.ts";
 import {
@@ -72,6 +75,7 @@ function changedColumns(old: MemberColumns, { count, rows: { ids, columns } }: V
   if (ids.length === 0 && old.name.length >= count) return old;
 
   const start = old.name.length;
+  // Fast path: if the delta only appends members, each column's new rows are copied in one piece.
   const areAllNew = startOfRun(ids) === start && start + ids.length === count;
   return eachColumn((kind, name) => {
     if (!areAllNew) return changedColumn(kind, old[name], ids, columns[name], count);
@@ -112,7 +116,7 @@ function changedColumn(
 /** Spare rows for members that join later. */
 const SPARE_ROWS = 64;
 
-/** Applies many deltas in place, without the copies that `applyDelta` makes for each. */
+/** Applies many deltas in place, without the copies that `applyDelta` makes for each. Used to seek in a pool's history. */
 export class ViewFold {
   private columns: MemberColumns;
   private readonly strings: string[];

@@ -1,13 +1,20 @@
-/** What happened in a pool, as plain data that worker, extension and webview share. */
+/**
+ * The events of a pool, such as "web-3 was suspected by srv-1", and `EventRing`, which keeps the latest ones. The
+ * observer emits them, and the dashboard's timeline and the terminal show them. They are plain data, so that worker,
+ * extension and webview can share them.
+ */
 import { unreachable } from "../../base/assert.ts";
 import type { Message } from "../../base/message.ts";
 import { memberName, stateOf, type MemberState, type PoolView } from "./poolView.ts";
 
 /**
- * `userEvent`: a user event of Serf. Only members see it, and not who sent it.
- * `poolSilent`: none of the asked members answers any more, until `poolAnswers`.
- * `memberCorrected`: the member is shown as alive again, although it has neither refuted nor rejoined.
- * `healthFound`, `healthEnded`: a finding about the pool's health begins or ends.
+ * The kinds whose names don't explain them:
+ * - `userEvent`: a Serf user event. We see it only if we have joined the pool, and don't learn who sent it.
+ * - `poolSilent`, `poolAnswers`: none of the asked members answers any more, or one answers again.
+ * - `memberCorrected`: the member is shown as alive again, although it has neither refuted nor rejoined.
+ * - `mixFound`: a merge with another pool was found.
+ * - `fault`: a fault was injected into a test cluster, or undone.
+ * - `healthFound`, `healthEnded`: a finding about the pool's health begins or ends.
  */
 export const EVENT_KINDS = [
   "memberJoined",
@@ -42,8 +49,8 @@ export interface PoolEvent {
   /** Set if `by` is the member that suspected it or declared it failed, and not one that passed this on. */
   readonly isAccusation?: true;
   /**
-   * With the event that ends a suspicion: who was heard to suspect the member. A list often tells of a suspicion before
-   * gossip names an accuser. A recording leaves it out.
+   * On the event that ends a suspicion: the first member that accused this one. It is reported this late because a
+   * member list often shows the suspicion before gossip names an accuser. A recording leaves it out.
    */
   readonly suspectedBy?: string;
   readonly incarnation: number;
@@ -66,7 +73,7 @@ export type FaultNote = Pick<PoolEvent, "detail" | "sequel"> & { readonly fault:
 /** The most events of a pool that are kept and drawn. */
 export const EVENTS_SHOWN_MAX = 4_000;
 
-/** Name of a member, and the state that it was in. */
+/** A member's name, and its state before the first event of a log. */
 export type StateBefore = readonly [member: string, state: MemberState];
 
 /**
@@ -88,6 +95,10 @@ export interface EventLog extends EventUpdate {
 
 export const NO_EVENTS: EventLog = { fromMs: 0, dropped: 0, events: [], before: [] };
 
+/**
+ * Keeps about the last `eventsMax` events. It also remembers each member's state before the oldest kept event, so that
+ * a timeline knows how the member's line begins. Events that are dropped are folded into those states.
+ */
 export class EventRing {
   private fromMs: number;
   private dropped: number;
@@ -108,8 +119,8 @@ export class EventRing {
   }
 
   /**
-   * Sets the time of the first snapshot. Its members are the initial state, not events; a recording has them
-   * only in `view`.
+   * Starts the log at the time of the first view; later calls do nothing. The members of that view give the initial
+   * states, since a recording has no events for them.
    */
   begin(atMs: number, view?: PoolView): void {
     if (this.fromMs !== 0) return;
@@ -119,7 +130,10 @@ export class EventRing {
       this.before.set(memberName(view, id), stateOf(view.columns.state[id]));
   }
 
-  /** Adds events, oldest first; returns those that are new. */
+  /**
+   * Adds events, oldest first, and returns the added ones. An event from before the log's start only sets an initial
+   * state.
+   */
   add({ events, before }: EventUpdate): EventUpdate {
     for (const [member, state] of before) this.before.set(member, state);
     const added: PoolEvent[] = [];

@@ -1,6 +1,7 @@
 /**
- * Consul's other datacenters, as one agent's API tells of them: the servers from Autopilot, and the failed clients from
- * the catalog. No gossip pool is read for this.
+ * What one Consul agent's HTTP API tells about the other datacenters of its federation. An agent in fra forwards our
+ * requests to ams, so we learn the servers of ams from Autopilot, and its failed clients from the catalog, without
+ * reading any gossip pool there. The result is `PoolView.federated`.
  */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { RaftPeer } from "./raft.ts";
@@ -8,35 +9,45 @@ import type { RaftPeer } from "./raft.ts";
 export interface Federated {
   /** Empty if the agent's servers know of no other datacenter. */
   readonly datacenters: readonly FederatedDatacenter[];
-  /** Whether their failed clients are problems. Otherwise they are only named. */
+  /** Whether failed clients in these datacenters count as problems. If not, the report only mentions them. */
   readonly areClientsCounted: boolean;
 }
 
 export interface FederatedDatacenter {
   readonly name: string;
-  /** Absent if it has just been read. Otherwise its servers are the last that were known. */
+  /** Why the latest attempt to read this datacenter failed; `servers` are then the last known ones. Absent on success. */
   readonly unread?: WhyUnread;
   readonly servers: readonly FederatedServer[];
-  /** How many voters it should have. It is odd, since its `bootstrap_expect` can't be read from afar. */
+  /**
+   * How many voters it should have. Its `bootstrap_expect` can't be read remotely, so this is an estimate, and always
+   * odd.
+   */
   readonly size: number;
+  /** How many more servers may fail before the quorum is lost, according to Autopilot. */
   readonly mayFail: number | undefined;
   readonly failedClients: readonly string[];
-  /** For each of them, when a watch first had it as failed, ms since 1970; 0 if it was so from the start. */
+  /**
+   * For each of `failedClients`, when we first saw it failed, ms since 1970; 0 if it had failed before we began to
+   * watch.
+   */
   readonly failedAtMs?: readonly number[];
   /** False if ACLs may hide failed clients, or the catalog didn't answer. */
   readonly areClientsRead: boolean;
 }
 
 /**
- * `stranger`: its service mesh has another ID than ours. `unproved`: it needs a token, and no ID shows that it is ours.
- * `refused`: it has refused the token.
+ * Why a datacenter wasn't read. We send the token only to a datacenter whose service mesh has the same ID as ours.
+ * - `stranger`: its service mesh has another ID, so it belongs to another cluster.
+ * - `unproved`: it requires a token, but no mesh ID shows that it belongs to our cluster.
+ * - `refused`: it has refused the token.
+ * - `failed`: it didn't answer.
  */
 export type WhyUnread = "stranger" | "unproved" | "refused" | "failed";
 
 export interface FederatedServer extends RaftPeer {
   /** `left`: Raft has dropped it, which Autopilot also does after a crash. */
   readonly state: "alive" | "failed" | "left";
-  /** It has been gone for longer than a restart takes, or since before the first reading. */
+  /** True if the server has been gone for longer than a restart takes, or since before we first read its datacenter. */
   readonly isDown: boolean;
 }
 

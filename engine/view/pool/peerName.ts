@@ -1,4 +1,8 @@
-/** What people call a member. An Alertmanager takes a random name at each start, so it goes by its pod or address. */
+/**
+ * The name under which a member is shown. Usually that is its gossip name. An Alertmanager takes a random name at each
+ * start, such as `01JB8ZQ4M5X7T2W9K3R6D0FNVC`, so it is shown as its pod (`alertmanager-0`) or its address
+ * (`10.1.0.4`).
+ */
 import { withPort } from "../../base/hostPort.ts";
 import { PRODUCTS } from "../../base/products.ts";
 
@@ -9,12 +13,12 @@ interface Peer {
   readonly pod?: string | undefined;
 }
 
-/** Whether it is a ULID, as Alertmanager's default names are. */
+/** Whether the name is a ULID, as Alertmanager's default names are. */
 export function isRandomName(name: string): boolean {
   return name.length === 26 && /^0[0-9A-HJKMNP-TV-Z]+$/.test(name);
 }
 
-/** An address has its port only if that isn't the usual one. */
+/** The pod if known, or else the name. A random name gives way to the address, without the port if that is the default. */
 export function peerName({ name, ip, port, pod }: Peer): string {
   if (pod) return pod;
   if (!ip || !isRandomName(name)) return name;

@@ -1,6 +1,10 @@
 /**
- * A reader's copy of a pool, kept current by updates. The extension, the page, its server and the metrics
- * each have one.
+ * A local copy of a pool's view, events and traffic counters, kept current by updates from the code that observes the
+ * pool. The extension, the dashboard, the dashboard's server and the metrics exporter each have one.
+ *
+ * A whole view comes first, and then numbered deltas. If the mirror is at revision 7 and gets delta 9, it drops the
+ * delta and asks for a whole view again. Mirrors can be chained: `handle` returns the update to pass on to the next
+ * one.
  */
 import { groupBy } from "../../base/collections.ts";
 import { applyDelta, follows, type ViewDelta } from "./delta.ts";
@@ -11,7 +15,10 @@ import { addVitals, type DatacenterRoundTrips, type Vitals, type VitalsSample } 
 export type PoolUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
   | { readonly kind: "delta"; readonly delta: ViewDelta }
-  /** `before`: see `EventUpdate`. A mirror adds it for the mirrors downstream. */
+  /**
+   * `before` has the members' earlier states, as in `EventUpdate`. A mirror fills it in for the next mirror in the
+   * chain.
+   */
   | {
       readonly kind: "events";
       readonly events: readonly PoolEvent[];
@@ -23,7 +30,7 @@ export class PoolMirror {
   view: PoolView | undefined;
   /** The most recent events since the first view. */
   events = new EventRing();
-  /** The most recent samples of the vitals, one every few seconds. */
+  /** The most recent samples of the traffic counters, one every few seconds. */
   vitals: readonly VitalsSample[] = [];
   private isViewAsked = false;
   private firstViewMs = Infinity;
@@ -38,7 +45,7 @@ export class PoolMirror {
    */
   handle(update: PoolUpdate): PoolUpdate | undefined {
     if (update.kind === "events") {
-      // A new reader reports all members of its first list as joined.
+      // After `continueFrom`, the new observer reports every member of its first list as joined. Drop those events.
       const news = update.events.filter(({ atMs }) => !this.isContinued || atMs > this.firstViewMs);
       const { events, before } = this.events.add({ events: news, before: update.before ?? [] });
       return events.length === 0 ? undefined : { kind: "events", events, before };
@@ -60,7 +67,8 @@ export class PoolMirror {
       return update;
     }
 
-    // An old delta is in the view already. A newer one shows a gap, and so will all others until the view comes.
+    // The delta doesn't fit. An old one is already in the view. A newer one means that we missed one, so ask for a
+    // whole view, but only once: every further delta will miss too, until that view arrives.
     if (!this.isViewAsked && delta.revision > (this.view?.revision ?? -Infinity)) {
       this.isViewAsked = true;
       this.askForView();
@@ -76,7 +84,7 @@ export class PoolMirror {
     this.vitals = vitals;
   }
 
-  /** Takes over the events and vitals of an earlier reader of the same pool. */
+  /** Takes over the events and counters of an earlier mirror of the same pool, so that the history survives a reconnect. */
   continueFrom({ events, vitals }: PoolMirror): void {
     this.events = events;
     this.vitals = vitals;

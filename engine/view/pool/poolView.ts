@@ -1,7 +1,16 @@
 /**
- * A pool as its members report it, stored in columns with one row per member. Member ids are stable while the
- * source is attached, and each string is stored once. Structured-clone safe, so that worker, extension and
- * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
+ * `PoolView`: everything that is known about one gossip pool at one moment, with functions to read it. The observer
+ * builds it, and screens, reports and recordings read it. It is structured-clone safe, so that worker, extension and
+ * webview hold the same data.
+ *
+ * Members are stored in columns, with one row per member, and each string is stored once: the name of member 3 is
+ * `view.strings[view.columns.name[3]]`. A member's id is its row, and is stable while the pool is observed. Rows are
+ * never removed: a member that is gone for good is `reaped`.
+ *
+ * - A "reporter" is a member or API that we asked for its member list.
+ * - A "guest" is Lanekeeper speaking the gossip protocol to members without joining their pool.
+ * - A "finding" is a conclusion of the diagnosis, such as "Quorum lost".
+ * - A "ring" is a hash ring that Loki, Mimir or Tempo keep in their pool.
  */
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
@@ -39,11 +48,16 @@ export type MemberId = number;
 export type StringId = number;
 
 export type { PoolKind, PoolType, RaftPeer };
+/**
+ * How the pool is read. `shadow`: as a guest. `api`: through an agent's API. `member`: Lanekeeper has joined the pool.
+ * `cluster` and `simulation`: from the memory of a test cluster, on sockets or in virtual time. `recording`: from a
+ * file.
+ */
 export type AttachMode = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
 /** What the pool is and how it is watched. */
 export interface PoolInfo {
-  /** Stable id of the attachment, also the key of its worker and panel. */
+  /** Stable id of this observed pool, also the key of its worker and panel. */
   readonly id: string;
   /** Shown name, such as "dc1 LAN". */
   readonly name: string;
@@ -54,7 +68,7 @@ export interface PoolInfo {
   readonly encrypted: boolean | undefined;
   /** Set if a server's API says that its datacenter reaches the others through mesh gateways. Gossip doesn't show that. */
   readonly hasMeshGateways?: true;
-  /** Set if no pool is read: `../cluster/forwardedView.ts` has made this one from what an agent in another datacenter tells. */
+  /** Set if no gossip pool was read: `../cluster/forwardedView.ts` made this view from another datacenter's API. */
   readonly isForwarded?: true;
   /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */
   readonly testCluster?: TestClusterInfo | undefined;
@@ -70,13 +84,13 @@ export interface Reporter {
   readonly answeredAtMs: number;
   /** Why the last request failed; undefined while it answers. */
   readonly problem: PoolProblem | undefined;
-  /** What it said about each member (state codes, 0 = not mentioned). May be shorter than the table. */
+  /** The state code that it gave for each member, by id; 0 if it didn't list that member. May be shorter than `count`. */
   readonly states: Uint8Array;
   /** The incarnation that it gave for each member. */
   readonly incarnations: Uint32Array;
   /** Why its list may be incomplete, such as an ACL filter: members that are not in it may still be there. */
   readonly partial?: Message;
-  /** Absent unless its answer had the store of a ring. Recordings leave both out. */
+  /** `strays` and `partitions` are present only if the answer included the rings. Recordings leave both out. */
   readonly strays?: readonly StrayInstance[];
   readonly partitions?: readonly OwnedPartition[];
 }
@@ -91,11 +105,14 @@ export interface NamedHost {
 
 export interface NamedAddress {
   readonly ip: string;
-  /** Set if it was asked, because no running member has it. A balancer answers `forOthers`. */
+  /**
+   * Set if no running member has this IP address, so that we asked it directly. `asPeer`: it lists itself as a running
+   * member. `forOthers`: it lists only other addresses, as a load balancer does. `none`: it didn't answer.
+   */
   readonly answer?: "asPeer" | "forOthers" | "none";
 }
 
-/** A partition of Kafka in a ring. */
+/** A Kafka partition, as a partition ring lists it. */
 export interface OwnedPartition {
   readonly key: string;
   readonly number: number;
@@ -113,12 +130,12 @@ export interface StrayInstance {
   readonly isUnhealthy: boolean;
 }
 
-/** An instance whose heartbeats have stopped. */
+/** An instance in a ring whose heartbeats have stopped. */
 export interface DeadInstance {
   readonly id: string;
-  /** The page that can forget it, such as `http://10.1.0.4:3100/ring`. */
+  /** The ring page on which the instance can be removed ("forgotten"), such as `http://10.1.0.4:3100/ring`. */
   readonly url: string;
-  /** Its own address wasn't asked, so it may only be cut off from the members that were. */
+  /** Set if we didn't ask the instance itself. It may be running, and only be cut off from the members that we asked. */
   readonly isUnasked?: true;
 }
 
@@ -172,7 +189,7 @@ export interface EdgeRow {
   readonly expected: boolean;
 }
 
-/** A problem that prevents observing a pool, with texts for the user. */
+/** A problem with our own access to a pool, such as a wrong key or a timeout, with texts for the user. */
 export interface PoolProblem {
   readonly kind:
     | "unresolved"
@@ -205,7 +222,7 @@ export interface PoolProblem {
     | "votersRefused"
     /** The API gives no member list, but servers still say who leads. */
     | "raftOnly"
-    /** One URL answers as several agents, which don't all follow one leader. */
+    /** Several agents answer at one URL, as behind a load balancer, and they don't all follow the same leader. */
     | "severalAgents"
     | "kubectl"
     | "rights"
@@ -218,10 +235,14 @@ export interface PoolProblem {
   /** Set if connecting through a bastion may help. A terminal then names its flag, and the editor has a button. */
   readonly mayNeedVia?: true;
   /**
-   * `absent`: this version, or a proxy, has no such route. `rpc`: the agent says that its connection to a server failed.
-   * `ownKey`: most members refuse our gossip key. `disabled`: the agent's configuration turns this route off.
-   * `noServers`: the agent says that it knows no server. `noLeader`: it knows no leader, and so can't check a token.
-   * `withheld`: we kept a secret from this address.
+   * A more exact reason, where the code needs one:
+   * - `absent`: this version of the agent, or a proxy, has no such route.
+   * - `rpc`: the agent says that its connection to a server failed.
+   * - `ownKey`: most members refuse our gossip key.
+   * - `disabled`: the agent's configuration turns this route off.
+   * - `noServers`: the agent says that it knows no server.
+   * - `noLeader`: the agent knows no leader, and so can't check a token.
+   * - `withheld`: we chose not to send a secret to this address.
    */
   readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers" | "noLeader" | "withheld";
   /** Set with the cause `rpc`. */
@@ -240,7 +261,7 @@ export interface FindingRow {
   readonly certainty: Certainty;
   readonly sentence: Message;
   readonly evidence: readonly Message[];
-  /** What would make it certain, "" when it is. */
+  /** What would make the finding certain; "" if it is certain already. */
   readonly toBeCertain: Message;
   /** Set if only the pool's owners can make it certain, by saying which members are meant to be one pool. */
   readonly needsLanes?: true;
@@ -250,7 +271,7 @@ export interface FindingRow {
   readonly firstStep: Message;
   /** Absent in older recordings. */
   readonly subject?: Subject;
-  /** Absent in recordings. */
+  /** The members' names and the short form of the first step, for the report. Absent in recordings. */
   readonly brief?: Brief;
   readonly members: readonly MemberId[];
   readonly sinceMs: number;
@@ -265,6 +286,7 @@ export interface PoolView {
   readonly info: PoolInfo;
   /** ms since 1970 of this revision. */
   readonly atMs: number;
+  /** The number of rows in `columns`, including reaped members. */
   readonly count: number;
   readonly strings: readonly string[];
   readonly tagSets: readonly TagSet[];
@@ -284,26 +306,26 @@ export interface PoolView {
   readonly traffic: OwnTraffic;
   /** Absent if the source does not count messages: an API, pasted output, a recording. */
   readonly vitals?: Vitals;
-  /** One entry per API that was asked, also for a guest beside it; absent or empty with gossip alone. */
+  /** One entry per API that was asked, including APIs that are read alongside gossip. Absent or empty with gossip alone. */
   readonly raft?: readonly ReportedRaft[];
   /** Only for an API of Consul that reads the other datacenters. Absent in recordings. */
   readonly federated?: Federated | undefined;
-  /** The latest answers of the servers and APIs. Absent in recordings. */
+  /** What the servers and APIs last said about Raft. Absent in recordings. */
   readonly raftAnswers?: readonly RaftAnswer[];
-  /** What those answers add up to. Absent in older recordings. */
+  /** A summary of each datacenter's servers: how many run, and which one leads. Absent in older recordings. */
   readonly servers?: readonly ServerSummary[];
   /**
    * The last server whose election Consul announced by gossip; absent in recordings. No announcement says that a
    * leader is lost, so this never shows that there is one now.
    */
   readonly lastElected?: MemberId;
-  /** Only for a guest in a WAN pool. Absent in recordings. */
+  /** How many links between datacenters pass or fail our pings. Only for a guest in a WAN pool. Absent in recordings. */
   readonly links?: LinkCount;
-  /** Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
+  /** The host that the user gave. Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
   readonly named?: NamedHost;
-  /** Present while a ring is read. Absent in recordings. */
+  /** The ring instances whose heartbeats have stopped. Present while a ring is read. Absent in recordings. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
-  /** The rings as the member has them that the user has named. Absent in recordings. */
+  /** The rings according to the member whose address the user gave. Absent in recordings. */
   readonly ringCopy?: RingCopy | undefined;
   /** The ring has one ingester, and the replication factor is unknown. Absent in recordings. */
   readonly hasLoneIngester?: true | undefined;
@@ -328,7 +350,7 @@ export interface OwnTraffic {
   readonly streamsOut: number;
   /** Datagrams that we did not ask for: somebody takes the observer for a member. */
   readonly packetsUnasked: number;
-  /** The guest budget, per second. */
+  /** The most that a guest allows itself to send, per second. */
   readonly budgetPacketsPerSecond: number;
   readonly budgetBytesPerSecond: number;
 }
@@ -385,7 +407,7 @@ export function idsWith({ count }: PoolView, column: Uint8Array, value: number):
   return ids;
 }
 
-/** For people: its pod or address instead of a random name. */
+/** The name to display: the member's name, or its pod or address if the name is random. */
 export function shownName(view: PoolView, id: MemberId): string {
   const { strings, columns } = view;
   return peerName({
@@ -411,7 +433,7 @@ export function isTest({ info }: Pick<PoolView, "info">): boolean {
   return info.testCluster !== undefined || isReadFromMemory({ info });
 }
 
-/** Whether the view comes straight from the tables of built-in members, without a network in between. */
+/** Whether the view is read from the memory of a test cluster's built-in members, without a network in between. */
 export function isReadFromMemory({ info }: Pick<PoolView, "info">): boolean {
   return info.attach === "cluster" || info.attach === "simulation";
 }

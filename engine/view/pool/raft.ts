@@ -1,4 +1,10 @@
-/** What the servers of Consul and Nomad say about Raft. `diagnose/health/servers.ts` makes the summaries. */
+/**
+ * What the servers of Consul and Nomad say about Raft, as plain data. A `RaftAnswer` is one agent's answer, read live
+ * or from pasted text. `diagnose/health/servers.ts` combines a datacenter's answers into a `ServerSummary`, such as "2
+ * of 3 servers run, srv-1 leads, none to spare", which reports and screens use.
+ *
+ * A "proof" is a request that only the leader can answer. If it succeeds, the leader is not just named but reachable.
+ */
 import { msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -14,38 +20,42 @@ export interface RaftPeer {
   readonly address: string;
   readonly voter: boolean;
   readonly leader: boolean;
-  /** A non-voter whose index is shown, and above 0: the other servers reach it. */
+  /** Set for a non-voter whose Raft index is shown and above 0, which proves that the other servers reach it. */
   readonly hasEntries?: true;
 }
 
 /** What one agent says about Raft. Pasted text has only the peers, and sometimes the leader. */
 export interface RaftAnswer {
+  /** Where the answer came from, for display. */
   readonly from: string;
-  /** None if the server has never been part of a Raft cluster. */
+  /** Empty if the server has never been part of a Raft cluster. */
   readonly peers: readonly RaftPeer[];
   /** The leader's `ip:port`, or "" if the agent knows none. Absent if only `peers` can tell. */
   readonly leader?: string | undefined;
   /** The member that has just given this answer, or "" if that is unknown. Absent in pasted text. */
   readonly member?: string;
-  /** Only from a log: the server's own `ip:port`, and its entry in `peers`, which is missing or doesn't match. */
+  /** Set if the server's log shows that its own entry in `peers` is missing or doesn't match. */
   readonly wrongEntry?: WrongEntry;
   /** Only the addresses of the peers were read. Their IDs, names and votes come from the members' tags. */
   readonly hasOnlyAddresses?: boolean;
-  /** The agent gave another answer less than `SETTLED_MS` ago. */
+  /** True if the peers changed, or the leader was lost or regained, less than `SETTLED_MS` ago. */
   readonly isRecent?: boolean;
   /** Autopilot's view of each peer, by address. A peer that has only just become unhealthy is left out. */
   readonly health?: readonly PeerHealth[] | undefined;
   /** The host whose API gave this answer. */
   readonly apiHost?: string | undefined;
-  /** Its URL answers as several agents, so its parts may come from different servers. */
+  /**
+   * True if several agents answer at the URL, as behind a load balancer. The fields may then come from different
+   * servers.
+   */
   readonly isOfSeveral?: boolean | undefined;
-  /** The other datacenter or region that the agent asked for us. Its peers may have addresses that we don't know. */
+  /** The other datacenter or region to which the agent forwarded our request. We may not know its peers' addresses. */
   readonly forwardedTo?: string | undefined;
-  /** Only from an API. */
+  /** The result of a request that only the leader can answer. Only in answers from an API. */
   readonly proof?: LeaderProof | undefined;
-  /** No server answered the agent, so `peers` means nothing. See `isAnswered`. */
+  /** Set if no server answered the agent, so that only `proof` is meaningful, and `peers` is not. */
   readonly hasOnlyProof?: true;
-  /** Absent if it was refused, or not asked. `health` then has only the trouble that was last read. */
+  /** What Autopilot says. Absent if it refused us or wasn't asked; `health` then has only the trouble that was last read. */
   readonly autopilot?: AutopilotFacts | undefined;
   /** How many elections followed each other closely, if a rolling restart can't explain them. */
   readonly elections?: number | undefined;
@@ -79,18 +89,23 @@ export interface LeaderProof {
   readonly outcome: (typeof PROOF_OUTCOMES)[number];
   readonly reason?: Message;
   readonly fault?: PathFault;
-  /** The asked agent is that leader, so the request crossed no network. */
+  /** Set if the asked agent is itself the leader, so that the request doesn't show whether other agents reach it. */
   readonly isOwn?: true;
-  /** The IP address of the other server that sent it, because the asked agent leads. */
+  /** If the asked agent is the leader, we also send the request through another server. This is that server's IP address. */
   readonly through?: string;
-  /** When a broken path first failed, ms on the reader's clock. Absent if its datacenter was gone at the first reading. */
+  /**
+   * With `broken`: when the request first failed, ms on the observer's clock. Absent if the datacenter was gone from
+   * the start.
+   */
   readonly since?: number;
 }
 
+/** Whether a server answered, so that `peers` is meaningful. */
 export function isAnswered({ hasOnlyProof }: RaftAnswer): boolean {
   return hasOnlyProof !== true;
 }
 
+/** Whether the answer came from a server's RPC port, rather than from an HTTP API. */
 export function isFromRpcPort({ apiHost, forwardedTo }: RaftAnswer): boolean {
   return apiHost === undefined && forwardedTo === undefined;
 }
@@ -98,11 +113,14 @@ export function isFromRpcPort({ apiHost, forwardedTo }: RaftAnswer): boolean {
 export interface PeerHealth {
   readonly address: string;
   readonly isHealthy: boolean;
-  /** The index at which its log stands still, behind the leader's. */
+  /** Set if the peer's Raft log has stopped growing and is behind the leader's: the index at which it is stuck. */
   readonly stuckAt?: number;
 }
 
-/** `address` is the one at which the server runs. */
+/**
+ * How Raft's entry for a server differs from the server itself. `address` is the `ip:port` at which the server really
+ * runs.
+ */
 export type WrongEntry =
   | { readonly fault: "missing"; readonly address: string }
   | { readonly fault: "ip" | "port" | "id"; readonly address: string; readonly entry: RaftPeer };
@@ -117,28 +135,31 @@ export interface ServerSummary {
   readonly gone?: readonly string[];
   /** The leader's name, or "" if no server that answered knows one. Undefined if no server has said. */
   readonly leader: string | undefined;
-  /** `leader` is "", but enough servers didn't answer that they could have elected a leader among themselves. */
+  /** True if `leader` is "", but the servers that didn't answer us are enough to have elected a leader among themselves. */
   readonly mayHaveLeader?: boolean;
-  /** Set if `leader` is "": false if that began only a moment ago. */
+  /** Only if `leader` is "": false while a normal election may still be under way, and true once that is ruled out. */
   readonly isPastElection?: boolean;
-  /** The RPC port, if a majority of the voters runs and still has no leader. */
+  /** The RPC port, which may be blocked. Set if a majority of the voters runs, and still has no leader. */
   readonly suspectPort?: number | undefined;
   /** How many more servers may fail. Undefined without a leader, or if the voters weren't read. */
   readonly mayFail: number | undefined;
   /** True if we know for every running server whether it follows the leader. */
   readonly areFollowersRead: boolean;
-  /** Autopilot finds every running server healthy, and no log stands still. Without writes, that proves less. */
+  /** True if no running server is found to lag behind the leader. While nothing is written, a lag may not show. */
   readonly isNoneBehind?: boolean;
-  /** Absent if there are none. */
+  /** Running servers that the quorum can't count on. Absent if there are none. */
   readonly unready?: readonly UnreadyServer[];
-  /** Absent if there are none, or Raft isn't known to be whole without them. */
+  /**
+   * Servers that were replaced under a new name. Absent if there are none, or if Raft isn't known to be whole without
+   * them.
+   */
   readonly rebuilt?: readonly RebuiltServer[];
-  /** Absent unless an API was asked to reach the leader. */
+  /** The worst outcome of the requests that only the leader can answer. Absent if no API was sent one. */
   readonly proof?: LeaderProof["outcome"];
-  /** Only the leader itself was asked to. */
+  /** True if all those requests went to the leader's own API. */
   readonly isProofOwn?: boolean;
   readonly isAutopilotRead?: boolean;
-  /** Why the request to the leader failed, or else that to Autopilot. */
+  /** Why the request to the leader failed, or else why the request to Autopilot did. */
   readonly failure?: string;
   /** Absent if they weren't read. */
   readonly peerings?: readonly Peering[];
@@ -151,8 +172,9 @@ export interface RebuiltServer {
 }
 
 /**
- * The command that removes the old name. Without `-prune`, the name stays as left, and does the harm of `afterRemoval`
- * again: in Nomad every few minutes, and in Consul when it expires.
+ * The command that removes the old name, such as `consul force-leave -prune srv-2`. Without `-prune`, the name stays
+ * listed as left, and the harm described at `afterRemoval` recurs: in Nomad every few minutes, and in Consul when the
+ * name expires.
  */
 export function removalOf({ name }: RebuiltServer, kind: PoolKind): string {
   const flags = name.startsWith("-") ? ["-prune", "--"] : ["-prune"];
@@ -160,8 +182,9 @@ export function removalOf({ name }: RebuiltServer, kind: PoolKind): string {
 }
 
 /**
- * Both products take the successor for the server that goes. Consul's other servers forget its address until it joins
- * again, and can't pass on a request if it leads. Source: consul server_lookup.go, RemoveServer.
+ * The warning that goes with `removalOf`. The successor has the old server's address, so both products mistake it for
+ * the server being removed. Nomad takes away its vote for a minute. Consul's other servers forget its address until it
+ * rejoins, and can't forward requests to it if it becomes the leader. Source: consul server_lookup.go, RemoveServer.
  */
 export function afterRemoval({ successor }: RebuiltServer, kind: PoolKind): Message {
   return raftProductOf(kind).raft.removesByAddress
@@ -177,7 +200,7 @@ export interface UnreadyServer {
   readonly why: (typeof UNREADY_REASONS)[number];
 }
 
-/** An older recording, or a datacenter that is only named, has no counts. */
+/** A `ServerSummary` whose counts may be missing, as in an older recording or for a datacenter known only by name. */
 export type Leadership = Pick<ServerSummary, "cluster" | "leader" | "areFollowersRead"> &
   Partial<ServerSummary>;
 
@@ -195,7 +218,7 @@ export function areFollowersKnown({
   return Boolean(leader) && (areFollowersRead || isAutopilotRead);
 }
 
-/** One sentence for each cluster whose servers have said who leads. */
+/** One sentence, such as "srv-1 leads fra.", for each datacenter whose servers have said who leads. */
 export function leaderSentences(servers: readonly Leadership[] = []): Message[] {
   return servers.flatMap(({ cluster, leader, mayHaveLeader }) => {
     if (leader === undefined) return [];
@@ -210,7 +233,10 @@ export function noLeaderSentence(place: Message, mayHaveLeader = false): Message
     : msg`There is no leader in ${place}.`;
 }
 
-/** The links between datacenters, by what their servers' pings showed. The rest couldn't be tried. */
+/**
+ * How many pairs of datacenters there are, and between how many the servers' pings pass or fail. The rest weren't
+ * tested.
+ */
 export interface LinkCount {
   readonly all: number;
   readonly passing: number;

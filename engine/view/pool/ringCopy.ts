@@ -1,4 +1,11 @@
-/** Each member of Loki, Tempo or Mimir has its own copy of the rings. In a split they differ, so none stands for the cluster. */
+/**
+ * The hash rings of Loki, Tempo or Mimir, as one member has them. A ring lists the instances of one role, such as the
+ * ingesters, with their heartbeats.
+ *
+ * Each member has its own copy of the rings. If the pool is split, the copies differ: ingester-2 may be failed in one
+ * and alive in another. So we keep a copy for each member that was asked, and `diagnose/evidence/rings.ts` compares
+ * them.
+ */
 
 /** What one member has answered. */
 export interface RingCopy {
@@ -7,20 +14,20 @@ export interface RingCopy {
   /** The running members in the same answer. */
   readonly members: readonly RingMember[];
   readonly rings: readonly CopiedRing[];
-  /** Writes go by a distributor's copy. */
+  /** Whether the member is a distributor. Distributors route the writes, so their copy decides whether writes succeed. */
   readonly isOfDistributor: boolean;
-  /** Its member still answers after a separation. */
+  /** Set if the member belongs to another cluster. It may still answer us after two merged clusters were separated. */
   readonly isOfOtherCluster?: true;
-  /** The replication factor, if its metrics have shown it. */
+  /** The replication factor, if the member's metrics have shown it. */
   readonly replicas?: number | undefined;
 }
 
 export interface RingMember {
   readonly name: string;
   readonly ip: string;
-  /** Only gossip shows that. */
+  /** Whether the member is suspected. Known only if the copy was read by gossip. */
   readonly isSuspect?: boolean;
-  /** Its product and its rings, where gossip shows them. */
+  /** The member's product, such as `loki`, and its rings, such as `ingester,distributor`. Only if gossip shows them. */
   readonly system?: string;
   readonly roles?: string;
 }
@@ -28,16 +35,17 @@ export interface RingMember {
 export interface CopiedRing {
   /** Such as `ingester`. */
   readonly role: string;
-  /** Its key or its page, for people. */
+  /** Where the ring was read, for display: its key in the gossiped store, or its HTTP page. */
   readonly from: string;
   readonly url?: string;
+  /** Whether each write goes to several instances of this ring. */
   readonly takesWrites: boolean;
   readonly instances: readonly RingEntry[];
   /** The instances that have unregistered in the last minutes. Only gossip has them. */
   readonly departed?: readonly RingEntry[];
 }
 
-/** An instance. It is `failed` if its heartbeats have stopped. */
+/** One instance in a ring. It is `failed` if its heartbeats have stopped. */
 export interface RingEntry {
   readonly name: string;
   readonly ip: string;
@@ -51,11 +59,14 @@ export interface RingEntry {
 /** What one or more sources know of a cluster's rings. */
 export interface RingReadings {
   readonly ringCopies: readonly RingCopy[];
-  /** The hosts that were asked, and gave no copy. A named peer that refuses us still `runs`. */
+  /** The hosts that were asked, and gave no copy. `runs` is true if one is known to be up, as when it refuses our key. */
   readonly unanswered: readonly { readonly host: string; readonly runs: boolean }[];
 }
 
-/** Whether the two have no product in common. Such members were never one cluster. */
+/**
+ * Whether two copies list only different products, such as Loki in one and Tempo in the other. They were never one
+ * cluster.
+ */
 export function areOtherProducts(one: RingCopy, other: RingCopy): boolean {
   const [here = [], there = []] = [one, other].map(({ members }) =>
     members.flatMap(({ system }) => system ?? []),

@@ -1,4 +1,10 @@
-/** What an observer knows about the test cluster that a pool belongs to, so that advice can name it. */
+/**
+ * Describes the test cluster that an observed pool belongs to (`PoolInfo.testCluster`), so that advice can name its
+ * commands, such as `lanekeeper cluster restart dc1-server-2 --name test`.
+ *
+ * A test cluster runs on this machine, for practice. Its members are either "built in" (Lanekeeper's own implementation
+ * of gossip) or "real" (processes of the user's `consul`).
+ */
 
 export interface TestClusterInfo {
   readonly name: string;
@@ -8,7 +14,7 @@ export interface TestClusterInfo {
 
 /** The Consul agents of a test cluster. */
 export interface RealAgents {
-  /** It has all files of the cluster, and is deleted when the cluster stops. */
+  /** The folder with all files of the cluster. It is deleted when the cluster stops. */
   readonly folder: string;
   readonly keyFile: string;
   /** In each datacenter, the servers come first. */
@@ -30,7 +36,10 @@ export interface RealAgent {
 /** The address of all real agents, and of built-in members on a machine that has no other loopback address. */
 export const SHARED_IP = "127.0.0.1";
 
-/** The agent to ask in a datacenter, by default the first. A client is best, because it outlasts the servers' restarts. */
+/**
+ * The agent to ask in a datacenter (by default in the first one). A client is preferred: it stays up while servers
+ * restart.
+ */
 export function entryAgent({ agents }: RealAgents, datacenter = agents[0]?.datacenter): RealAgent {
   const near = agents.filter((agent) => agent.datacenter === datacenter);
   const entry = near.find(({ role }) => role === "client") ?? near[0];
@@ -44,9 +53,10 @@ export function entryAddresses(real: RealAgents): string[] {
   return [`${SHARED_IP}:${ports.lan}`, url];
 }
 
-/** The fields of a request that keep an observer inside the test cluster. */
+/** The fields of an `AttachRequest` that keep the observer from contacting anything outside the test cluster. */
 export function accessTo(testCluster: TestClusterInfo) {
-  // Built-in members only claim an RPC port. On 127.0.0.1, the user's own server may listen there.
+  // Built-in members advertise an RPC port, but don't listen on it. On 127.0.0.1, the user's own server might, so don't
+  // ask.
   return testCluster.real === undefined
     ? { testCluster, asksServers: false }
     : { testCluster, bindIp: SHARED_IP };

@@ -1,6 +1,9 @@
 /**
- * Counters of gossip traffic since observing began. Values that a source can't know are absent, never 0.
- * Counts only grow, so the difference of two samples shows what happened between them.
+ * A pool's "vitals": counters of gossip messages and round trips since observing began, for the dashboard's charts. The
+ * file also has the types for an agent's own gossip metrics, at the end.
+ *
+ * Counts only grow, so the difference of two samples shows what happened between them: 100 pings sent, and 110 five
+ * seconds later, make 2 pings a second. Values that a source can't know are absent, never 0.
  */
 
 /** memberlist's kinds of messages, as they are called here. */
@@ -20,7 +23,7 @@ export type MessageKind = (typeof MESSAGE_KINDS)[number];
 /** One count per kind, in the order of `MESSAGE_KINDS`. */
 export type MessageCounts = readonly number[];
 
-/** Lifeguard's health scores of our own members: 0 is healthy, 7 the worst. */
+/** Lifeguard's health scores of the members that Lanekeeper itself runs: 0 is healthy, 7 the worst. */
 export interface HealthScores {
   readonly members: number;
   readonly worst: number;
@@ -39,7 +42,10 @@ export interface Vitals {
   readonly bytes?: ByteCounts;
   /** Number of answered pings in each round-trip bucket (`rttBucket`); may be shorter than `RTT_BUCKETS`. */
   readonly rtts: readonly number[];
-  /** Absent for a guest and for an API, because members don't publish their score. */
+  /**
+   * Absent if we only watch from outside the pool, by gossip or through an API, because members don't publish their
+   * score.
+   */
   readonly health?: HealthScores;
 }
 
@@ -76,7 +82,7 @@ export function rttBucketEnd(bucket: number): number {
   return FIRST_MS * FACTOR ** bucket;
 }
 
-/** The change between two samples of one source. `stepBetween` returns undefined if the source restarted. */
+/** The change between two samples of one source. */
 export interface VitalsStep {
   readonly atMs: number;
   readonly seconds: number;
@@ -88,6 +94,7 @@ export interface VitalsStep {
   readonly health?: HealthScores;
 }
 
+/** Undefined if no time has passed, or if a count has dropped, which means that the source has restarted. */
 export function stepBetween(before: VitalsSample, after: VitalsSample): VitalsStep | undefined {
   const seconds = (after.atMs - before.atMs) / 1_000;
   const received = difference(before.received, after.received);
@@ -133,7 +140,10 @@ function difference(before: readonly number[], after: readonly number[]): number
 export const SAMPLE_MS = 5_000;
 export const SAMPLES_MAX = 181;
 
-/** Adds the vitals of a view if enough time has passed. If the clock went back, the samples start anew. */
+/**
+ * Appends a sample if `SAMPLE_MS` have passed since the last one. If the clock went back, the old samples are dropped.
+ * `measure` supplies the round trips by datacenter, and is called only if a ping was answered since the last sample.
+ */
 export function addVitals(
   samples: readonly VitalsSample[],
   atMs: number,
@@ -158,8 +168,7 @@ export function addVitals(
   return [...samples, { ...sample, roundTrips }].slice(-SAMPLES_MAX);
 }
 
-// One gossip metric of an agent, as its API reports it.
-
+/** One gossip metric of an agent, as its API reports it. */
 export interface AgentMetric {
   /** As the libraries name it, such as `memberlist.msg.suspect`. */
   readonly name: string;
@@ -176,7 +185,7 @@ export interface AgentMetrics {
   readonly agent: string;
   /** Start of the ten seconds that the metrics cover, as the agent writes it. */
   readonly since: string;
-  /** Whether they are of the observed pool alone; older agents count all their pools together. */
+  /** Whether the metrics cover only the observed pool. Older agents add up all their pools. */
   readonly isOnePool: boolean;
   /** Sorted by name. */
   readonly rows: readonly AgentMetric[];

@@ -1,4 +1,9 @@
-/** The result of a check as the dashboard shows it: the document of the command line, in plain texts. */
+/**
+ * The result of a check that the user has started, such as "Check Pool Health", in the form that the dashboard shows.
+ *
+ * A check writes its result as a `Document`, the same one that the command line prints. `toPage` converts that into
+ * blocks of plain strings, such as `{ kind: "paragraph", texts: ["…"] }`, which can be posted to the webview.
+ */
 import {
   markedOf,
   SIGNS,
@@ -17,7 +22,7 @@ export interface CheckResult {
   readonly blocks: readonly PageBlock[];
 }
 
-/** The health check of one pool. What it has `examined` becomes an input of the cluster's report. */
+/** The result of pinging one pool's members. `examined` has the findings, which go into the cluster's report. */
 export interface PingResult extends CheckResult {
   readonly examined: Examined;
 }
@@ -32,7 +37,7 @@ export type PageBlock =
       readonly rows: readonly (readonly string[])[];
     };
 
-/** `hide` takes the secrets out of a text. Empty texts are left out, as by the other writers. */
+/** Converts a document for the dashboard. `hide` removes secrets from a text. Empty texts and blocks are left out. */
 export function toPage(document: Document, hide = (text: string): string => text): PageBlock[] {
   const plain = (cell: Cell): string => {
     if (typeof cell === "number") return String(cell);
@@ -68,13 +73,14 @@ export function toPage(document: Document, hide = (text: string): string => text
     .filter((block) => ("texts" in block ? block.texts : block.rows).length > 0);
 }
 
-/** The rows of a report line up only within one block. */
+/** Joins the blocks if they are all rows, because the dashboard aligns columns only within one block. */
 function asOneTable(blocks: readonly PageBlock[]): readonly PageBlock[] {
   return blocks.every((block) => block.kind === "rows")
     ? [{ kind: "rows", rows: blocks.flatMap(({ rows }) => rows) }]
     : blocks;
 }
 
+/** The kinds of line that become a title or a list. All other kinds become paragraphs. */
 const LOOKS: Partial<Record<LineKind, "title" | "list">> = {
   pageTitle: "title",
   title: "title",

@@ -1,4 +1,7 @@
-/** Which gossip keys the members of a pool have, by fingerprint, and how far a rotation has come. */
+/**
+ * The answer to the dashboard's request for a pool's gossip keys: how many members have each key, and how far a key
+ * rotation has come. It is read from Consul's HTTP API. Keys appear only as fingerprints.
+ */
 import { msg, type Message } from "../../base/message.ts";
 
 export interface KeyringReport {
@@ -23,7 +26,12 @@ export const NO_KEYRING: KeyringAnswer = {
 };
 
 /**
- * A rotation installs a key on all members, makes it the primary one on all, and then removes the old one.
+ * A rotation installs a new key on all members, makes it the primary one on all, and then removes the old one.
+ * - `none`: there is one key, and all members have it.
+ * - `partlyInstalled`: some members lack a key.
+ * - `installed`: all members have all of several keys, but the agents don't report which is primary.
+ * - `partlyPrimary`: all members have all keys, but they don't all encrypt with the same one.
+ * - `onePrimary`: all members encrypt with the same key, and another key is still installed.
  */
 export type Rotation = "none" | "partlyInstalled" | "installed" | "partlyPrimary" | "onePrimary";
 

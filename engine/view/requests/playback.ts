@@ -1,4 +1,7 @@
-/** The position in a recording that is shown, for its time bar. */
+/**
+ * The state of playing back a recording of a pool: the moment that is shown, the speed, and the events around it.
+ * `engine/observe/recording/player.ts` produces it, and the dashboard's time bar shows it.
+ */
 import type { PoolEvent } from "../pool/event.ts";
 
 export interface Playback {

@@ -1,6 +1,12 @@
 /**
- * The messages between the extension and the worker thread of one pool. A worker has only one pool, so no
- * message can name a second one. Structured-clone safe; keys travel as bytes, and only to the worker.
+ * The messages between the extension and the worker thread that observes one pool. The central type is `AttachRequest`,
+ * which says how to reach the pool; the command line uses it too. To "attach" is to begin observing: the extension
+ * sends `attach`, and gets a `snapshot`, then `delta` and `events` messages, until it sends `detach`.
+ *
+ * A pool is read through an agent's API, as a "guest" (speaking the gossip protocol without joining), or as a member.
+ *
+ * A worker has only one pool, so no message can name a second one. All messages are structured-clone safe. Keys travel
+ * as bytes, and only to the worker.
  */
 import type { Address } from "../../base/address.ts";
 import type { Message } from "../../base/message.ts";
@@ -29,6 +35,7 @@ export interface TlsIdentity {
   readonly serverName?: string;
 }
 
+/** The paths of the files from which a `TlsIdentity` was read. */
 export type TlsFiles = Readonly<Record<"ca" | "clientCertificate" | "clientKey", string | undefined>>;
 
 /** Credentials for an HTTP API, as UTF-8 bytes. */
@@ -42,32 +49,39 @@ export interface HttpLogin {
   readonly basicAuth?: Uint8Array;
 }
 
-/** A cluster, or a side of a runbook, with the secret that only its own agents may get. */
+/** A cluster, or one side of two merged clusters, with the secret that only its own agents may be sent. */
 export interface SecretOwner {
   readonly name: string;
   /** The IP addresses of its members, and the `ip:port` at which Raft reaches each of its servers. */
   readonly ips: readonly string[];
   readonly servers: readonly string[];
-  /** The user has said that the address is this owner's. */
+  /** True if the user has said that the address being asked belongs to this owner. */
   readonly isAssigned?: boolean;
   /** Empty if the user gave none. For Serf's RPC, its token is the auth key. */
   readonly login: HttpLogin;
-  /** What to do if it has none. */
+  /** The advice to show if this owner's secret is needed, but `login` is empty. */
   readonly ifMissing: Message;
 }
 
 /** The clusters that an address may belong to. */
 export interface SecretOwners {
   readonly all: readonly SecretOwner[];
-  /** What to do if nothing shows whose the address is. */
+  /** The advice to show if nothing reveals which of them the address belongs to. */
   readonly ifUnknown: Message;
 }
 
-/** An address is first asked without a secret. `io/network/chooseSecret.ts` decides what it gets then. */
+/**
+ * Present if an address must first be asked without a secret, so that a token doesn't go to the wrong program or
+ * cluster. From the answer, `io/network/chooseSecret.ts` decides which secret the address gets.
+ */
 export interface AskFirst {
-  /** If absent, any agent may have the secret. Otherwise its owner's comes before the one of the address itself. */
+  /**
+   * The clusters that the address may belong to. If the answer shows its cluster, it gets that cluster's secret rather
+   * than the one in `ApiAccess`. If absent, the address gets the secret in `ApiAccess`, unless it turns out not to be
+   * an agent.
+   */
   readonly owners?: SecretOwners;
-  /** The user has paired the address with a secret, so it may be a gateway that answers 404 without one. */
+  /** True if the user gave the secret for this very address. A 404 without the secret may then just come from a gateway. */
   readonly mayBeGateway?: boolean;
 }
 
@@ -92,9 +106,9 @@ export type ApiAccess =
        * The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent.
        */
       readonly partition?: string;
-      /** The region of Nomad that a watch is about; if absent, that of the agent. */
+      /** The Nomad region to observe; if absent, that of the agent. */
       readonly region?: string;
-      /** Where `tls` came from. They are read again after a refusal. */
+      /** The files that `tls` came from. They are read again after a refusal. */
       readonly tlsFiles?: TlsFiles;
     })
   | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array; readonly askFirst?: AskFirst }
@@ -135,7 +149,7 @@ export interface PoolMemory {
 
 /** Which pool to watch, how, and within which limits. */
 export interface AttachRequest {
-  /** Stable id of the attachment, becomes `PoolInfo.id`. */
+  /** Stable id of this observed pool; becomes `PoolInfo.id`. */
   readonly poolId: string;
   /** Shown name, such as "dc1 LAN". */
   readonly poolName: string;
@@ -145,9 +159,9 @@ export interface AttachRequest {
   readonly testCluster?: PoolInfo["testCluster"];
   /** The one address that the user named; the host may be a host name. */
   readonly seed: { readonly host: string; readonly port: number };
-  /** Its members are asked if `seed` is down. */
+  /** The pool as it was last observed. The members in it are asked if `seed` is down. */
   readonly memory?: PoolMemory | undefined;
-  /** The member that the user says is behind `seed`, a tunnel. It is checked by a ping. */
+  /** If `seed` is a tunnel: the name of the member that the user says is behind it. A ping verifies that. */
   readonly seedMember?: string | undefined;
   /** What all TCP connections go through. With it, no UDP is sent, and the far end resolves host names. */
   readonly via?: Via;
@@ -159,19 +173,27 @@ export interface AttachRequest {
   readonly label: string;
   /** Gossip keys of 16, 24 or 32 bytes, the primary first; empty means: not encrypted. */
   readonly keys: readonly Uint8Array[];
-  /** Where they came from. It is read again when none of them fits. */
+  /** The file that `keys` came from. It is read again when none of them fits. */
   readonly keyFile?: string;
   /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
   readonly confirmedCidrs: readonly string[];
-  /** Whether the servers are asked who leads: by a guest on their RPC ports, by a watch of an API on its port. */
+  /**
+   * Whether to ask the servers who leads. A guest asks on their RPC ports; an API reader asks on the port of its own
+   * API.
+   */
   readonly asksServers?: boolean | undefined;
   /**
-   * Set if an API is read for its cluster's health. That adds the other datacenters' leaders and the followers' progress,
-   * and goes on without a member list: in an outage, or `besideGossip`, which has the members. `listOnly` is for a WAN
-   * pool whose Raft is judged with its LAN pool.
+   * Set if an API is read to judge its cluster's health, and not just to list members.
+   * - `alone`: also reads the other datacenters' leaders and the followers' progress, and carries on if an outage
+   *   leaves the API without a member list.
+   * - `besideGossip`: the same, while another reader gets the members by gossip.
+   * - `listOnly`: reads no Raft. It is for a WAN pool, whose servers' Raft is judged with their LAN pool.
    */
   readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
-  /** Set if a watch of Consul's API also reads the other datacenters' members. It says whether their failed clients count. */
+  /**
+   * Set to read the other datacenters too, with Consul's API. Their failed clients are only `named`, or `counted` as
+   * problems.
+   */
   readonly otherClients?: "named" | "counted" | undefined;
   /** The most deltas per second, 1 to 10. */
   readonly updatesPerSecondMax: number;
@@ -233,14 +255,14 @@ export type WorkerCommand =
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
-  /** Gives a guest the current Raft reports from all APIs of its cluster. */
+  /** Passes on to a guest what the APIs of its cluster, which other workers read, say about Raft. */
   | { readonly kind: "raft"; readonly raft: SharedRaft }
-  /** Asks for a snapshot again, after a gap. */
+  /** Asks for a whole view again, after a delta was missed. */
   | { readonly kind: "snapshot" }
   /** Answered by `detached`; the thread ends by itself. */
   | { readonly kind: "detach" };
 
-/** What the extension asks the worker, which answers at once. Undefined if the worker is gone. */
+/** Requests from the extension that the worker answers directly. Each resolves to undefined if the worker is gone. */
 export interface PoolQuestions {
   /** Sends a ping that the user asked for. */
   probe(probe: MemberProbe): Promise<ProbeAnswer | undefined>;

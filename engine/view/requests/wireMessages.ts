@@ -1,6 +1,7 @@
 /**
- * The messages between members, as they went over the network. They are captured only while a reader keeps
- * asking for them.
+ * Captured gossip traffic for the dashboard to display: decoded packets and streams, such as a `ping` from
+ * 10.1.0.4:8301 to 10.1.0.5:8301. The dashboard (the "reader") polls with a `WireRequest`, and gets the messages since
+ * its last request. Messages are captured only while it keeps polling.
  */
 import type { JsonObject } from "../../base/json.ts";
 
@@ -15,7 +16,7 @@ export interface WireMessage {
   readonly number: number;
   /** ms since 1970, with fractions. */
   readonly atMs: number;
-  /** `ip:port`; "" for a guest, which has no address in the pool. */
+  /** `ip:port`; "" for Lanekeeper itself if it hasn't joined, and so has no address in the pool. */
   readonly from: string;
   readonly to: string;
   readonly protocol: "udp" | "tcp";

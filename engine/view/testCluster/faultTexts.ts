@@ -1,4 +1,7 @@
-/** The words for a test cluster's faults: what each does, and what the user should then see. */
+/**
+ * The texts for a fault that is injected into a test cluster: what it does ("UDP to web-2 is blocked"), and what the
+ * user should then see ("Expect a warning about UDP, but no failure, …"). The terminal and the editor share them.
+ */
 import { unreachable } from "../../base/assert.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { Between, Fault, FaultKind, FaultTargets, OnMembers } from "./testCluster.ts";
@@ -26,7 +29,7 @@ const EXPECTED: Readonly<Record<FaultKind, Message>> = {
   reorder: msg`Expect no change, or packet loss if probes are held until they time out.`,
 };
 
-/** What the fault will look like, also if nothing will change. */
+/** What the user should see after injecting the fault. For some faults, the text says that nothing will change. */
 export function expectedOf({ kind }: Fault): Message {
   return EXPECTED[kind];
 }

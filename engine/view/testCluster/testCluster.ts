@@ -1,6 +1,11 @@
 /**
- * A test cluster as plain data: its specification, the faults and commands that it can get, and its status.
- * Shared by command line, worker and extension; structured-clone safe.
+ * A test cluster as plain data: its specification, the faults and commands that it accepts, and its status. A test
+ * cluster runs on this machine, so that users can inject a fault, such as
+ * `{ kind: "kill", targets: ["dc1-server-2"] }`, and watch the effect. Its members are "built in" (Lanekeeper's own
+ * implementation of gossip) or "real" (`consul` processes).
+ *
+ * `engine/simulate/testCluster` runs it. The command line, the worker and the extension share these types, which are
+ * structured-clone safe.
  */
 import type { Message } from "../../base/message.ts";
 import type { MemberProbe, ProbeAnswer, WorkerReply } from "../requests/poolProtocol.ts";
@@ -15,7 +20,10 @@ export interface DatacenterSpec {
   readonly product?: "serf";
 }
 
-/** Consul refuses members of its other datacenters, so merges are practiced with this cluster. */
+/**
+ * A Serf cluster to practice merging pools with. Two Consul datacenters won't do, because they refuse each other's
+ * members.
+ */
 export const SERF_CLUSTER = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
 
 /** The datacenters of real agents, unless the user asks for others. */
@@ -26,7 +34,10 @@ export interface ClusterSpec {
   /** Consul: one LAN pool per datacenter, and one WAN pool of all servers. Serf: one pool per datacenter. */
   readonly product: "consul" | "serf";
   readonly datacenters: readonly DatacenterSpec[];
-  /** Built-in members on loopback, the same in virtual time, or processes of the user's own `consul`. */
+  /**
+   * `sockets`: built-in members on loopback. `simulated`: the same in virtual time. `real`: processes of the user's
+   * `consul`.
+   */
   readonly runs: "sockets" | "simulated" | "real";
   /** Seed of all random numbers in virtual time. */
   readonly seed: number;
@@ -35,7 +46,7 @@ export interface ClusterSpec {
   readonly label: string;
   /** Where members listen; inside 127.0.0.0/8. */
   readonly addressRange: string;
-  /** Shows only what the members' lists say. A guest of a real pool seldom hears who suspects a member. */
+  /** Set to hide who suspects a member. That mimics watching a real pool from outside, where the accuser is seldom heard. */
   readonly hidesAccusers?: true;
 }
 
@@ -83,7 +94,7 @@ export type Fault =
   | ({ readonly kind: "wrongAddress" } & OnMembers)
   /** A second agent joins under its name. */
   | ({ readonly kind: "duplicateName" } & OnMembers)
-  /** Their LAN pools restart, and the targets join only each other: two pools that should be one. */
+  /** The targets' LAN pools restart, and the targets join only each other. That gives two pools that should be one. */
   | ({ readonly kind: "separate" } & OnMembers)
   | ({ readonly kind: "partition" } & Between)
   | ({ readonly kind: "loss"; readonly probability: number } & Between)
@@ -94,7 +105,7 @@ export type Fault =
 
 export type FaultKind = Fault["kind"];
 
-/** The faults that stop a member until it is brought back. Both kinds of cluster have them. */
+/** The faults that stop a member until it is brought back. They work on both built-in and real members. */
 export const STOP_KINDS = ["kill", "pause", "leave"] as const;
 export type StopFault = Extract<Fault, { kind: (typeof STOP_KINDS)[number] }>;
 
@@ -147,6 +158,7 @@ export interface ScenarioStatus {
   readonly title: string;
   readonly step: number;
   readonly steps: number;
+  /** The description of the current step. */
   readonly words: string;
   /** Undefined while the scenario is running. */
   readonly verdict: { readonly isPassed: boolean; readonly words: string } | undefined;
@@ -180,9 +192,9 @@ export type ClusterCommand =
   | { readonly kind: "start"; readonly targets: FaultTargets }
   /** Starts members again, whether they run or were stopped. */
   | { readonly kind: "restart"; readonly targets: FaultTargets }
-  /** In virtual time only, like the five below. */
+  /** Pauses or resumes the cluster's clock. Like the five commands below, it works only in virtual time. */
   | { readonly kind: "pause"; readonly isPaused: boolean }
-  /** One protocol period. */
+  /** Advances the clock by one protocol period. */
   | { readonly kind: "step" }
   | { readonly kind: "speed"; readonly speed: number }
   /**
@@ -230,7 +242,10 @@ export type ClusterWorkerCommand =
   /** Stops the cluster; the thread ends by itself. */
   | { readonly kind: "stop" };
 
-/** What the extension asks a cluster's worker. Undefined if the cluster or the pool doesn't run. */
+/**
+ * Requests from the extension to a cluster's worker. Each resolves to undefined if the cluster or the pool isn't
+ * running.
+ */
 export interface ClusterQuestions {
   execute(command: ClusterCommand): Promise<ClusterAnswer | undefined>;
   /** A member of the cluster pings another one. */
@@ -249,6 +264,7 @@ export interface ScenarioChoice {
   readonly id: string;
   readonly title: Message;
   readonly teaches: Message;
+  /** The ids of the lint rules that find the configs which cause this scenario. */
   readonly rules: readonly string[];
 }
 

@@ -1,6 +1,11 @@
 /**
- * What to do about trouble in a test cluster. The usual steps are about hosts and firewalls, and their commands go to
- * whichever agent the shell names. These steps replace them. Merges keep theirs, because runbooks work on built-in members.
+ * Replaces the advice (the "step") of a finding if the pool belongs to a test cluster. The usual advice is about hosts
+ * and firewalls, and its commands would go to whichever agent the user's shell points at, which may be a production
+ * one. In a test cluster, the advice for a failed server is instead "Start dc1-server-2 again:", with a
+ * `lanekeeper cluster restart` command.
+ *
+ * Findings about merged pools keep their advice, because the runbooks that separate pools work on test clusters too.
+ * "Built-in" members are Lanekeeper's own implementation of gossip; "real" ones are `consul` processes.
  */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI, withValues } from "../text/commandWords.ts";
@@ -33,11 +38,15 @@ const ABOUT_STOPPED = [
 
 export const NO_RAFT = msg`Built-in members have no Raft. To practice a recovery, run ${CLI.startReal}.`;
 
-/** A stray member counts as a merge, but here it is a fault that can be undone. */
+/**
+ * Whether a finding keeps its usual advice. All merges do, except for a stray member (`bridge`): that fault can be
+ * undone.
+ */
 function needsRunbook(kind: string): boolean {
   return kind !== "bridge" && isMerge({ kind });
 }
 
+/** The advice for one problem: restart the real agents that it names as stopped, or else undo the injected faults. */
 export function stepInTestCluster(cluster: TestClusterInfo, trouble: Trouble): Step {
   const { real } = cluster;
   const { kind, names } = trouble;
@@ -72,6 +81,7 @@ function builtInStep(cluster: TestClusterInfo, kind: string, revives: readonly s
   ];
 }
 
+/** After a lost quorum: offers to practice a recovery with peers.json, read from a surviving server of that datacenter. */
 function recoveryStep({ agents }: RealAgents, { subject }: Trouble, stopped: readonly string[]): Step {
   const [place] = subject === undefined ? [] : datacentersIn(subject);
   const survivor = agents.find(
@@ -105,6 +115,7 @@ export function withTestSteps<Found extends Advised>(
   });
 }
 
+/** The step as one text, with each part's first command in backticks. */
 function inOneText(step: Step): Message {
   return joinMessages(
     step.map(({ text, commands: [command] = [], source = "" }) =>

@@ -1,4 +1,8 @@
-/** What can be done to the members of a test cluster. Rows, dots, and steps offer the same. */
+/**
+ * Which actions the user can take on a member of a test cluster: a running agent can be stopped or paused, and a
+ * stopped one can be started. The side bar, the dashboard's menus and the buttons in a report all ask here, so they
+ * offer the same.
+ */
 import type { AgentStatus, ClusterStatus } from "./testCluster.ts";
 
 /** What a screen needs to know of a test cluster's members. It is small, however many of them run. */
@@ -13,7 +17,10 @@ export function testMembersOf({ runs, agents }: Pick<ClusterStatus, "runs" | "ag
   return { runs, stopped: Object.fromEntries(stopped.map(({ name, state }) => [name, state])) };
 }
 
-/** In the WAN pool, a server's name ends with its datacenter. No agent of a test cluster has a dot in its name. */
+/**
+ * The agent behind a member's name: `dc1-server-2.dc1` in the WAN pool is `dc1-server-2`. No test agent has a dot in
+ * its name.
+ */
 export function agentName(member: string): string {
   return member.replace(/\..*/, "");
 }
@@ -28,7 +35,10 @@ const ACTIONS_BY_STATE: Readonly<Record<AgentStatus["state"], readonly AgentActi
   left: ["start"],
 };
 
-/** They follow the agent's process, which gossip notices only later. Built-in members write no log. */
+/**
+ * The actions for an agent. They depend on the state of its process, not on its state in gossip, which lags behind.
+ * Only real Consul agents have a log to show.
+ */
 export function actionsOn({ runs, stopped }: TestMembers, agent: string): readonly AgentAction[] {
   const state = Object.hasOwn(stopped, agent) ? stopped[agent] : undefined;
   return [...ACTIONS_BY_STATE[state ?? "running"], ...(runs === "real" ? (["log"] as const) : [])];
@@ -36,7 +46,10 @@ export function actionsOn({ runs, stopped }: TestMembers, agent: string): readon
 
 type Server = Pick<AgentStatus, "datacenter" | "role" | "state">;
 
-/** Whether a majority of the datacenter's servers runs, and one would be left without it. */
+/**
+ * Whether the fault `loseQuorum` makes sense: a majority of the servers runs, and there are several, so that one can
+ * survive.
+ */
 export function canLoseQuorum(agents: readonly Server[], datacenter: string): boolean {
   const servers = agents.filter((agent) => agent.datacenter === datacenter && agent.role === "server");
   const running = servers.filter(({ state }) => state === "running");

@@ -1,11 +1,14 @@
 /**
- * The commands and flags that advice names. The editor shows the same advice, but has commands of its own, so it
- * translates these.
+ * The commands and flags that advice mentions, in two wordings. The terminal and the editor show the same advice, but
+ * the editor has no flags, and has commands of its own.
+ *
+ * So advice embeds a fragment of `CLI`, and the editor replaces that fragment through the translation mechanism. For
+ * example, `CLI.checkPool` reads `lanekeeper check-pool` in a terminal, and “Check Pool Health” in the editor.
  */
 import { msg, t, term, type Bundle, type Message, type Sentence } from "../../base/message.ts";
 import type { PoolProblem } from "../pool/poolView.ts";
 
-/** Each stays English. */
+/** The fragments as a terminal shows them. They are never translated into another language. */
 export const CLI = {
   checkPool: term("`lanekeeper check-pool`"),
   diagnose: term("`lanekeeper diagnose`"),
@@ -53,12 +56,15 @@ export const CLI = {
   startReal: term("`lanekeeper cluster start --real`"),
 } as const;
 
-/** Fills in `{0}` and `{1}`. The editor's wording may use other values than the command line's. */
+/** Gives a fragment the values for its `{0}` and `{1}`. Pass those of both wordings, since each may use different ones. */
 export function withValues({ pattern }: Sentence, ...args: Sentence["args"]): Sentence {
   return { pattern, args };
 }
 
-/** The editor's wording for `CLI`, without flags. Add it to the user's translation bundle after that is set. */
+/**
+ * The editor's wording for `CLI`, as a translation bundle. A fragment without an entry here becomes "". These texts are
+ * translated themselves, so call this after the user's bundle is set, and add the result to that bundle.
+ */
 export function editorWords(): Bundle {
   const namePools = t`“Name the Pools and Diagnose Again”`;
   return {

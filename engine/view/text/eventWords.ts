@@ -1,8 +1,8 @@
-/** Events in words, for the dashboard and the terminal. */
+/** Turns a `PoolEvent` into text for the dashboard and the terminal, such as `web-3: suspected (according to srv-1)`. */
 import { t, textOf } from "../../base/message.ts";
 import type { PoolEvent } from "../pool/event.ts";
 
-/** Where an event comes from: the member that accused, or the one that was asked. */
+/** `according to srv-1` if srv-1 made the accusation itself, or `reported by srv-1` if it only told us of the event. */
 export function sourceText({ by, isAccusation }: PoolEvent): string {
   return isAccusation === true ? t`according to ${by}` : t`reported by ${by}`;
 }

@@ -1,4 +1,7 @@
-/** Formats counts, durations, times and sizes, the same on every surface. */
+/**
+ * Formats counts, durations, times, sizes and the titles of findings, so that the terminal, the editor and the
+ * dashboard show them alike. It also re-exports the text helpers of `engine/base`.
+ */
 import { msg, type Message, t } from "../../base/message.ts";
 import { titleOf } from "../kinds/findingKinds.ts";
 import { fromPublicKind } from "../kinds/publicNames.ts";
@@ -59,12 +62,13 @@ export function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** A finding in one line: its title, its certainty and its sentence, as in `Quorum lost (likely): …`. */
 export function findingTitle({
   kind,
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  // This kind stands for any error in a log, so its title would add nothing.
+  // This kind covers any error in a log, so its general title would add nothing to the sentence.
   if (kind === "loggedError") return sentence;
   return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }

@@ -1,4 +1,8 @@
-/** Names the sides of a merge or split as people do: by what their members' names have in common. */
+/**
+ * Finds short names for groups of members, from what the members' names have in common. Reports and runbooks use them
+ * for the two sides of a merged or split pool: prod-s1 and prod-web1 against stage-s1 and stage-web1 become `prod-*`
+ * and `stage-*`, or just `prod` and `stage`.
+ */
 
 /** Matches a word in a name. Includes the number in `env1-web`, but not a trailing host number as in `blue1`. */
 const WORD = /(?<![a-z\d])[a-z]+(?:\d*[-_.]|(?=\d*$))/gi;
@@ -13,10 +17,16 @@ export function groupNames(groups: readonly Names[]): string[] | undefined {
   return groups.length > 1 && patterns.length === groups.length ? patterns : undefined;
 }
 
-/** A selector that is a pattern, a list, a range or an address. Any other is a name already, such as `dc1`. */
+/** Matches a selector that makes a poor name: a pattern, a list or an IP address or range. It doesn't match `dc1`. */
 const NO_NAME = /[*?,:]|^\d+\.\d+\./;
 
-/** What reports and runbooks call the sides: `prod` for prod-1 and prod-2, `laptop` for that one member, or else the selector. */
+/**
+ * One name for each side. `selector` is what picks the side's members, such as `dc1` or `10.1.0.0/24`.
+ *
+ * A selector that is a name already is kept. Any other gives way to the members' common word (`prod` for prod-1 and
+ * prod-2), or to the name of the only member. If there is no such word, or two sides would get one name, the selectors
+ * stay.
+ */
 export function nameSides(
   sides: readonly { readonly selector: string; readonly members: Names }[],
 ): string[] {
@@ -35,6 +45,10 @@ function commonName(own: Names, others: Names): string | undefined {
   return word?.length === 1 ? undefined : word;
 }
 
+/**
+ * A pattern that matches all names in `own` and none in `others`: the shortest such prefix (`prod-*`), or else a word
+ * (`*prod*`).
+ */
 function patternOf(own: Names, others: Names): string | undefined {
   const isTelling = (fits: (name: string) => boolean): boolean => own.every(fits) && !others.some(fits);
   const [first = ""] = own;
@@ -45,7 +59,7 @@ function patternOf(own: Names, others: Names): string | undefined {
   if (start !== undefined) return `${start}*`;
   const inner = words
     .map(([word]) => word.replace(/[-_.]$/, ""))
-    // A single letter is a zone, or a part of a random name.
+    // Skip single letters: they are zones, or parts of random names.
     .find((each) => each.length > 1 && isTelling((name) => name.includes(each)));
   return inner === undefined ? undefined : `*${inner}*`;
 }
