@@ -1,7 +1,15 @@
 /**
- * The one function that says what is wrong with a cluster, and where. Nothing else of this folder may be imported.
+ * Turns what Lanekeeper has read of a cluster into a `Report`: a headline such as "Server srv-3 of fra is down", a row
+ * for each check (Members, Servers, Leader, ...), and one next step. The command line, the editor and the dashboard all
+ * show this report. Other folders may import no other file of `engine/judge`.
  *
- * A report without problems needs proof: a source names all that it couldn't see or explain, and any of that is one.
+ * The work is done on reasons, which are problems that have no status or rank yet (`reason.ts`). They pass through the
+ * subfolders in this order: `gather` lists them, `explain` links causes to effects, `accept` sets aside what the user
+ * has accepted, `rate` gives statuses and an order, and `word` writes the headline and the step. The survey travels
+ * with them: it says what was read, and has counts such as how many members are alive.
+ *
+ * A report without problems needs proof. Each source lists what it couldn't read or explain, and each such gap is a
+ * problem too.
  */
 import { msg, type Message } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
@@ -45,13 +53,18 @@ import { gatherWatched } from "./gather/watched.ts";
 import { forTestCluster, hintsFor } from "./word/testClusterHints.ts";
 
 export interface Readings extends LiveReadings {
-  /** Pasted text, or pings of the cluster's own pool that have just ended. */
+  /**
+   * The result of a single examination: of pasted text, or of a health check that has just pinged the cluster's own
+   * pool.
+   */
   readonly examined?: Examined | undefined;
-  /** Pings between the datacenters, of a WAN pool that wasn't checked otherwise. */
+  /** The result of pings between the datacenters, if the WAN pool wasn't checked in another way. */
   readonly links?: Examined | undefined;
+  /** The result of an earlier health check of a cluster that is still being watched. */
   readonly pings?: EarlierPings | undefined;
 }
 
+/** `hints` adapt the advice to the caller, for example with the command that removes all failed members. */
 export function makeReport(readings: Readings, hints: Hints = {}): Report {
   const testCluster = readings.cluster?.own.info.testCluster ?? readings.examined?.testCluster;
   if (testCluster === undefined) return reportOn(readings, hints);
@@ -62,7 +75,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   const { cluster, examined, background = NO_BACKGROUND } = readings;
   const hints =
     cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: whyNoWan(cluster.own) } : given;
-  // Built-in members have no Raft.
+  // The built-in members of a test cluster or a simulation have no Raft, so their report leaves out these rows.
   const without =
     cluster !== undefined && isReadFromMemory(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
 
@@ -70,7 +83,8 @@ function reportOn(readings: Readings, given: Hints): Report {
   const retired = retiredIn(all);
   const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
   const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };
-  // Pasted text has no clock, so nothing in it is known to be old.
+  // Pasted text doesn't say how long ago a client failed, so none of its clients is taken for a leftover (an old
+  // failure).
   const { reasons, survey } = examined?.pasted === undefined ? withLeftovers(united, background) : united;
   const explained = { reasons: explain(reasons), survey };
 
@@ -80,6 +94,7 @@ function reportOn(readings: Readings, given: Hints): Report {
     .map(withSplitAsCause)
     .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, survey) }));
 
+  // JSON and metrics answer for each pool, so each pool also gets a report of only the reasons that concern it.
   const shares = new Map<string, Report>();
   if (cluster !== undefined && cluster.pools.length > 1)
     for (const pool of cluster.pools)
@@ -96,6 +111,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
 }
 
+/** Lists the reasons from all sources. One trouble may still be listed several times. */
 function gather(readings: Readings): Gathered {
   const { cluster, links, pings, gaps = [] } = readings;
   const { reasons, survey } = withLinks(gatherMembers(readings), links);
@@ -108,6 +124,10 @@ function gather(readings: Readings): Gathered {
   return pings === undefined ? current : withEarlierPings(current, pings);
 }
 
+/**
+ * The reasons from the live pools, the examination, or both. Without either, the only reason is that nothing has
+ * answered.
+ */
 function gatherMembers({ cluster, examined, gaps = [], isFailing, cause }: Readings): Gathered {
   if (cluster !== undefined) {
     const watched = gatherWatched(cluster, gaps);
@@ -131,6 +151,7 @@ interface Context {
   readonly cluster: WholeCluster | undefined;
 }
 
+/** Rates the reasons and writes the report. `without` are the checks that get a row only if they have a problem. */
 function compose(
   gathered: Gathered,
   { aside, retired, cluster }: Context,
@@ -180,6 +201,7 @@ function compose(
   };
 }
 
+/** The text for the WAN row if no server of the pool has the tag `wan_join_port`. */
 function whyNoWan(view: PoolView): Message {
   return hasWanNames(view)
     ? msg`this is the WAN pool, read as a LAN pool; start from a server's LAN address`

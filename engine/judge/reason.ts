@@ -1,4 +1,11 @@
-/** A problem before it is rated: what a finding, a member's state or a gap says, and about what. */
+/**
+ * Defines `Reason`, the type that all of `engine/judge` works on. A reason is a problem before it is rated: it has a
+ * kind, a sentence and a subject (what it is about), but no final status or rank. `rate/severity.ts` turns it into a
+ * `Problem`.
+ *
+ * A reason comes from a detector's finding ("fra has lost its quorum"), from a member's state ("web-7 has failed"), or
+ * from a gap, which is something that Lanekeeper couldn't read ("No member of ams LAN answers").
+ */
 import { isMerge } from "../view/kinds/findingKinds.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
@@ -13,32 +20,42 @@ export interface Reason
     Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause" | "toAccept" | "failedForMs">> {
   /** The pool in which it was seen. */
   readonly pool?: PoolView;
-  /** It comes from the pings of a check, and not from the source that watches `pool`. */
+  /** Set if the reason comes from the pings of a health check, and not from the source that watches `pool`. */
   readonly isPinged?: true;
-  /** Set if it is one member's state. `joinStates` makes one reason of those that are alike. */
+  /** Set if the reason is the state of this one member. `joinStates` later combines such reasons. */
   readonly member?: MentionedMember;
-  /** The datacenters whose servers list that member as gone. */
+  /** The datacenters of the members that we asked and that list `member` as gone. */
   readonly accusers?: readonly string[];
-  /** For a request of ours: the datacenter that was asked, and last the one that should have answered. */
+  /** For a request of ours: the datacenters that it passes. `["fra", "ams"]` means that we asked fra about ams. */
   readonly route?: readonly string[];
-  /** The WAN pool lists all servers of its datacenter as failed, and none of them answers. `lately`: we saw that happen. */
+  /**
+   * Set on a cut between datacenters if the WAN pool lists all servers behind the cut as failed, and none of them
+   * answers us. `lately`: we saw one of them fail in the last ten minutes. `earlier`: we didn't.
+   */
   readonly allMembersFailed?: "lately" | "earlier" | undefined;
-  /** All members that it names are clients. */
+  /** True if none of the members in `names` is known to be a server. */
   readonly isOfClients?: boolean;
-  /** What other reasons call the peers that it accounts for, and the sources at those peers. */
+  /**
+   * For a reason about peers that the user has named: the names and addresses under which other reasons may mention
+   * those peers, such as `loki-2-5a1c0de2` and `loki-2`. `explain` matches effects to this reason by them.
+   */
   readonly aliases?: readonly string[];
-  /** Set by `explain`. */
+  /** The reason that causes this one. Set by `explain`. */
   readonly explainedBy?: Reason;
+  /** True if the reason still shows in its row of the report, although `explainedBy` is set. */
   readonly keepsRow?: boolean;
 }
 
-/** All that a report is made from. */
+/** All that a report is made from: the reasons, and the survey, which says what was read and has the counts. */
 export interface Gathered {
   readonly reasons: readonly Reason[];
   readonly survey: Survey;
 }
 
-/** `isPast`: it is a merge whose other side is gone. */
+/**
+ * Makes a reason of a detector's finding. `isPast`: the finding is a merge of two pools, and the other pool's members
+ * are gone.
+ */
 export function ofFinding(finding: PlainFinding, isPast = false): Reason {
   const { sentence, subject, brief, members, firstStep } = finding;
   return {
@@ -51,6 +68,7 @@ export function ofFinding(finding: PlainFinding, isPast = false): Reason {
   };
 }
 
+/** A reason has the kind of its finding, except where the report tells apart cases that the detectors don't. */
 function kindFor({ kind, certainty, subject }: PlainFinding, isPast: boolean): ProblemKind {
   if (!isProblemKind(kind)) return "unknownFinding";
   if (kind === "wanUnreachable" && subject?.kind !== "members") return "datacenterCut";
@@ -64,22 +82,31 @@ export interface MentionedMember extends Pick<DownMember, "name" | "cluster" | "
   readonly seenForMs?: number | undefined;
 }
 
-/** The members that a reason names, as `name.datacenter`. `home` stands in for a datacenter that gossip has forgotten. */
+/**
+ * The members that a reason names, as `web-7.fra`. `home` is used if the reason has no datacenter. If it has several,
+ * the names are returned as they are.
+ */
 export function fullNamesIn({ names = [], subject }: Reason, home: string): string[] {
   const places = subject === undefined ? [] : whereIs(subject);
   return places.length > 1 ? [...names] : names.map((name) => fullName(name, places[0] ?? home));
 }
 
-/** The datacenter that the user has named; "" if there are several, as in a WAN pool. */
+/**
+ * The home datacenter, which is the one whose address the user gave. "" if there is none, or several as in a WAN pool.
+ */
 export function homeOf({ clusters, home = clusters }: Survey): string {
   return home.length === 1 ? (home[0] ?? "") : "";
 }
 
+/** Whether the reason's subject is in this datacenter. "" matches every subject. */
 export function isAbout({ subject }: Pick<Reason, "subject">, datacenter: string): boolean {
   return subject !== undefined && (datacenter === "" || datacentersIn(subject).includes(datacenter));
 }
 
-/** Only the pool's owners, or more evidence, can say whether it is a merge. */
+/**
+ * Whether the reason only suspects that two pools have merged. It takes the pool's owners, or more evidence, to settle
+ * that.
+ */
 export function isMergeInDoubt({ kind, finding }: Reason): boolean {
   if (finding === undefined) return kind === "question";
   return isMerge(finding) && (finding.certainty === "possible" || finding.isByLooks === true);

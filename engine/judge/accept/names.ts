@@ -1,4 +1,7 @@
-/** Finds the member or datacenter that an accepted name stands for. */
+/**
+ * Resolves a name that the user has accepted as absent, as in `--accept srv-1`, to a member or a datacenter of the
+ * cluster. `setAside.ts` uses the result to find the reasons (problems that aren't rated yet) that the name covers.
+ */
 import { withPort } from "../../base/hostPort.ts";
 import { shownDatacenter } from "../../view/members/datacenters.ts";
 import { runningPeers } from "../../view/members/namedPeers.ts";
@@ -12,12 +15,15 @@ import { isSignOfCut } from "./acceptable.ts";
 export interface MemberInList {
   readonly name: string;
   readonly datacenter: string;
-  /** `name.datacenter` */
+  /** The name with its datacenter, such as `srv-1.ams`. */
   readonly key: string;
   readonly isAlive: boolean;
 }
 
-/** A product may forget its dead, so those that only a reason names count too. */
+/**
+ * All members that an accepted name can stand for. Some products forget failed members, so this includes those that
+ * only a reason still names.
+ */
 export function listedMembers(
   { reasons, survey }: Gathered,
   cluster: WholeCluster | undefined,
@@ -34,7 +40,8 @@ export function listedMembers(
     })),
   );
 
-  // A missing peer goes by the address that the user gave, or by its name in the ring.
+  // While a peer of Loki or the like is missing, it goes by the address that the user gave, or by its name in the hash
+  // ring. These names are listed for the running peers too, so that an accepted one is recognized when it is back.
   const peers = (cluster?.pools ?? [])
     .flatMap(({ view, isStale }) => (isStale ? [] : otherNamesIn(view)))
     .map((name) => ({ name, datacenter: homeOf(survey), isAlive: true }));
@@ -52,7 +59,10 @@ function otherNamesIn(view: PoolView): string[] {
   return [...typed, ...runningPeers(view).flatMap(({ name, ip }) => [hostOf(name), ip])];
 }
 
-/** `srv-1` never stands for several members. It means `srv-1.ams` only if no other datacenter has that name. */
+/**
+ * The one member that `name` stands for. An exact match wins. Otherwise `srv-1` means `srv-1.ams` only if no other
+ * datacenter has a srv-1.
+ */
 export function memberCalled(name: string, listed: readonly MemberInList[]): MemberInList | undefined {
   const [only, namesake] = listed.filter((each) => withoutDatacenter(each.name, [each.datacenter]) === name);
   return (
@@ -61,6 +71,10 @@ export function memberCalled(name: string, listed: readonly MemberInList[]): Mem
   );
 }
 
+/**
+ * All datacenters that an accepted name can stand for, including those that are known only for being cut off. May have
+ * duplicates.
+ */
 export function datacentersOf({ reasons, survey }: Gathered): string[] {
   const cutOff = reasons.flatMap((reason) =>
     isSignOfCut(reason) && reason.subject ? whereIs(reason.subject) : [],

@@ -1,4 +1,11 @@
-/** What is left to report once the accepted conditions are set aside. */
+/**
+ * Computes what is left to report once `setAside.ts` has found the reasons (problems that aren't rated yet) that the
+ * user has accepted. `stillOpen` filters the reasons. `withoutAccepted` filters the survey, which has the counts for
+ * the report's rows.
+ *
+ * Both are needed: with `--accept web-7`, the reason "web-7 has failed" must go, and the Members row must also say "41
+ * alive" instead of "41 alive; web-7 failed".
+ */
 import { compareNames } from "../../view/members/nameOrder.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { fullName } from "../../view/kinds/subject.ts";
@@ -6,7 +13,10 @@ import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../rea
 import { isSignOfCut } from "./acceptable.ts";
 import type { SetAside } from "./setAside.ts";
 
-/** The reasons that weren't set aside. A check's note about failed members goes with the last of them. */
+/**
+ * The reasons that weren't set aside. A health check's note on why it didn't reach some failed members (`aboutFailed`)
+ * is dropped too, once all of those are accepted.
+ */
 export function stillOpen({ reasons, survey }: Gathered, accepted: readonly SetAside[]): Reason[] {
   const aside = new Set(accepted.flatMap((each) => each.reasons));
   const members = new Set([...aside].flatMap(({ member }) => member?.name ?? []));
@@ -14,7 +24,8 @@ export function stillOpen({ reasons, survey }: Gathered, accepted: readonly SetA
     (reason) => !aside.has(reason) && reason.aboutFailed?.every((name) => members.has(name)) !== true,
   );
 
-  // An accepted cut must not take trouble with the leader at home along as its effect.
+  // Trouble with the leader of the user's own datacenter must stay visible. If its cause was accepted, it counts as
+  // unexplained.
   return open.map((reason) => {
     const { explainedBy, ...unexplained } = reason;
     const isOfHomeLeader = reason.effect?.check === "leader" && isAbout(reason, homeOf(survey));
@@ -22,7 +33,10 @@ export function stillOpen({ reasons, survey }: Gathered, accepted: readonly SetA
   });
 }
 
-/** What was seen, without the accepted members, datacenters and links, so that they mark no row. */
+/**
+ * The survey without the accepted members, datacenters and links, so that they mark no row. `isOneLook`: this is a
+ * single check and not a watch, so nothing shows when a client failed.
+ */
 export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], isOneLook = false): Survey {
   if (accepted.length === 0) return survey;
 
@@ -36,6 +50,7 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   const cuts = reasons.filter(isSignOfCut);
   const isBehindCut = (name: string): boolean =>
     name !== home && cuts.some(({ route }) => route?.at(-1) === name);
+  // A request across an accepted cut is expected to fail, so its outcome is dropped.
   const servers = survey.servers
     .filter(({ cluster }) => isShown(cluster))
     .map(({ proof, failure, ...rest }) =>
@@ -69,6 +84,10 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   };
 }
 
+/**
+ * Takes the accepted cuts out of the count of pinged links. A datacenter that is cut off has one link to each of the
+ * others.
+ */
 function withoutCutLinks({ links, clusters, remote }: Survey, cuts: readonly Reason[]): Survey["links"] {
   if (links === undefined) return undefined;
 

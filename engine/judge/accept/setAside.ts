@@ -1,4 +1,16 @@
-/** Sets aside the reasons that the user has accepted, and says of each condition whether it still applies. */
+/**
+ * Finds the reasons (problems that aren't rated yet) that the user has accepted as known. Each accepted condition, such
+ * as `--accept web-7`, `ams`, `fra:ams` or `leftovers=20`, yields one `SetAside`. `remainder.ts` then takes its reasons
+ * out of the report. Leftovers are clients that failed long ago, and home is the datacenter whose address the user
+ * gave.
+ *
+ * Each condition also gets a state, for the report's "Accepted:" line:
+ * - `applies`: the condition is in effect.
+ * - `back`: the member, datacenter or link is there again.
+ * - `unknown`: no list has this name.
+ * - `home`: it names the home datacenter, which can't be accepted.
+ * - `exceeded`: there are more leftovers than accepted.
+ */
 import type { Condition } from "../../view/report/background.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 import { isDoubt, isLeftovers, isPeering } from "../../view/kinds/problemKinds.ts";
@@ -13,7 +25,7 @@ import { datacentersOf, listedMembers, memberCalled, type MemberInList } from ".
 
 export interface SetAside extends Pick<Accepted, "condition" | "state" | "datacenter"> {
   readonly reasons: readonly Reason[];
-  /** The member that the rows leave out, as `name.datacenter`. */
+  /** The accepted member, such as `web-7.fra`, if the condition names one. */
   readonly member?: string;
 }
 
@@ -42,7 +54,11 @@ export function setAside(
 
 type Outcome = Omit<SetAside, "condition">;
 
-/** More leftovers than accepted are a warning again. They are an error only if those of unknown age are too many. */
+/**
+ * For `leftovers=max`. The `members` that are accepted by name don't count toward `max`. If there are more leftovers,
+ * they are a warning again. The finding that many clients had already failed, which is an error, comes back only if its
+ * own clients exceed `max`.
+ */
 function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, survey }: Gathered): Outcome {
   const all = reasons.filter(isLeftovers);
   const countIn = (some: readonly Reason[]): number =>
@@ -55,6 +71,7 @@ function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, surve
   return { state: "exceeded", reasons: countIn(errors) <= max ? errors : [] };
 }
 
+/** For a link such as `fra:ams`, in either direction. It is `back` only if a ping or a request was seen to cross it. */
 function ofLink(between: readonly string[], gathered: Gathered): Outcome {
   const { survey } = gathered;
   const reasons = gathered.reasons.filter((reason) => {
@@ -62,7 +79,8 @@ function ofLink(between: readonly string[], gathered: Gathered): Outcome {
     return isSignOfCut(reason) && between.every((end) => ends.includes(end));
   });
 
-  // A datacenter that is known only through this link is out of sight.
+  // If the link leads from home to a datacenter that we see only through it, the report can say nothing about that
+  // datacenter.
   const far = between.includes(homeOf(survey))
     ? between.find((end) => survey.remote.includes(end))
     : undefined;
@@ -75,14 +93,18 @@ function ofLink(between: readonly string[], gathered: Gathered): Outcome {
   return { state: isProved ? "back" : "applies", reasons };
 }
 
-/** `accepted` are all accepted names. What the datacenter's own pool still shows is no part of its absence. */
+/**
+ * For an accepted datacenter. `accepted` are all accepted names. As long as the datacenter's LAN pool answers, it isn't
+ * gone: only cuts and unreadable sources are set aside, and the problems inside it stay.
+ */
 function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathered): Outcome {
   const { reasons, survey } = gathered;
   const home = homeOf(survey);
   const isAt = (place: string, { subject }: Reason): boolean =>
     subject !== undefined && whereIs(subject).join() === place;
 
-  // If all other datacenters are gone, home looks cut off.
+  // If all other datacenters are gone, a detector finds that home is cut off. Accepting all of them covers that finding
+  // too.
   const isHomeAlone = datacentersOf(gathered).every((each) => each === home || accepted.includes(each));
   const isCut = (reason: Reason): boolean =>
     isSignOfCut(reason) &&
@@ -115,7 +137,10 @@ function ofPeering(name: string, gathered: Gathered): Outcome {
   return { state: reasons.length > 0 ? "applies" : "back", reasons };
 }
 
-/** A reason is set aside only if all its members are accepted, so a second dead server brings back the first. */
+/**
+ * For an accepted member. A reason is set aside only if all its members are accepted. With only srv-2 accepted, "srv-2
+ * and srv-3 are down" is reported in full.
+ */
 function ofMember(
   member: MemberInList | undefined,
   accepted: ReadonlySet<string>,

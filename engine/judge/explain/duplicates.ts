@@ -1,4 +1,11 @@
-/** Makes one problem of those that two sources report with the same kind and subject. */
+/**
+ * Removes duplicates from the reasons (problems that aren't rated yet), so that the report tells of each trouble once.
+ * For example, a guest that reads fra by gossip and an agent's API may both find that srv-3 is down. `makeReport` calls
+ * this before it links causes to effects.
+ *
+ * Only findings and questions are compared, and only those from different sources. `joinStates` combines the states of
+ * members.
+ */
 import { CERTAINTIES, forbidsCut, hasTwoSides, isMerge } from "../../view/kinds/findingKinds.ts";
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
 import { isCompared } from "../../view/report/places.ts";
@@ -7,7 +14,9 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { Reason } from "../reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
 
-/** Keeps the account that says more, or else the first. `joinStates` does this for the states of members. */
+/**
+ * Of two duplicates, keeps the one that is more certain or names the members. If neither says more, the first is kept.
+ */
 export function withoutDuplicates(reasons: readonly Reason[], cluster: WholeCluster | undefined): Reason[] {
   const kept = new Set(reasons);
   const accounts = reasons.filter(({ kind, finding }) => finding !== undefined || kind === "question");
@@ -19,6 +28,7 @@ export function withoutDuplicates(reasons: readonly Reason[], cluster: WholeClus
   return [...kept];
 }
 
+/** Identifies where a reason comes from: a health check's pings, the comparison of two watched pools, or one pool. */
 function sourceOf({ isPinged, live, pool }: Reason): unknown {
   if (isPinged) return "pings";
   return live !== undefined && isCompared(live) ? "comparison" : pool;
@@ -29,7 +39,7 @@ function repeats(reason: Reason, known: Reason, cluster: WholeCluster | undefine
   if (reason.finding !== undefined && isMerge(reason.finding)) return isSameMerge(reason, known, cluster);
   if (reason.kind === "question") return known.kind === "question" && isSameQuestion(reason, known);
 
-  // Names tell more than certainty does, as long as their finding is at least likely.
+  // A finding that names the members wins over a more certain one that names none, as long as it is at least likely.
   const isNamedBetter = reason.names?.length === 0 && Boolean(known.names?.length) && !isDoubt(known);
   return isSameProblem(reason, known) && (isNamedBetter || !isSurer(reason, known));
 }
@@ -39,7 +49,7 @@ export function isSameProblem(reason: Reason, known: Reason): boolean {
   const { subject, names = [] } = reason;
   if (reason.kind !== known.kind || subject === undefined || known.subject === undefined) return false;
 
-  // That sfo is cut off includes that fra doesn't reach it.
+  // "sfo is cut off" includes "fra doesn't reach sfo", but not the other way around.
   if (subject.kind === "link") return areOneCut(subject, known.subject);
   if (known.subject.kind === "link") return false;
   return names.length > 0
@@ -52,13 +62,17 @@ function isSameQuestion(reason: Reason, known: Reason): boolean {
   return reason.pool?.census?.question?.id === known.pool?.census?.question?.id;
 }
 
-/** The two pools of a merge each name the other's members, so their subjects differ. The more careful account stays. */
+/**
+ * Whether the merge in `reason` adds nothing to the one in `known`. Subjects can't be compared here, because each of
+ * two merged pools names the other's members. The account that is more certain, or calls for more caution, is kept.
+ */
 function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | undefined): boolean {
   const { live } = reason;
   const { finding: first, pool } = known;
   if (cluster === undefined || live === undefined || first === undefined || !isMerge(first)) return false;
 
-  // That two addresses are one pool adds nothing to a merge that the pool shows by itself, with its sides.
+  // A comparison only shows that two addresses lead to one pool. A merge that a pool shows by itself also has the
+  // sides.
   const { view, finding, shown } = live;
   if (isCompared(live)) return first.certainty !== "possible";
   if (shown.members.length === 0)
@@ -69,7 +83,8 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
   );
   if (!isInKnownPool || sourceOf(known) === "comparison") return false;
 
-  // Servers that meet in a LAN pool join each other over the WAN too.
+  // Servers that meet in a LAN pool join each other over the WAN too, so that merge only echoes the one in the LAN
+  // pool. It is still kept if it alone warns against firewall rules (`forbidsCut`).
   const isEchoInWan =
     view.info.poolType === "wan" &&
     pool?.info.poolType === "lan" &&

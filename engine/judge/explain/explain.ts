@@ -1,4 +1,8 @@
-/** Applies the table in `explanations.ts`. It records each effect's cause, and removes nothing. */
+/**
+ * Links each reason (a problem that isn't rated yet) to the reason that causes it, by the table in `explanations.ts`.
+ * For example, if fra has lost its quorum and has no leader, the `noLeader` reason gets the `quorumLost` reason as its
+ * `explainedBy`. Nothing is removed here: `rate/severity.ts` later takes explained reasons out of the report's rows.
+ */
 import { groupBy } from "../../base/collections.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { EXPLANATIONS } from "./explanations.ts";

@@ -1,4 +1,14 @@
-/** The one table of which problem explains which. `explain.ts` applies it. */
+/**
+ * The table of which kind of problem causes which, so that the report shows a cause and not each of its effects.
+ * `explain.ts` applies it, and `view/kinds/problemKinds.ts` defines the kinds.
+ *
+ * For example, `{ causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" }` says that a lost quorum
+ * explains a missing leader, if both are in the same datacenter.
+ *
+ * A merge means that two pools which should be separate have become one; each former pool is a side. A split is the
+ * opposite: the members of one pool run, but form sides that don't reach each other. A cut is a lost connection between
+ * datacenters.
+ */
 import { HEALTH_KINDS, MERGE_KINDS, type MergeKind } from "../../view/kinds/findingKinds.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import type { Shared } from "./sharedSubjects.ts";
@@ -7,11 +17,14 @@ export interface Explanation {
   readonly causes: readonly ProblemKind[];
   /** A merge is never an effect. */
   readonly effects: readonly Exclude<ProblemKind, MergeKind | "pastMerge">[];
-  /** What the subjects of the two must have in common. */
+  /** What the cause and the effect must have in common. `sharedSubjects.ts` has the test for each value. */
   readonly share: Shared;
-  /** By default, a finding explains nothing while it is only possible. */
+  /** Lets a finding be the cause even if its certainty is only `possible`. By default such a finding explains nothing. */
   readonly evenIfPossible?: true;
-  /** The effect still marks its row. It opens an incident only beside a merge. By default, only `--verbose` shows it. */
+  /**
+   * Keeps the effect in its row of the report. It opens an incident of its own only if the cause is a merge. By
+   * default, an explained effect shows only with `--verbose`.
+   */
   readonly keepsRow?: true;
 }
 
@@ -22,7 +35,9 @@ const WRITES_FAIL = ["leaderUnreachable", "commitsStalled", "repeatedElections"]
 const OUTAGES = [...LEADERLESS, ...WRITES_FAIL, "datacenterCut"] as const;
 const SERVERS_GONE = ["serversDown", "serverCrashed", "serverLeft", "networkDown", "raftStranger"] as const;
 const STATES = ["failed", "suspect", "returned", "serverCrashed", "serverLeft", "offWan"] as const;
+/** Something keeps a member from taking part in the pool. */
 const KEPT_OUT = ["cutOff", "crashLoop", "missingKey", "unreachableAddress"] as const;
+/** Faults that make pings go unanswered, so that running members are suspected. */
 const LOST_PINGS = [
   "slowMember",
   "highLatency",
@@ -36,6 +51,7 @@ const LOST_PINGS = [
   "wanUnreachable",
 ] as const;
 const COUNTS_OF_SERVERS = ["quorumLost", "serversDown"] as const;
+/** Some members, or a whole datacenter, can't be reached. */
 const OUT_OF_REACH = [
   "cutOff",
   "networkDown",
@@ -55,7 +71,9 @@ const IDENTITIES = [
   "sharedNodeId",
   "strayInstance",
 ] as const;
+/** Faults that show in member lists, Raft's peers, or hash rings. */
 const IN_LISTS = [...IDENTITIES, "rpcAddress", "raftStranger", "goneInstance", "ringUnusable"] as const;
+/** What an agent's log says when a connection or a request has failed. */
 const FAILED_CALLS = [
   "cutOffHost",
   "noAnswer",
@@ -68,7 +86,7 @@ const FAILED_CALLS = [
 
 /** The rows apply in this order. A problem that one row has explained is no cause in later rows. */
 export const EXPLANATIONS: readonly Explanation[] = [
-  // What the members and their lists show explains the failed calls in a log.
+  // A fault that the members or their lists show explains the failed calls in a log.
   {
     causes: [...MERGE_KINDS, ...HEALTH_KINDS, "datacenterCut", ...IN_LISTS],
     effects: FAILED_CALLS,
@@ -82,7 +100,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
 
-  // Strangers are refused here and there, and turn up in Raft.
+  // After a merge, some agents refuse the other side's members, and the other side's servers turn up in Raft.
   {
     causes: WERE_MERGED,
     effects: ["foreignJoin", "raftStranger"],
@@ -90,7 +108,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
 
-  // A runbook cuts the sides apart on purpose, and gives them different keys.
+  // To undo a merge, a runbook cuts the sides apart on purpose, and gives them different keys. That looks like a split,
+  // or like members that are down.
   {
     causes: WERE_MERGED,
     effects: ["split", "notJoined", "viewsDiffer"],
@@ -103,10 +122,11 @@ export const EXPLANATIONS: readonly Explanation[] = [
     effects: COUNTS_OF_SERVERS,
     share: "otherSide",
   },
-  // These merges name only some members of a side.
+  // These merges name only some members of a side, so sharing the datacenter is enough.
   { causes: ["raft", "lan-wan", "federation"], effects: OUT_OF_REACH, share: "datacenter" },
 
-  // Servers of two clusters go by one name, so a count of them may mislead.
+  // Servers of two clusters have the same datacenter name, so counts of servers and claims about the leader may
+  // mislead.
   {
     causes: ["raft", "lan-wan", "splitRaft"],
     effects: [...COUNTS_OF_SERVERS, "noLeader", ...WRITES_FAIL, "notFollowing"],
@@ -115,7 +135,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: WERE_MERGED, effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
 
-  // Two members list each other as failed, and something more is known about one of them.
+  // One member and the others list each other as failed (`oneApart`). Any more specific problem of that member explains
+  // it.
   {
     causes: [...KEPT_OUT, ...LOST_PINGS, ...STATES, "unsteady", "datacenterCut"],
     effects: ["oneApart"],
@@ -123,7 +144,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
 
-  // sfo is cut off. The others miss its servers, and it accuses all of theirs.
+  // If sfo is cut off, the other datacenters list its servers as failed, and its servers list all of theirs as failed.
   {
     causes: ["datacenterCut"],
     effects: [...STATES, "disagreement", "oneApart", "unsteady"],
@@ -137,10 +158,11 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   { causes: ["datacenterCut"], effects: ["flapping", "cutOff"], share: "datacenterInPool" },
 
-  // The others still list the peer that refuses their key, so the pool itself shows why it is cut off.
+  // If the pool itself shows that a peer lacks the gossip key, that explains why the peer is cut off from the others.
   { causes: ["missingKey"], effects: ["peersApart"], share: "members" },
 
-  // Each side of a split takes the other for dead. A peer that is dead gives no list.
+  // Each side of a split takes the other for dead. Likewise, a missing peer explains why its address gives no member
+  // list.
   {
     causes: ["peersApart"],
     effects: ["vanished", "alone", "failed", "suspect", "unheard", "unreached"],
@@ -193,7 +215,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     keepsRow: true,
   },
 
-  // A server runs at home, and is alone only in the WAN pool.
+  // A server that runs in its LAN pool is cut off only in the WAN pool, which `offWan` says more exactly.
   { causes: ["offWan"], effects: ["cutOff"], share: "membersInPool" },
 
   // Pings show why an API lists members as failed.
@@ -256,7 +278,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "datacenter",
   },
 
-  // Requests to a datacenter that is cut off or down fail. They in turn settle a doubt about that link.
+  // Requests to a datacenter fail if it is cut off or down. If the cut is only possible, it can't be a cause of
+  // `forwardingFails`, so the last of these rows lets the failing requests stand for it.
   { causes: OUTAGES, effects: ["requestFailed"], share: "route", evenIfPossible: true },
   { causes: ["forwardingFails"], effects: ["requestFailed"], share: "route" },
   { causes: ["datacenterCut"], effects: ["forwardingFails"], share: "link" },

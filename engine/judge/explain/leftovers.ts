@@ -1,7 +1,13 @@
 /**
- * Marks the failed clients that are no news. Consul lists a terminated client as failed for 72 hours.
+ * Tells old failures of Consul clients from new ones. Consul lists a terminated client as failed for 72 hours, so a
+ * cluster with autoscaling always has some, and they shouldn't look like an incident. `makeReport` calls this for live
+ * clusters.
  *
- * A leftover is known to be a client, wasn't seen to fail in the last ten minutes, and belongs to no open wave.
+ * Such a client is a leftover, and its reason (a problem that isn't rated yet) changes from the kind `failed` to
+ * `leftovers`. A leftover is known to be a client, wasn't seen to fail in the last ten minutes, and belongs to no open
+ * wave. A wave is the failure of at least five clients and a third of all; it is open as long as its incident is.
+ *
+ * A "count" below is a finding that many clients are down: `clientsDown` or `networkDown`.
  */
 import { listed, msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
@@ -22,14 +28,16 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
   const old = oldFailedClients(gathered);
   if (old.length === 0) return gathered;
 
-  // A count of clients that we never saw fail is about leftovers, unless an earlier watch saw them fail.
+  // If we saw none of a count's clients fail, they are leftovers, unless an earlier run of Lanekeeper saw them fail in
+  // a wave.
   const undated = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
   const failed = new Set(
     reasons.flatMap(({ kind, member }) => (kind === "failed" && member ? keyOf(member) : [])),
   );
   const isUndatedCount = (reason: Reason): boolean => {
     if (!isKind(reason, "clientsDown", "networkDown")) return false;
-    // The source that counts may not have heard yet that one of them is back.
+    // Only clients that are still failed matter: the source of the count may not have heard yet that one of them is
+    // back.
     const names = fullNamesIn(reason, home).filter((name) => failed.has(name));
     return names.length > 0 && names.every((name) => undated.has(name));
   };
@@ -38,7 +46,7 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
     return inheritedWave(reason, background, home) ?? asLeftovers(reason);
   });
 
-  // Any other finding that names a client knows more about it.
+  // A client that any other finding names is no leftover, because that finding knows more about it.
   const named = new Set(
     sorted.flatMap((reason) =>
       reason.finding === undefined || reason.kind === "manyLeftovers" ? [] : fullNamesIn(reason, home),
@@ -56,13 +64,16 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
   };
 }
 
-/** The count keeps its row and its status. */
+/** Changes the kind of a count to `manyLeftovers`. It stays in the same row of the report, with the same status. */
 function asLeftovers(count: Reason): Reason {
   const effect = { check: PROBLEMS[count.kind].check, status: isDoubt(count) ? "warning" : "error" } as const;
   return { ...count, kind: "manyLeftovers", effect };
 }
 
-/** Leaves out the datacenters that are merged or split, where failed members may be running on the other side. */
+/**
+ * The failed clients that we didn't see fail in the last ten minutes. Leaves out merged or split datacenters, where a
+ * member that is listed as failed may be running on the other side.
+ */
 function oldFailedClients({ reasons, survey }: Gathered): MentionedMember[] {
   if (!hasWanPool(survey.kind)) return [];
   const divisions = reasons.filter((reason) => isOrWasMerge(reason) || hasNature(reason, "split"));
@@ -76,10 +87,14 @@ function oldFailedClients({ reasons, survey }: Gathered): MentionedMember[] {
     .filter((member) => isKnownClient({ ...member, cluster: member.cluster || homeOf(survey) }, survey));
 }
 
-/** Narrows a count to the clients of an open wave. Undefined if too few of those are still failed. */
+/**
+ * Keeps a count as news if its clients belong to a wave that is still open, as after a restart of Lanekeeper. A
+ * `clientsDown` is narrowed to the clients of that wave. Undefined if too few of those are still failed.
+ */
 function inheritedWave(count: Reason, background: Background, home: string): Reason | undefined {
   const { kind, live, subject } = count;
   const keys = fullNamesIn(count, home);
+  // For a large wave, only the first few names may be known. If the count has more than half of them, it is that wave.
   const { samples = [] } = background;
   if (2 * samples.filter((name) => keys.includes(name)).length > samples.length) return count;
 

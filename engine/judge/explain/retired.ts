@@ -1,6 +1,11 @@
 /**
- * Sets aside what the old name of a rebuilt server causes. Raft is whole without it, so it is neither a failed server
- * nor a shared address. Only its own pool reads Raft, but the WAN pool lists it too.
+ * Keeps the old name of a rebuilt server from being reported as a problem. Say srv-0 was rebuilt as srv-3 at the same
+ * address. Gossip still lists srv-0 as failed, which looks like a dead server, or like two members with one address.
+ * But Raft is complete without srv-0, so that name is "retired".
+ *
+ * `makeReport` takes the reasons (problems that aren't rated yet) about a retired name out of the report's rows, and
+ * prints one line instead: "Retired: srv-0 was rebuilt as srv-3." This is done for the whole cluster, because the WAN
+ * pool lists the old name too, and can't read Raft.
  */
 import { raftProductOf } from "../../base/products.ts";
 import { isKind } from "../../view/kinds/problemKinds.ts";
@@ -13,10 +18,14 @@ const SIGNS_OF_OLD_NAME = ["failed", "renamed", "sharedAddress"] as const;
 
 export interface Retired extends RebuiltServer {
   readonly cluster: string;
+  /** The reasons that the old name causes. */
   readonly reasons: readonly Reason[];
 }
 
-/** Those whose old name is still in the way. One that has left is so only where Raft drops its successor for it. */
+/**
+ * The rebuilt servers whose old name still matters. A name that causes no reason, because it is listed as left, matters
+ * only in Nomad: there, Raft keeps dropping the successor that has the same address.
+ */
 export function retiredIn({ reasons, survey }: Gathered): Retired[] {
   const all = survey.servers.flatMap(({ cluster, rebuilt = [] }) =>
     rebuilt.map((each) => ({ ...each, cluster })),
@@ -33,6 +42,7 @@ export function retiredIn({ reasons, survey }: Gathered): Retired[] {
     .filter((server) => server.reasons.length > 0 || raftProductOf(survey.kind).raft.removesByAddress);
 }
 
+/** Removes the reasons that the retired names cause, and takes those names out of the members that are down. */
 export function withoutRetired({ reasons, survey }: Gathered, retired: readonly Retired[]): Gathered {
   const aside = retired.flatMap((each) => each.reasons);
   const names = retired.map(({ name, cluster }) => fullName(name, cluster));

@@ -1,4 +1,8 @@
-/** What a cause and its effect can have in common. Each row of `explanations.ts` names one of these tests. */
+/**
+ * Tests whether two reasons (problems that aren't rated yet) are related closely enough for one to cause the other.
+ * Each row of `explanations.ts` names one of these tests in its `share`. With `share: "datacenter"`, for example, a
+ * lost quorum in fra explains a missing leader in fra, but not one in ams.
+ */
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { isDoubt } from "../../view/kinds/problemKinds.ts";
 import { areOneCut, whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
@@ -6,11 +10,17 @@ import { memberName } from "../../view/pool/poolView.ts";
 import type { Reason } from "../reason.ts";
 
 export const SHARED = {
-  /** Both are in one datacenter. A link counts for the end that isn't reached. */
+  /**
+   * The effect is in the cause's datacenters. A link from fra to ams counts as being in ams, the end that isn't
+   * reached.
+   */
   datacenter: shareDatacenter,
   /** The cause names every member that the effect names. */
   members: shareMembers,
-  /** The effect is about peers that the cause accounts for, or about a source at one of them. */
+  /**
+   * The effect is about peers that the cause lists in its `aliases`, or about our reading from the address of one of
+   * them.
+   */
   peers: ({ aliases = [] }, { subject, names = [] }) =>
     subject?.kind === "source"
       ? aliases.includes(subject.address)
@@ -21,20 +31,29 @@ export const SHARED = {
   membersInPool: (cause, effect) => shareMembers(cause, effect) && sharePool(cause, effect),
   /** Both are about one link, or one of them is about a datacenter at its end. */
   link: (cause, effect) => areOneCut(cause.subject, effect.subject),
-  /** The effect is a failed request, and the cause is at one of its ends or between them. */
+  /**
+   * The effect is a failed request of ours. The cause is in a datacenter on its route, or is a broken link at its
+   * destination.
+   */
   route: isOnRoute,
-  /** The effect's member is behind the cut, or only servers behind the cut accuse it. */
+  /**
+   * The cause is a cut between datacenters. The effect's member is behind the cut, or only servers behind the cut
+   * accuse it.
+   */
   accusation: isAccusedAcross,
   /** The effect rests on the member list of one API, and the cause names that API's agent. */
   askedAgent: isAboutAskedAgent,
-  /** The effect is a failed call in a log of the cause's datacenter. The cause is more than such a call. */
+  /** The effect is a failed call in a log of the cause's datacenter, and the cause isn't just another failed call. */
   failedCall: (cause, effect) =>
     effect.finding?.isEffect === true && cause.finding?.isEffect !== true && shareDatacenter(cause, effect),
   /** The effect is an error in a log of the cause's datacenter, and not about that agent's own host. */
   loggedError: (cause, effect) => effect.finding?.isLocal !== true && shareDatacenter(cause, effect),
-  /** The effect counts the servers that a merge has brought along. This pool can't know how they are at home. */
+  /**
+   * The cause is a merge, and the effect counts the other cluster's servers as missing. They may be fine in their own
+   * pool.
+   */
   otherSide: isOfOtherSide,
-  /** The effect is a source of ours that reads the cause's datacenter. */
+  /** The effect is that we can't read one of our sources, which is in the cause's datacenter or is reached through it. */
   source: (cause, effect) =>
     effect.subject?.kind === "source" &&
     effect.effect?.status !== "warning" &&
@@ -47,7 +66,7 @@ function placesOf({ subject }: Reason): readonly string[] {
   return subject === undefined ? [] : whereIs(subject);
 }
 
-/** A pool without datacenters is all one place. */
+/** A cause without a datacenter, as in a pool of Loki, matches every effect. */
 function shareDatacenter(cause: Reason, effect: Reason): boolean {
   const here = placesOf(cause);
   return here.length === 0 || placesOf(effect).every((place) => here.includes(place));
@@ -70,7 +89,11 @@ function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
   );
 }
 
-/** Their side is gone as a whole, or only some of its servers have ever been listed here. A count of Raft's voters stands. */
+/**
+ * Whether the servers that `count` misses belong to the other side of the merge. Either that side has failed as a whole
+ * and includes them, or `count` names none, since only some of that side's servers were ever listed here. A certain
+ * count rests on Raft's voters, and is never explained this way.
+ */
 function isOfOtherSide(merge: Reason, count: Reason): boolean {
   const { names = [], failed = [], hasServers = false } = merge.finding?.brief ?? {};
   if (count.finding?.certainty === "certain") return false;
@@ -95,11 +118,12 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
   const isBehind = (datacenter: string): boolean => placesOf(cut).includes(datacenter);
   if (!(cut.pool === undefined ? effect.pool?.info.poolType === "wan" : sharePool(cut, effect))) return false;
 
-  // A datacenter that has long been gone accuses nobody.
+  // The effect isn't about a member behind the cut, so all its accusers must be there. A datacenter that has long been
+  // gone accuses nobody.
   if (member === undefined || !isBehind(member.cluster))
     return cut.allMembersFailed !== "earlier" && accusers.every(isBehind);
 
-  // A link that may be cut doesn't explain why a third datacenter has lost the server too.
+  // If a link between fra and ams is only possibly cut, that doesn't explain why nyc lists the server as failed too.
   const { subject } = cut;
   return (
     !isDoubt(cut) || subject?.kind !== "link" || accusers.every((name) => subject.between.includes(name))

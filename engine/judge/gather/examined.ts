@@ -1,4 +1,11 @@
-/** Gathers what one look has shown, and joins pings with what the watched pools show. */
+/**
+ * Turns a single examination (`Examined`) into reasons, which are problems that aren't rated yet. An examination is
+ * either pasted text, such as the output of `consul members`, or a health check that has pinged the members of a pool.
+ *
+ * `makeReport` also uses this file to combine a health check with the watched pools, which Lanekeeper reads
+ * continuously. For example, the pings say that UDP is blocked at web-7 in fra, and the watched WAN pool adds that ams
+ * is cut off.
+ */
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
 import type { Examined } from "../../view/report/inputs.ts";
 import { namesIn, type Survey } from "../../view/cluster/survey.ts";
@@ -14,7 +21,11 @@ export function gatherExamined({ findings, survey, gaps }: Examined): Gathered {
   };
 }
 
-/** Joins a check's pings with the other sources. They replace the guest's view of the same pool, which is older. */
+/**
+ * Combines a health check of the cluster's own pool with the reasons from the watched pools. The check replaces what
+ * was read from that pool by gossip, which is older. Merges, servers missing from the WAN pool, and all that an API has
+ * said are kept.
+ */
 export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
   const isReplaced = (reason: Reason): boolean =>
     reason.pool === own &&
@@ -30,7 +41,7 @@ export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: W
   };
 }
 
-/** Adds the pings between datacenters. */
+/** Adds the result of the pings between datacenters. A cut is a finding that datacenters don't reach each other. */
 export function withLinks({ reasons, survey }: Gathered, links: Examined | undefined): Gathered {
   if (links === undefined) return { reasons, survey };
 
@@ -41,7 +52,8 @@ export function withLinks({ reasons, survey }: Gathered, links: Examined | undef
     return { ...ofFinding(finding), isPinged: true, allMembersFailed: hasAllFailed ? "earlier" : undefined };
   });
 
-  // Of two accounts that are equally sure, the first is kept. Pings know a possible cut better, and lists a complete one.
+  // The order matters: of two duplicates that are equally certain, `withoutDuplicates` keeps the first. Pings describe
+  // a possible cut better than the member lists do, and the lists describe a complete cut better.
   const possible = cuts.filter(isDoubt);
   const complete = cuts.filter((cut) => !isDoubt(cut));
   return {
@@ -50,7 +62,7 @@ export function withLinks({ reasons, survey }: Gathered, links: Examined | undef
   };
 }
 
-/** What the pings saw of their own pool, and the other sources of all else. */
+/** Takes the counts for the pinged pool from `own`, and those for the other datacenters from `all`, the watched pools. */
 function withOtherSources(own: Survey, all: Survey): Survey {
   const { poolTypes, clusters, remote, withoutClients, federated } = all;
   const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];

@@ -1,4 +1,10 @@
-/** The reasons that members' states give. There is one for each member, until `joinStates` puts them together. */
+/**
+ * Makes a reason (a problem that isn't rated yet) for each member whose state is worth reporting: it has failed, is
+ * suspected, has just come back, or is a server that has just left.
+ *
+ * At first each member has a reason of its own, such as "web-7 has failed.", so that each can be explained or accepted
+ * separately. `makeReport` then calls `joinStates`, which combines them: "web-7 and web-9 have failed."
+ */
 import { groupBy } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isMissed, isServer, shownDatacenter } from "../../view/members/datacenters.ts";
@@ -32,6 +38,7 @@ import {
 } from "../../view/cluster/wholeCluster.ts";
 import type { MentionedMember, Reason } from "../reason.ts";
 
+/** The sentence for each kind of state. `leftovers` are clients that failed long ago, or at an unknown time. */
 const STATES = {
   failed: (who, count) => msg`${who} ${count}{has|have} failed.`,
   leftovers: (who, count) => msg`${who} ${count}{has|have} failed.`,
@@ -46,15 +53,16 @@ const STATES = {
 
 type StateKind = keyof typeof STATES;
 
-/** From a pasted list, or the lists that a check has read. */
+/** The reasons for the failed and suspected members in a pasted list, or in the lists that a health check has read. */
 export function statesInList({ down }: Survey): Reason[] {
   return down.map((member) => ({ ...aboutMembers(member.state, [member]), member }));
 }
 
+/** The reasons for the members of a watched cluster. A row is a member's index in the combined list of all its pools. */
 export function statesInCluster(cluster: WholeCluster): Reason[] {
   const { view, pools } = cluster;
   const nowMs = pools[0]?.nowMs ?? view.atMs;
-  // `otherDatacenters.ts` judges the members that no pool lists.
+  // Skips the members that we know only through another datacenter's API. `otherDatacenters.ts` judges those.
   const rowsIn = (state: MemberState): MemberId[] =>
     idsWith(view, view.columns.state, stateCode(state)).filter(
       (row) => !cluster.placeOf(row).view.info.isForwarded,
@@ -63,6 +71,7 @@ export function statesInCluster(cluster: WholeCluster): Reason[] {
     rows.flatMap((row) => stateReason(kind, cluster.placeOf(row), cluster));
 
   const left = rowsIn("left");
+  // Autopilot marks a crashed server as left. One that a finding already counts as missing needs no second reason.
   const crashed = left.filter((row) => hasCrashed(view, row, nowMs) && !isMissed(view, row));
   const justLeft = left.filter((row) => hasServerJustLeft(view, row, nowMs) && !hasCrashed(view, row, nowMs));
   const removed = rowsIn("leaving").filter((row) => isOutOfRaft(cluster.placeOf(row)));
@@ -95,7 +104,9 @@ export function stateReason(kind: StateKind, place: MemberRef, cluster: WholeClu
   }));
 }
 
-/** Makes one reason of the members that are in the same state for the same cause: `web-7 and web-9 have failed.` */
+/**
+ * Combines the reasons of members that are in the same state for the same cause. Other reasons pass through unchanged.
+ */
 export function joinStates(reasons: readonly Reason[]): Reason[] {
   const causes = [...new Set(reasons.map(({ explainedBy }) => explainedBy))];
   const groups = groupBy(reasons, (reason) =>
@@ -141,7 +152,7 @@ function aboutMembers(kind: StateKind, members: readonly MentionedMember[]): Rea
   };
 }
 
-/** The members as the cluster's combined list has them. */
+/** Looks up members of single pools in the cluster's combined list, and drops those that it doesn't have. */
 function membersAt(places: readonly MemberRef[], cluster: WholeCluster): MentionedMember[] {
   const { view } = cluster;
   return places
@@ -155,10 +166,13 @@ function membersAt(places: readonly MemberRef[], cluster: WholeCluster): Mention
     }));
 }
 
-/** In a large pool, some member has always just refuted a suspicion. */
+/** Refuted suspicions are ignored up to this share of the members, because a large pool always has a few. */
 const REFUTED_SHARE_MAX = 0.02;
 
-/** The members that run, but were just suspected. Without this, a lossy pool would look healthy between two suspicions. */
+/**
+ * One reason for the members that run, but were just suspected: they have refuted it, or have answered us since.
+ * Without this, a pool with packet loss would look healthy between two suspicions.
+ */
 function unsteadyIn({ view, nowMs }: ClusterPool, cluster: WholeCluster): Reason[] {
   const refuted = refutedIds(view, nowMs);
   const ids = [
@@ -174,7 +188,7 @@ function unsteadyIn({ view, nowMs }: ClusterPool, cluster: WholeCluster): Reason
   const reason = { ...aboutMembers("unsteady", members), pool: view };
   if (view.info.poolType !== "wan" || view === cluster.own) return [reason];
 
-  // Blame no datacenter, because the accuser's may be the one at fault.
+  // In the WAN pool, the subject names no datacenter, because the fault may be in the accuser's.
   return [
     { ...reason, subject: { kind: "sides", datacenters: [] }, effect: { check: "wan", status: "warning" } },
   ];

@@ -1,4 +1,13 @@
-/** The named peers that don't answer, and run in no list. A balancer or a tunnel is only a source: no member has its address. */
+/**
+ * Reports a named peer that is missing: it doesn't answer us, and no other peer lists it as running.
+ *
+ * Pools without Raft, such as Loki's or Alertmanager's, don't know how many members they should have. So the user names
+ * the peers by giving the address of each, and each address is read as a source of its own. If the user gave 10.0.0.1,
+ * 10.0.0.2 and 10.0.0.3, and the third is down, the reason (a problem that isn't rated yet) says "Peer 10.0.0.3 is
+ * missing: it doesn't answer, and no other peer reaches it."
+ *
+ * The address of a load balancer or a tunnel belongs to no member, so its silence isn't reported as a missing peer.
+ */
 import { withPort } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
@@ -28,10 +37,11 @@ import {
 } from "./peerLists.ts";
 
 interface Missing extends Pick<NamedHost, "host" | "port"> {
-  /** The address in the subject of its source's gaps. */
+  /** The address by which the reasons about this silent source name it. */
   readonly source: string;
-  /** What the others' lists have had at its address. */
+  /** The entries that the other peers' lists have for the peer's address. */
   readonly rows: readonly MemberRow[];
+  /** When the peer last answered us, ms since 1970; `-Infinity` if it never has. */
   readonly answeredAtMs: number;
 }
 
@@ -46,6 +56,10 @@ export function missingPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reaso
   ];
 }
 
+/**
+ * For a source that has stopped answering. `last` is its last view. `refusingPeers.ts` covers one that refuses our key
+ * or label.
+ */
 function ofLostSource(last: PoolView, lists: Lists): Reason[] {
   const [peer] = namedPeers(last);
   if (refusedIn(last.reporters[0]?.problem) !== undefined) return [];
@@ -60,6 +74,7 @@ function ofLostSource(last: PoolView, lists: Lists): Reason[] {
   return [missing({ ...last.named, source, rows, answeredAtMs: lastAnswerMs(last) }, lists)];
 }
 
+/** For a source that has never answered. */
 function ofUnreachedSource({ named, subject, refuses }: Gap, lists: Lists): Reason[] {
   if (refuses !== undefined) return [];
   if (named === undefined || subject?.kind !== "source" || !isPlaceOfPeer(named, lists.views)) return [];
@@ -68,7 +83,10 @@ function ofUnreachedSource({ named, subject, refuses }: Gap, lists: Lists): Reas
   return [missing({ ...named, source: subject.address, rows, answeredAtMs: -Infinity }, lists)];
 }
 
-/** A peer that has joined since the lost one's `last` answer, if the cluster is as large again as it was then. */
+/**
+ * The peer that has replaced a lost one: a running peer that the user hasn't named, and that didn't run in the lost
+ * peer's `last` view. Undefined while fewer peers run than in that view.
+ */
 function successorOf(last: PoolView, { views }: Lists): MemberRow | undefined {
   const running = runningPeers(views[0]);
   if (running.length < runningPeers(last).length) return undefined;
@@ -78,12 +96,13 @@ function successorOf(last: PoolView, { views }: Lists): MemberRow | undefined {
 }
 
 function missing({ host, port, source, rows, answeredAtMs }: Missing, lists: Lists): Reason {
+  // The port is shown only if another named peer is on the same host.
   const address = lists.views.some(({ named }) => named?.host === host) ? withPort(host, port) : host;
   const mayBeRestarting =
     lists.nowMs - answeredAtMs < RESTART_MS.unannounced ||
     hasJustChanged(rows, lists, RESTART_MS.unannounced);
 
-  // Serf remembers its dead, so they keep their names, and one of them is only a warning.
+  // Serf keeps listing a failed member. The missing peer then goes by its name in that list, and is only a warning.
   const isRemembered = hasForceLeave(productIn(lists.views[0]));
   const { name = address, datacenter = "" } = (isRemembered ? rows.at(-1) : undefined) ?? {};
 

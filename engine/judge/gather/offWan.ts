@@ -1,4 +1,8 @@
-/** Servers that are alive in their LAN pool, but not in the WAN pool. */
+/**
+ * Reports Consul servers that are alive in their LAN pool, but not in the WAN pool. Such a server runs, so the likely
+ * cause is a closed WAN gossip port. The reason (a problem that isn't rated yet) has the kind `offWan`, and says "srv-2
+ * runs, but is out of reach over the WAN." `watched.ts` collects it.
+ */
 import { msg } from "../../base/message.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import { countsServers } from "../../view/kinds/findingKinds.ts";
@@ -14,6 +18,7 @@ import type { Reason } from "../reason.ts";
 const OPEN_PORT = msg`Open the WAN gossip port between all servers, for TCP and UDP.`;
 
 export function offWan(cluster: WholeCluster): Reason[] {
+  // The WAN pool's findings that count a datacenter's servers, such as `serversDown`.
   const counts = cluster.findings.filter(
     ({ view, finding }) => view.info.poolType === "wan" && countsServers(finding),
   );
@@ -33,7 +38,10 @@ export function offWan(cluster: WholeCluster): Reason[] {
   });
 }
 
-/** Whether the server is only suspected, or is shutting down: `consul leave` leaves the WAN pool first. */
+/**
+ * Whether the server's absence from the WAN pool may be harmless: it is only suspected, or it is shutting down
+ * (`consul leave` leaves the WAN pool first).
+ */
 function mayPass({ view, id }: MemberRef, { pools }: WholeCluster): boolean {
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const state = stateAt({ view, id });
@@ -43,7 +51,10 @@ function mayPass({ view, id }: MemberRef, { pools }: WholeCluster): boolean {
   );
 }
 
-/** Takes the blame off servers of several datacenters that are only suspected. Any of their accusers may be at fault. */
+/**
+ * If servers of several datacenters are only suspected in the WAN pool, removes their names and datacenters from the
+ * reason. The fault may just as well be with one of their accusers.
+ */
 export function withoutBlame(reason: Reason): Reason {
   const { kind, effect, subject } = reason;
   if (
@@ -62,7 +73,11 @@ export function withoutBlame(reason: Reason): Reason {
   };
 }
 
-/** The WAN pool has too few servers of a datacenter, and has never heard of these. A new server gets that long to join. */
+/**
+ * The servers that are alive in their LAN pool, and that the WAN pool has never heard of. They are reported only once
+ * the WAN pool has a finding (`count`) that their datacenter has too few servers, which gives a new server time to
+ * join.
+ */
 function neverListed(count: PoolFinding, cluster: WholeCluster): MemberId[] {
   const view = homePoolOf(count, cluster);
   if (view === undefined) return [];
@@ -72,7 +87,10 @@ function neverListed(count: PoolFinding, cluster: WholeCluster): MemberId[] {
     .flatMap(({ id }) => cluster.rowOf({ view, id }) ?? []);
 }
 
-/** The WAN pool takes them for down. Its finding shows that this has lasted, and gives the alarm its id. */
+/**
+ * Rewords the WAN pool's finding that servers are down, since their LAN pool shows that they run. The finding is kept
+ * because it proves that the trouble has lasted, and because the alarm uses its id.
+ */
 function corrected({ view, finding, shown }: PoolFinding, { sentence }: Reason): PoolFinding {
   const words = { kind: "wanUnreachable", sentence, firstStep: OPEN_PORT, toBeCertain: "" };
   return { view, finding: { ...finding, ...words }, shown: { ...shown, ...words } };

@@ -1,4 +1,10 @@
-/** What Autopilot and the catalog of Consul's other datacenters add to a report. */
+/**
+ * Reports on federated Consul datacenters whose LAN pools Lanekeeper doesn't read. An agent of fra can forward API
+ * requests to ams, which gives us the servers of ams (from Autopilot) and its failed clients (from the catalog).
+ *
+ * `federatedProblems` makes reasons of that, which are problems that aren't rated yet: "Server srv-2 of ams is down."
+ * The other exports supply text for the report's WAN row, and for a line below the rows.
+ */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import {
@@ -16,7 +22,8 @@ import { ofFinding, type Reason } from "../reason.ts";
 
 export function federatedProblems(cluster: WholeCluster): Reason[] {
   const { datacenters = [], areClientsCounted = false } = cluster.federated ?? {};
-  // The WAN pool knows more of the servers: how many there should be, and which have left gracefully.
+  // If the WAN pool is read, the servers are judged from it instead. It knows how many there should be, and which have
+  // left gracefully.
   const isWanRead = cluster.pools.some(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
 
   return cluster.forwarded.flatMap((view) => {
@@ -29,6 +36,7 @@ export function federatedProblems(cluster: WholeCluster): Reason[] {
   });
 }
 
+/** Reports the worst of: servers that are down, servers that have only just failed or left, and too few voters. */
 function ofServers(datacenter: FederatedDatacenter, view: PoolView, cluster: WholeCluster): Reason[] {
   const gone = goneServers(datacenter);
   if (gone.some(({ isDown }) => isDown)) return [serversDown(datacenter)];
@@ -70,7 +78,10 @@ function serversDown(datacenter: FederatedDatacenter): Reason {
   });
 }
 
-/** Raft doesn't say whom it has lost, or how many servers it should have. */
+/**
+ * For a datacenter that is short of voters. The reason names no server, because Raft doesn't say which ones it has
+ * dropped.
+ */
 function tooFew(datacenter: FederatedDatacenter): Reason {
   const { name, mayFail } = datacenter;
   const voters = runningVoters(datacenter).length;
@@ -99,7 +110,10 @@ export function isFederationRead({ federated, remote }: Survey): boolean {
 
 const CLIENTS_NAMED_MAX = 5;
 
-/** The line below the rows, about the other datacenters that miss a member. The WAN row has room for only one problem. */
+/**
+ * The line below the rows that lists the servers and failed clients of each other datacenter that misses a member:
+ * "Servers of ams: ams-1 (leader), ams-2 and ams-3 (failed). Failed clients: web-7." The WAN row has no room for that.
+ */
 export function federatedNews({ federated, remote }: Survey): Message {
   const short = (federated?.datacenters ?? [])
     .filter(({ name, unread }) => remote.includes(name) && unread === undefined)
@@ -111,7 +125,9 @@ export function federatedNews({ federated, remote }: Survey): Message {
   ]);
 }
 
-/** The clauses for the WAN row about what wasn't read. */
+/**
+ * The clauses for the WAN row about what couldn't be read, such as "ams wasn't checked, because it refuses the token".
+ */
 export function federatedFacts({ federated, remote, poolTypes }: Survey): Message[] {
   const all = (federated?.datacenters ?? []).filter(({ name }) => remote.includes(name));
   const hidden = all.filter(({ unread, areClientsRead }) => unread === undefined && !areClientsRead);

@@ -1,4 +1,11 @@
-/** The current lists of the peers that the user has named one by one. */
+/**
+ * Helpers for comparing the member lists of named peers. `missingPeers.ts`, `peersApart.ts` and `refusingPeers.ts` use
+ * them.
+ *
+ * Pools without Raft, such as Loki's or Alertmanager's, don't know how many members they should have. So the user names
+ * the peers by giving the address of each, such as 10.0.0.1:7946 and 10.0.0.2:7946. Each address is read separately,
+ * and yields one `PoolView`: the member list as that peer has it.
+ */
 import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
 import { namedPeers, rowsOf, runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
@@ -7,6 +14,7 @@ import type { MemberRow, NamedHost, PoolView } from "../../view/pool/poolView.ts
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 
 export interface Lists {
+  /** One view for each named address that currently answers. */
   readonly views: readonly [PoolView, ...PoolView[]];
   readonly nowMs: number;
 }
@@ -17,12 +25,15 @@ export function currentLists({ pools }: WholeCluster): Lists | undefined {
   return first && { views: [first.view, ...others.map(({ view }) => view)], nowMs: first.nowMs };
 }
 
-/** Peers are compared by address, because a restart changes their names. */
+/** Whether `view` lists this peer as running. Peers are compared by address, because a restart changes their names. */
 export function runsIn(view: PoolView, { address }: MemberRow): boolean {
   return runningPeers(view).some((peer) => peer.address === address);
 }
 
-/** Whether an address that gives no list is named like those of peers, and can't be a running member's. */
+/**
+ * Whether an address that gives no member list is probably that of a peer. It must resemble the addresses of the peers
+ * that answer, by having the port of one, or the host that they all share. It must also not belong to a running member.
+ */
 export function isPlaceOfPeer(
   { host, port }: Pick<NamedHost, "host" | "port">,
   views: readonly PoolView[],
@@ -32,7 +43,7 @@ export function isPlaceOfPeer(
     peers.some((peer) => peer.port === port) ||
     (peers.length > 1 && peers.every((peer) => peer.host === host));
 
-  // We don't know which member a host name stands for.
+  // We don't know which member a host name stands for, so it could be any running member that the user hasn't named.
   return isAlike && !unnamedPeers(views).some((address) => !looksLikeIp(host) || ipOf(address) === host);
 }
 
@@ -45,7 +56,7 @@ export function hasJustChanged(rows: readonly MemberRow[], { nowMs }: Lists, wit
   return rows.some(({ stateSinceMs }) => stateSinceMs > 0 && nowMs - stateSinceMs < withinMs);
 }
 
-/** What other reasons may call these members: `loki-2-5a1c0de2` is `loki-2` in a ring. */
+/** The names that other reasons may use for these members: the member `loki-2-5a1c0de2` is `loki-2` in a hash ring. */
 export function aliasesOf(rows: readonly MemberRow[]): string[] {
   return [...new Set(rows.map(peerName).flatMap((name) => [name, hostOf(name)]))];
 }

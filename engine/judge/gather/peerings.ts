@@ -1,4 +1,10 @@
-/** What Consul's peerings add to a report: a problem for each that isn't connected, and a clause in the WAN row. */
+/**
+ * Reports on Consul's cluster peerings, which connect two clusters over gRPC, without gossip. The survey (the summary
+ * of what was read) has their states from the API.
+ *
+ * A peering that is failing or still connecting becomes a reason, which is a problem that isn't rated yet: "The peering
+ * of fra with oslo is failing." The others get a clause in the report's WAN row: "peered with oslo".
+ */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import type { Peering } from "../../view/pool/raft.ts";
@@ -12,7 +18,10 @@ export function peeringProblems(survey: Survey): Reason[] {
   );
 }
 
-/** `peered with oslo; the peering with riga is pending`. "" if no peering is in such a state, or none was read. */
+/**
+ * The clauses for the active, pending and ended peerings: "peered with oslo; the peering with riga is pending". "" if
+ * there are none, or none were read.
+ */
 export function peeringFacts(survey: Survey): Message {
   const all = peeringsIn(survey);
   const clause = (wanted: Peering["state"], words: (names: Message, count: number) => Message): Message => {
@@ -41,7 +50,7 @@ export function arePeeringsRead(survey: Survey): boolean {
   return peeringsByDatacenter(survey).size > 0;
 }
 
-/** Several sources may have read the same datacenter. */
+/** If several sources have read the same datacenter, the last one counts. */
 function peeringsByDatacenter({ servers }: Survey): Map<string, readonly Peering[]> {
   return new Map(servers.flatMap(({ cluster, peerings }) => (peerings ? [[cluster, peerings]] : [])));
 }

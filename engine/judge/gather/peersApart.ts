@@ -1,4 +1,11 @@
-/** The named peers that answer, but that other peers don't list. */
+/**
+ * Detects a split among named peers: they all answer us, but don't all list each other.
+ *
+ * In pools without Raft, such as Loki's, the user names the peers by giving the address of each, and Lanekeeper reads
+ * each one's member list. Most such pools forget a failed member, so a split may show only when the lists are compared.
+ * If loki-0 and loki-1 list each other, and loki-2 lists only itself, the reason (a problem that isn't rated yet) says
+ * "loki-2 runs, but is cut off from the other peers."
+ */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { namedPeers, runningPeers } from "../../view/members/namedPeers.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
@@ -20,7 +27,8 @@ export function peersApart(cluster: WholeCluster): Reason[] {
   const apart = mostMissed(peers, views);
   if (apart.length === 0) return [];
 
-  // The lists are read at different moments, so they differ while a peer starts or stops.
+  // The lists are read at different moments, so they differ while a peer starts or stops. A new difference is only a
+  // warning.
   const rows = allRows(lists).filter(({ address }) => apart.some((peer) => peer.address === address));
   const isNew = hasJustChanged(rows, lists, SETTLED_MS);
 
@@ -51,7 +59,10 @@ export function peersApart(cluster: WholeCluster): Reason[] {
   ];
 }
 
-/** Failing writes page sooner than the split that causes them, so they go by its name. */
+/**
+ * Gives an unusable hash ring the label and the step of the split that causes it. The ring's alert fires sooner than
+ * the split's, and should already point to the cause.
+ */
 export function withSplitAsCause(reason: Reason): Reason {
   const { kind, label, step } = reason.explainedBy ?? {};
   if (reason.kind !== "ringUnusable" || kind !== "peersApart" || label === undefined) return reason;
@@ -59,8 +70,8 @@ export function withSplitAsCause(reason: Reason): Reason {
 }
 
 /**
- * The names on each side, the larger first, if the peers form two groups of several. Peers are on one side if they list
- * each other, because one side may give the other up much later.
+ * The names on each side, the larger side first, if the peers form exactly two groups of at least two. Two peers are on
+ * the same side only if each lists the other, because one side may drop the other much later than the reverse.
  */
 function twoSides(views: readonly PoolView[]): readonly [Message, Message] | undefined {
   const asked = views.flatMap((view) => answererOf(view).map((peer) => ({ view, peer })));
@@ -84,13 +95,19 @@ function mostMissed(peers: readonly MemberRow[], views: readonly PoolView[]): Me
   return peers.filter((_, at) => misses[at] === most);
 }
 
-/** The peer that gave this list. If the page doesn't say, and it is behind a tunnel, any that it lists may have. */
+/**
+ * The peer that gave this list. If the answer doesn't say, it is the peer at the address that the user gave. Behind a
+ * tunnel there is none, so all running peers in the list are returned.
+ */
 function answererOf(view: PoolView): readonly MemberRow[] {
   const asked = runningPeers(view).filter(({ id }) => id === view.reporters[0]?.member);
   return [asked, namedPeers(view)].find(({ length }) => length > 0) ?? runningPeers(view);
 }
 
-/** A guest's view has the members of all lists that it reads, so the named peer's own list may still lack one. */
+/**
+ * Whether the named peer's own list lacks another peer that answers us, and has been running for `SETTLED_MS`. `runsIn`
+ * misses this for a pool that is read by gossip, because that view combines the lists of all members that were asked.
+ */
 function isForgottenBy(view: PoolView, { address }: MemberRow): boolean {
   const [own] = view.reporters;
   if (own === undefined || own.problem !== undefined) return false;

@@ -1,4 +1,10 @@
-/** The findings of a cluster's pools, where no better source contradicts them. */
+/**
+ * Turns the detectors' findings in each watched pool into reasons, which are problems that aren't rated yet.
+ * `watched.ts` collects them.
+ *
+ * A cluster can have several pools that list the same member, so a finding is dropped if another pool knows better. For
+ * example, the WAN pool may find that a server of ams is down. If the LAN pool of ams is read too, that pool decides.
+ */
 import { PRODUCTS } from "../../base/products.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
 import { ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
@@ -13,7 +19,7 @@ import { stateAt, type PoolFinding, type WholeCluster } from "../../view/cluster
 import { isAbout, ofFinding, type Reason } from "../reason.ts";
 
 export function findingsOfPools(cluster: WholeCluster): Reason[] {
-  // Two pools that only look like halves of one may well be meant to be two.
+  // Drops a merely possible finding that comes from comparing two pools. They may well be meant to be separate.
   const isGuess = (live: PoolFinding): boolean => isCompared(live) && live.finding.certainty === "possible";
   return cluster.findings
     .filter((live) => !isGuess(live) && !hasBetterSource(live, cluster))
@@ -27,7 +33,8 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   const subject = finding.subject ?? recordedSubject(live, names);
   const reason = ofFinding({ ...shown, members }, isOver(view, finding));
 
-  // The address that the user typed leads to another datacenter.
+  // The commands of a step normally get the address that the user typed. If the finding is in another datacenter, that
+  // address is the wrong one, so they get a placeholder such as `URL_OF_A_SERVER_IN_ams`.
   const datacenter = ownDatacenter(view);
   const readsOwnRaft = view.info.poolType === "lan" || PRODUCTS[view.info.kind].onlyServersGossip;
   const isElsewhere = readsOwnRaft && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
@@ -37,6 +44,10 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   return { ...reason, step, subject, names, live, pool: view, allMembersFailed };
 }
 
+/**
+ * Undefined unless all members of the finding are listed as failed, and none of them answers us. `lately` if we saw one
+ * of them fail in the last ten minutes.
+ */
 function whenAllMembersFailed(
   { view, finding: { members } }: PoolFinding,
   { pools }: WholeCluster,
@@ -51,7 +62,7 @@ function whenAllMembersFailed(
   return members.some((id) => (seenForMs(view, id, nowMs) ?? Infinity) < NEWS_MS) ? "lately" : "earlier";
 }
 
-/** An older recording has only the finding's members. */
+/** Derives a subject from the finding's members, for older recordings whose findings have none. */
 function recordedSubject({ view, finding }: PoolFinding, names: readonly string[]): Subject {
   const homes = finding.members.map((id) => shownDatacenter(view, id));
   if (isMerge(finding))
@@ -67,7 +78,10 @@ function isOfDatacenter(kind: string): boolean {
   return kind === "wanUnreachable" || (isProblemKind(kind) && hasNature({ kind }, "outage", "cut"));
 }
 
-/** For a WAN pool's count of a datacenter's servers, that datacenter's own pool, if its list is current and whole. */
+/**
+ * Given a finding of the WAN pool that counts the servers of a datacenter, returns that datacenter's LAN pool.
+ * Undefined for other findings, and if that pool's list isn't current and complete.
+ */
 export function homePoolOf(
   { view: wan, finding }: PoolFinding,
   { pools }: WholeCluster,
@@ -79,10 +93,13 @@ export function homePoolOf(
   return pools.find(({ view, isStale }) => isItsOwn(view) && !isStale && !isIncomplete(view))?.view;
 }
 
-/** Whether another pool knows these members better. The WAN pool may still miss a server that its datacenter has removed. */
+/**
+ * Whether to drop the finding, because another pool knows its members better. For example, the WAN pool may still count
+ * a server as missing that its own datacenter has removed.
+ */
 function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   const { view, finding } = found;
-  // A peer that has stopped answering knows nothing that the others don't.
+  // The last list of a peer that has stopped answering adds nothing to the lists of the peers that still answer.
   if (view.named !== undefined && !isMerge(finding) && cluster.isOutdated(view)) return true;
   if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
   if (homePoolOf(found, cluster) !== undefined) return true;
@@ -95,8 +112,9 @@ function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
 }
 
 /**
- * Whether a guest saw the same members come back as this API did. Only the guest learns why, such as a missing key, and
- * so when that was repaired.
+ * For a finding of an API that members keep failing and coming back: whether the guest (Lanekeeper reading the same
+ * pool by gossip) saw them come back too. The guest is the better source. Only it learns the cause, such as a missing
+ * gossip key, and so notices when that is repaired.
  */
 function hasGuestSeenIt({ view, shown }: PoolFinding, cluster: WholeCluster): boolean {
   const guest = cluster.pools.find(

@@ -1,4 +1,13 @@
-/** What a watched pool leaves open: it is silent, its list isn't whole, or it has a question for the user. */
+/**
+ * Lists the gaps of one watched pool. A gap is something that keeps the report from saying "healthy", although no
+ * detector has found a fault:
+ * - The pool doesn't answer: "No member of ams LAN answers."
+ * - Its member list may be incomplete, or its API withholds something, for example because of ACLs.
+ * - Only the user can say whether two groups of its members are meant to be one pool.
+ *
+ * Each gap becomes a reason, which is a problem that isn't rated yet. Its `effect` says which row of the report it
+ * marks, and with which status. `watched.ts` collects the gaps of all pools.
+ */
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
@@ -17,6 +26,7 @@ import { isSilent, surveyPool } from "./surveyPools.ts";
 
 const WAN_UNREAD: Effect = { check: "wan", status: "unchecked" };
 
+/** Unless a gap has a subject of its own, it is about the source: the address at which we read the pool. */
 export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
   const { view } = pool;
   const datacenter = view.info.poolType === "lan" ? ownDatacenter(view) : "";
@@ -28,12 +38,14 @@ export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
   }));
 }
 
+/** The gaps for what couldn't be read from this pool. */
 function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   const { view } = pool;
   const hasListByGossip = cluster.pools.some(
     (other) => !other.isStale && other.view.info.attach !== "api" && isApiOf(other.view, view),
   );
-  // The guest has the members. An API that has never listed any was added only for Raft.
+  // The members are already read by gossip. An API that has never listed any was added only for Raft, so nothing is
+  // missing.
   if (hasListByGossip && isRaftOnly(view) && view.count === 0) return;
   if (hasListByGossip && pool.isStale && hasRaft(view.info.kind)) {
     yield lostApi(pool);
@@ -45,6 +57,7 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     return;
   }
 
+  // A gap in a WAN pool that is read in addition to the user's own pool marks the WAN row, and not the Members row.
   const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD, route: [ownDatacenter(cluster.own)] };
   if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
 
@@ -73,7 +86,7 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     yield { kind: "gap", sentence: msg`No member is alive.` };
 }
 
-/** A client that lists no server, not even a failed one, and says itself that it knows none. */
+/** For a client that lists no server, not even a failed one, and whose API confirms that it knows none. */
 function withoutServers(view: PoolView): Reason {
   return {
     kind: "noServer",
@@ -86,7 +99,10 @@ function withoutServers(view: PoolView): Reason {
   };
 }
 
-/** A server that has lost its leader can't show the voters, but another URL of the cluster has. */
+/**
+ * Whether the asked server can't show Raft's voters because it has no leader, while another URL of the cluster has
+ * shown them.
+ */
 function areVotersReadElsewhere({ raftAnswers: [own, ...others] = [] }: PoolView): boolean {
   return (
     own?.leader === "" &&
@@ -98,6 +114,7 @@ function areVotersReadElsewhere({ raftAnswers: [own, ...others] = [] }: PoolView
 
 export const NO_ANSWER = msg`No member answers, so this is the last known state.`;
 
+/** The reason for when nothing answers any more, so that the report has only the last known state. */
 export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
   return {
     kind: "silent",
@@ -107,13 +124,14 @@ export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
   };
 }
 
-/** The pool gives no list, while something else about its cluster is current. */
+/** The reason for one pool that gives no member list, while something else about its cluster is still current. */
 function unheard(pool: ClusterPool): Reason {
   const { view } = pool;
   const sentence = (isSilent(pool) ? undefined : whyNoList(view)) ?? unheardSentence(view);
   return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}`, cause: causeOf(view) };
 }
 
+/** Whether this is a Consul or Nomad API, and another API of the same datacenter and type of pool still answers. */
 function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
   const isAlike = ({ info }: PoolView): boolean =>
     info.attach === "api" && hasRaft(info.kind) && info.poolType === view.info.poolType;
@@ -125,12 +143,18 @@ function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
   );
 }
 
-/** Another URL reads the same members and the same Raft, so we aren't blind. Every restart of a server looks like this. */
+/**
+ * A URL that doesn't answer is only a warning if another one reads the same members and the same Raft. This happens at
+ * every restart of a server.
+ */
 function spareUrl(pool: ClusterPool): Reason {
   return { ...unheard(pool), effect: { check: "members", status: "warning" } };
 }
 
-/** Other servers may still say who leads. Only the named agent is asked for Autopilot and the other datacenters. */
+/**
+ * For an API that has stopped answering, while the members are still read by gossip. Other servers may still say who
+ * leads, but only the agent at the user's URL is asked for Autopilot's health and for the other datacenters.
+ */
 function lostApi(pool: ClusterPool): Reason {
   const { view } = pool;
   const { address = view.info.name, member, problem } = view.reporters[0] ?? {};
@@ -148,6 +172,7 @@ function lostApi(pool: ClusterPool): Reason {
   return { ...lost, names, effect: { check: "servers", status: "unchecked" } };
 }
 
+/** Why the asked members don't answer. A problem with our own gossip key is preferred. */
 function causeOf({ reporters }: PoolView): PoolProblem | undefined {
   const problems = reporters.flatMap(({ problem }) => problem ?? []);
   return problems.find(({ cause }) => cause === "ownKey") ?? problems[0];
@@ -163,7 +188,10 @@ function unheardSentence({ info, reporters: [asked] }: PoolView): Message {
     : msg`No member of ${info.name} answers.`;
 }
 
-/** With the whole list read, what an API withholds is about Raft, or about the rings. */
+/**
+ * The row to mark as unchecked if an API gave the whole member list, but withheld something else. That is then about
+ * Raft, other datacenters, or the hash rings.
+ */
 function effectOfGap(view: PoolView): Effect {
   const { kind, rings, servers, clusters } = surveyPool(view);
   const status = "unchecked";
@@ -177,15 +205,18 @@ function effectOfGap(view: PoolView): Effect {
   };
 }
 
+/** Whether this is a WAN pool that is read in addition to the pool whose address the user gave. */
 function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
   return view.info.poolType === "wan" && view !== own;
 }
 
+/** The pool's question whether its members belong together, unless the user has answered it. */
 function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reason[] {
   const question = unansweredQuestion(view, meant);
   if (question === undefined) return [];
 
-  // A question without sides counts voters, and only a datacenter's own pool can tell those from standbys.
+  // A question without sides is about the number of servers. The WAN pool can't tell voters from standbys, so that
+  // question is left to the datacenter's own pool.
   if (question.sides.length === 0 && isWanBeside(view, cluster)) return [];
 
   const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;
@@ -196,7 +227,10 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
   return [{ kind: "question", sentence, step, subject: { kind: "sides", datacenters } }];
 }
 
-/** The one server that a WAN pool's question is about, if it has left its LAN pool. */
+/**
+ * If one side of the WAN pool's question is a single server that has left its LAN pool, returns that server's name. It
+ * is probably shutting down, so the report doesn't ask about a merge.
+ */
 function strayThatLeft(wan: PoolView, pools: readonly ClusterPool[]): string | undefined {
   const { groups = [], question } = wan.census ?? {};
   if (question?.sides.length !== 2) return undefined;

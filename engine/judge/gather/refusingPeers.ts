@@ -1,4 +1,10 @@
-/** The named peers that refuse the label or key that the others accept, and run in no list. */
+/**
+ * Reports a named peer that is cut off because it has another gossip key or memberlist label: it refuses the one that
+ * the other peers accept from us, and none of them lists it as running.
+ *
+ * In pools without Raft, such as Loki's, the user names the peers by giving the address of each. The reason (a problem
+ * that isn't rated yet) says "10.0.0.3 runs, but is cut off: it refuses the gossip key that the other peers accept."
+ */
 import { withPort } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import type { Refused } from "../../view/kinds/kindRow.ts";
@@ -16,7 +22,7 @@ import { aliasesOf, allRows, currentLists, hasJustChanged, isPlaceOfPeer, type L
 
 interface Refusing extends Pick<NamedHost, "host" | "port"> {
   readonly ips: readonly string[];
-  /** The address in the subject of its source's gaps. */
+  /** The address by which the reasons about this unreadable source name it. */
   readonly source: string;
   readonly refuses: Refused;
 }
@@ -24,6 +30,7 @@ interface Refusing extends Pick<NamedHost, "host" | "port"> {
 /** `gaps` has the sources that have never answered. */
 export function refusingPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reason[] {
   const current = currentLists(cluster);
+  // Only a peer that answers us by gossip proves that our key and label are the right ones.
   const [first, ...others] = (current?.views ?? []).filter(
     (view) => isByGossip(view) && view.reporters[0]?.problem === undefined,
   );
@@ -68,7 +75,7 @@ function cutOff({ host, port, ips, source, refuses }: Refusing, lists: Lists): R
       aliases: [source, host, ...aliasesOf(rows)],
       sentence: refusalSentence(who, refuses),
       label: msg`${who} cut off`,
-      // In a rollout of a new label or key, it may only be restarting.
+      // Only a warning at first: during the rollout of a new label or key, the peer may just be restarting.
       effect: { check: "network", status: hasJustChanged(rows, lists, SETTLED_MS) ? "warning" : "error" },
       step: compareSecret(productIn(lists.views[0]), who, refuses),
     },

@@ -1,4 +1,12 @@
-/** What the servers' own answers show: no leader, too few servers, one that isn't ready, or a failed request. */
+/**
+ * Makes reasons (problems that aren't rated yet) from what the servers of Consul or Nomad say about Raft: there is no
+ * leader, too few servers run, a server isn't ready, or our request to the leader has failed. For example: "There is no
+ * leader in fra. An election may be under way."
+ *
+ * The input is `survey.servers`, the summary of each datacenter's servers. These reasons appear at once, and don't wait
+ * for a detector. If a detector finds the cause, such as a lost quorum, `explain/explanations.ts` lets that finding
+ * stand for them.
+ */
 import { joinMessages, msg, technical, type Message } from "../../base/message.ts";
 import { leadershipOf } from "../../view/cluster/survey.ts";
 import { noLeaderSentence, type Leadership, type UnreadyServer } from "../../view/pool/raft.ts";
@@ -6,7 +14,7 @@ import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import type { Gathered, Reason } from "../reason.ts";
 import type { Mark } from "../../base/document.ts";
 
-/** `home` are the datacenters through which requests are sent. */
+/** Adds these reasons for every datacenter. `home` are the datacenters whose agents we send our requests to. */
 export function withServers(gathered: Gathered, home: readonly string[]): Gathered {
   const { reasons, survey } = gathered;
   const added = [...new Set(survey.servers.map(({ cluster }) => cluster))]
@@ -35,7 +43,10 @@ function noLeader(servers: Leadership, reasons: readonly Reason[]): Reason {
   };
 }
 
-/** Servers that a list has as down have a reason of their own. So has one that is back, but not yet counted. */
+/**
+ * Reports missing servers that no other reason accounts for. A server that is listed as down has its own reason, and so
+ * has one that has just come back, but isn't counted as running yet.
+ */
 function tooFewServers(servers: Leadership, { survey, reasons }: Gathered): Reason[] {
   const { cluster, size = 0, running = 0, gone = [] } = servers;
   const down = survey.down.filter((member) => member.isServer && ["", cluster].includes(member.cluster));
@@ -63,7 +74,10 @@ const UNREADY: Readonly<Record<UnreadyServer["why"], (name: string, place: Messa
   behind: (name, place) => msg`Server ${name} of ${place} hasn't caught up with the leader.`,
 };
 
-/** Every restart has these moments, so they are warnings: they hold up a rolling restart, and page nobody. */
+/**
+ * A server passes through these states at every restart. So they are only warnings, which hold up a rolling restart,
+ * but alert nobody.
+ */
 function unreadyServers(servers: Leadership): Reason[] {
   const { cluster, unready = [] } = servers;
   return unready.map(({ name, why }) => ({
@@ -84,10 +98,11 @@ function unreadyServers(servers: Leadership): Reason[] {
 const CHECK_AGAIN = msg`Check again in a minute. If it lasts, read the log of the agent, or of its proxy.`;
 const ASK_ANOTHER = msg`The asked agent is that leader. Check through another agent whether requests reach its RPC port.`;
 
+/** Reports that our request to the datacenter's leader has failed, or else the one for Autopilot's health. */
 function failedRequest(servers: Leadership, reasons: readonly Reason[], home: readonly string[]): Reason[] {
   const { cluster, proof, failure } = servers;
   const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
-  // The source itself reports a request at home that the agent has refused.
+  // If our own agent has refused the request, the source has already reported that as a `gap` in the same row.
   const isRefused =
     home.includes(cluster) && reasons.some((each) => each.kind === "gap" && each.effect?.check === check);
   if (failure === undefined || isRefused) return [];
@@ -114,6 +129,10 @@ function placeOf({ cluster }: Leadership): Message {
   return cluster || msg`the cluster`;
 }
 
+/**
+ * The sentence that follows "There is no leader". A reason of the kind `raft` means that two clusters' Rafts may have
+ * merged.
+ */
 function whyLeaderless({ isPastElection, suspectPort }: Leadership, reasons: readonly Reason[]): Message {
   if (isPastElection !== true) return msg`An election may be under way.`;
   if (suspectPort === undefined) return "";
@@ -122,7 +141,9 @@ function whyLeaderless({ isPastElection, suspectPort }: Leadership, reasons: rea
     : msg`Is TCP port ${String(suspectPort)} blocked between the servers?`;
 }
 
-/** An election is ordinary, so the first moments without a leader are only a warning. */
+/**
+ * The status of a datacenter's leader. Elections are normal, so the first moments without a leader are only a warning.
+ */
 export function leaderStatus({ leader, isPastElection }: Leadership): Mark {
   if (leader === "") return isPastElection === false ? "warning" : "error";
   return leader === undefined ? "unchecked" : "ok";

@@ -1,4 +1,10 @@
-/** Which of a cluster's reasons concern one of its pools. JSON and the metrics have an answer for each pool. */
+/**
+ * Picks one pool's share of a cluster's reasons (problems that aren't rated yet). `makeReport` makes a report of each
+ * share, because JSON and the metrics have an answer for each pool.
+ *
+ * For example, "web-7 has failed" in fra concerns only the LAN pool of fra. A failed server of fra concerns the WAN
+ * pool too.
+ */
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 import { hasNature, isKind, isPeering } from "../../view/kinds/problemKinds.ts";
 import { isApiOf } from "../../view/cluster/sameCluster.ts";
@@ -9,6 +15,7 @@ import { silence } from "./poolGaps.ts";
 import { isAbout, type Gathered, type Reason } from "../reason.ts";
 import { isSilent, surveyPool } from "./surveyPools.ts";
 
+/** A pool that doesn't answer gets only that fact, and any merge. */
 export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
   const own = reasons.filter((reason) => concerns(reason, pool.view, cluster));
   return {
@@ -31,7 +38,8 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   if (isKind(reason, "offWan", "wanUnreachable", "datacenterCut")) return isWan;
   if (isPeering(reason)) return surveyPool(view).servers.some(({ peerings }) => peerings !== undefined);
 
-  // A pool has what an API says about the leaders of all datacenters, and a LAN pool all about its own.
+  // A datacenter without a leader, or with a failed request, concerns the pool whose API has said so. A LAN pool also
+  // gets every reason about its own datacenter.
   const { clusters, servers } = surveyPool(view);
   const troubled = servers
     .filter(({ leader, failure }) => leader === "" || failure !== undefined)
@@ -39,7 +47,7 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   if (subject.kind === "datacenter" && troubled.includes(subject.name)) return true;
   if (!isWan) return clusters.length === 0 || clusters.some((name) => isAbout(reason, name));
 
-  // The WAN pool has the servers of all.
+  // The WAN pool gets the reasons that name one of its members, which are the servers of all datacenters.
   const named = new Set(names);
   const rows = [...Array(view.count).keys()].flatMap((id) => cluster.rowOf({ view, id }) ?? []);
   return rows.some((row) => named.has(shownName(cluster.view, row)));

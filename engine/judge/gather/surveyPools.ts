@@ -1,4 +1,11 @@
-/** What the views of watched pools cover, and what they count. */
+/**
+ * Builds the `Survey` of watched pools: a summary of what was read and what was counted. For example: this is Consul,
+ * the members of fra are listed, only the servers of ams are known, 41 members are alive, web-7 has failed, and srv-2
+ * leads.
+ *
+ * The report's rows get their facts from the survey, and may say "ok" only for what it shows was read. `surveyPool`
+ * summarizes the view of one pool, and `surveyCluster` all pools of a cluster.
+ */
 import { memoize } from "../../base/collections.ts";
 import { hasWanPool, productOfRole } from "../../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
@@ -36,12 +43,14 @@ export const surveyPool = memoize((view: PoolView): Survey => {
   const states = columns.state.subarray(0, view.count);
   const isRing = isRingView(view);
 
-  // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
+  // A gossip address doesn't say which product is there, so the tags of a member do. An alive one is used if possible,
+  // because a failed member may have lost its tags.
   const tags = tagRecord(view, Math.max(0, states.indexOf(alive)));
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
 
   const servers = leadershipIn(view);
-  // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded. A recording doesn't say.
+  // Without a member list, the agent's own datacenter is the one whose Raft answer wasn't forwarded. A recording
+  // doesn't say which answers were forwarded.
   const isForwarded = (cluster: string): boolean =>
     view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) ?? view.servers !== undefined;
   const own = servers
@@ -85,17 +94,22 @@ function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
   }));
 }
 
+/** Whether the pool has hash rings, as Loki, Mimir and Tempo do, and whether those were read. */
 function ringsIn(view: PoolView): Survey["rings"] {
   if (productIn(view) === ALERTMANAGER) return "none";
-  // Through Kubernetes, a ring's page that can't be read is a problem of the view.
+  // Through Kubernetes, the rings always count as read: a ring page that can't be read is already among the view's
+  // problems.
   const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
   if (isOfPods || view.deadInstances !== undefined) return "read";
 
-  // A recording has only the rings of each member.
+  // A recording has no `deadInstances`. It only says which rings each member is in.
   return view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
 }
 
-/** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */
+/**
+ * Summarizes all pools of a cluster. For Consul, the leaders come from the LAN pools, and the servers of the other
+ * (remote) datacenters from the WAN pool.
+ */
 export function surveyCluster(cluster: WholeCluster): Survey {
   const { pools, view, federated, forwarded } = cluster;
   const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
@@ -138,13 +152,16 @@ export function surveyCluster(cluster: WholeCluster): Survey {
   };
 }
 
-/** Another datacenter's failed clients are only named, unless the user wants them counted. */
+/** Takes the failed clients of other datacenters out of `down`, unless the user wants them counted (`--federation`). */
 function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Survey, "down"> {
   const names = federated?.areClientsCounted ? [] : forwarded.map(({ info }) => info.name);
   return { down: surveyPool(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
 }
 
-/** Adds another datacenter's votes, and a name for its leader. The WAN pool's name says where that is, so it comes first. */
+/**
+ * Adds what Autopilot says of another datacenter's servers, and a name for its leader. The leader's name in the WAN
+ * pool (`srv-1.ams`) is preferred, because it includes the datacenter.
+ */
 function withAutopilot(
   servers: Leadership,
   wan: PoolView | undefined,
@@ -156,7 +173,10 @@ function withAutopilot(
   return { ...servers, ...summary, ...(named !== servers && { leader: named.leader }) };
 }
 
-/** All sources read the same pool here, so any that answers stands in for the first. */
+/**
+ * For a product without a WAN pool. All its sources read the same pool, so any that answers can supply the rings and
+ * the servers.
+ */
 function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Survey {
   const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
   const current = views.map((view) => surveyPool(view));
@@ -193,7 +213,10 @@ function currentLists(pools: readonly ClusterPool[]): NonNullable<Survey["lists"
     }));
 }
 
-/** Whether nothing of the pool is current. An API without a member list may still say that nobody leads, or that it reaches no leader. */
+/**
+ * Whether nothing that we know of the pool is current. An API that gives no member list isn't silent as long as it says
+ * that there is no leader, or that it can't reach the leader.
+ */
 export function isSilent({ view, isStale, isFailing }: ClusterPool): boolean {
   const saysNoLeader =
     !isFailing &&
@@ -202,7 +225,10 @@ export function isSilent({ view, isStale, isFailing }: ClusterPool): boolean {
   return isStale && !saysNoLeader;
 }
 
-/** Another datacenter's leader is known by its RPC address. The WAN pool has its name, unless it advertises another. */
+/**
+ * Replaces the RPC address by which another datacenter's leader is known with that server's name in the WAN pool. The
+ * address stays if no alive server there advertises it.
+ */
 function withLeaderName(servers: Leadership, wan: PoolView | undefined): Leadership {
   if (wan === undefined) return servers;
   const id = [...Array(wan.count).keys()].find(

@@ -1,4 +1,11 @@
-/** Gathers what the watched pools of a cluster show: their findings, their gaps, and the states of their members. */
+/**
+ * Collects all reasons (problems that aren't rated yet) from the watched pools of a cluster, which are the pools that
+ * Lanekeeper reads live. `makeReport` starts here. Most reasons come from the other files of this folder: the
+ * detectors' findings, what couldn't be read, and the members' states.
+ *
+ * This file adds one of its own. If we ask two members for their lists, and each lists the other as failed although
+ * both answer us, the reason says "The pool is split in two: both sides run, but don't reach each other."
+ */
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
 import { shownDatacenter } from "../../view/members/datacenters.ts";
@@ -19,6 +26,7 @@ import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "../reason.ts";
 import { surveyCluster } from "./surveyPools.ts";
 
+/** `gaps` has the sources that have never answered. */
 export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gathered {
   return {
     reasons: [
@@ -36,6 +44,7 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
   };
 }
 
+/** Reports two members that answer us, but list each other as failed: as a split, or as a single member that is apart. */
 function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   const sides = opposingReporters(view, nowMs);
   if (sides === undefined) return [];
@@ -60,7 +69,11 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   ];
 }
 
-/** A single member is no side of a split. A finding says that it is cut off, once it has lost all others. */
+/**
+ * The one member that `side` lists as down while `other` lists it as alive. Undefined if there are several, or if
+ * `side` is itself alone. A single member doesn't count as a side of a split: once it has lost all others, a detector
+ * reports it as cut off.
+ */
 function onlyLost(side: Reporter, other: Reporter): MemberId | undefined {
   const kept = side.states.filter((code) => stateOf(code) === "alive");
   const [lost, another] = [...side.states.keys()].filter(

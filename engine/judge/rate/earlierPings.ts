@@ -1,4 +1,10 @@
-/** Rates what the last *Check Health* has found, for a watch that goes on after it. */
+/**
+ * Carries the result of the editor's “Check Pool Health” over into the live report of the same cluster. That check
+ * pings the members once, and so finds faults that watching alone doesn't, such as blocked UDP.
+ *
+ * `makeReport` calls this after it has gathered the reasons (problems that aren't rated yet) of the watched pools. Each
+ * problem of the check becomes one more reason, whose sentence begins with "Checked at" and the time.
+ */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { clockText } from "../../view/text/formatting.ts";
 import type { EarlierPings } from "../../view/report/inputs.ts";
@@ -9,8 +15,9 @@ import { rate } from "./severity.ts";
 import { gatherExamined } from "../gather/examined.ts";
 
 /**
- * Adds what an earlier check has found, unless the watch reports the same problem. It may have been repaired since, so
- * it is only a warning.
+ * Adds the problems of the earlier check, except those that the watch reports itself. They may have been repaired
+ * since, so an error becomes a warning. If all pings in all pools were answered, `survey.pinged` says so, for the
+ * Network row.
  */
 export function withEarlierPings(
   { reasons, survey }: Gathered,

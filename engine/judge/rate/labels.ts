@@ -1,4 +1,7 @@
-/** A problem in a few words, for the status bar, the side bar and a tab. */
+/**
+ * Gives a problem a label of a few words, for the status bar, the side bar and a tab: "web-7 failed", "Quorum lost in
+ * ams", "likely merged with ams". `severity.ts` calls this for each problem that doesn't bring a label of its own.
+ */
 import { msg, series, type Message } from "../../base/message.ts";
 import { titleOf } from "../../view/kinds/findingKinds.ts";
 import { mergedSides } from "../../view/members/poolFacts.ts";
@@ -10,6 +13,7 @@ import { memberDatacenter, type PoolView } from "../../view/pool/poolView.ts";
 
 type Unlabeled = Omit<Problem, "label">;
 
+/** The labels of the problems that have no detector's finding. A finding's label is made from its title. */
 const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message, count: number) => Message>>> = {
   waiting: () => msg`no answer yet`,
   silent: () => msg`no answer`,
@@ -39,7 +43,10 @@ export function labelOf(problem: Unlabeled): Message {
   return finding.certainty === "possible" ? msg`${label}?` : label;
 }
 
-/** A pool is named after the member that was asked, which may be on either side. */
+/**
+ * The datacenters to name after "merged with". The pool is shown under the datacenter of the member that we asked,
+ * which may be on either side of the merge, so that one is left out.
+ */
 function otherSides(view: PoolView): string[] {
   const sides = mergedSides(view);
   const asked = memberDatacenter(view, view.reporters[0]?.member ?? -1);
@@ -48,7 +55,8 @@ function otherSides(view: PoolView): string[] {
 
 function findingLabel(title: Message, { kind, subject, names, tone, finding }: Unlabeled): Message {
   if (subject.kind === "link") {
-    // A narrow side bar cuts off the question mark, so a doubt must not begin by blaming the far end.
+    // A narrow side bar cuts off the question mark that ends a possible finding. So that label must not begin by
+    // blaming the far end.
     const [near, far] = subject.between;
     return finding?.certainty === "possible"
       ? msg`Link from ${near} to ${far} broken`

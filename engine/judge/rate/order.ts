@@ -1,4 +1,11 @@
-/** Which problem comes first, and so gets the headline and the step. Nothing else ranks. */
+/**
+ * Sorts the problems of a report, the most urgent first. The first one gets the headline and the next step.
+ * `severity.ts` calls this, and no output ranks problems by itself.
+ *
+ * The status decides first (error, warning, unchecked), then the tier (`TIERS`), and then mainly the rank of the kind
+ * in `view/kinds/problemKinds.ts`. For example, among errors, a dead server in the user's own datacenter comes before
+ * another datacenter that has long been gone.
+ */
 import { MARKS } from "../../base/document.ts";
 import { CERTAINTIES } from "../../view/kinds/kindRow.ts";
 import { hasNature, isDoubt, isLeftovers, PROBLEMS } from "../../view/kinds/problemKinds.ts";
@@ -12,7 +19,18 @@ interface Rated {
   readonly problem: Problem;
 }
 
-/** The order among problems of one status. A merge comes first, because it makes the usual repairs harmful. */
+/**
+ * The order among problems of one status. Home is the datacenter whose address the user gave.
+ * - `merge`: two pools have or may have become one. It comes first, because it makes the usual repairs harmful.
+ * - `outage`: something has stopped serving, as after a lost quorum.
+ * - `home`: whatever fits no other tier, which is mostly trouble at home.
+ * - `newlyGone`: all servers of another datacenter have failed, and we saw one fail in the last ten minutes.
+ * - `elsewhere`: an error in another datacenter.
+ * - `wan`: a problem in the WAN row.
+ * - `clients`: the state of clients only, if that is no error.
+ * - `longGone`: all servers of another datacenter failed earlier.
+ * - `leftovers`: clients that failed long ago, or at an unknown time.
+ */
 const TIERS = [
   "merge",
   "outage",
@@ -45,12 +63,18 @@ export function inOrder(rated: readonly Rated[], survey: Survey): Problem[] {
     .map(({ problem }) => problem);
 }
 
-/** Its own step would start or forget instances that are only cut off. */
+/**
+ * Whether a hash ring's problem is caused by another problem, such as a split. It must come after its cause, because
+ * its step would tell the user to start or forget instances that are running, and only cut off.
+ */
 function isEffectInRing({ check, explainedBy }: Problem): boolean {
   return check === "rings" && explainedBy !== undefined;
 }
 
-/** A few leftovers come even after what couldn't be read, since that may be how an outage begins. */
+/**
+ * Leftovers that are no error come last, even after what couldn't be read: an unreadable source may be the start of an
+ * outage.
+ */
 function rankOfStatus(problem: Problem): number {
   return isLeftovers(problem) && problem.status !== "error" ? MARKS.length : MARKS.indexOf(problem.status);
 }
@@ -71,8 +95,9 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
 }
 
 /**
- * Gives a finding the tone of an outage that follows it in the same place, so that it stays ahead of that outage.
- * Findings come in the order in which to act on them: first correct the servers' address, then look at the quorum.
+ * Gives a finding the tone `outage` if an outage in the same place follows it in `all`, so that sorting keeps it ahead.
+ * The detectors list findings in the order in which to act on them: first correct the servers' address, then look at
+ * the quorum.
  */
 function aheadOfOutageItCauses(problem: Problem, at: number, all: readonly Problem[]): Problem {
   const places = datacentersIn(problem.subject);
@@ -91,7 +116,7 @@ function isSureFinding(problem: Problem): boolean {
   return problem.finding !== undefined && !isDoubt(problem) && !isOrWasMerge(problem);
 }
 
-/** The ranks of the rows that name none. */
+/** The rank of a merge, and the defaults for kinds that have no `rank` or `rankInDoubt`. A lower rank comes first. */
 const USUAL_RANKS = { merge: 0, sure: 2, doubt: 9 } as const;
 
 function rankOfKind(problem: Problem): number {

@@ -1,4 +1,12 @@
-/** What each check shows by itself, before any finding. It is `ok` only for what was read. */
+/**
+ * Computes the facts and the status of each row of a report (Members, Servers, Leader, WAN, Rings, Merges, Network),
+ * before `rows.ts` adds the problems. For example, the Servers row may get `ok` and "3 of 3 run; none is behind; one
+ * may fail".
+ *
+ * The input is the survey, which summarizes what was read of the cluster. A row is `ok` only if what it claims was
+ * read. Otherwise it is `unchecked`, and usually says how to check it. In the survey, `clusters` are the datacenters
+ * whose members are listed, and `remote` those of which only the servers are known.
+ */
 import { worstMark, type Mark } from "../../base/document.ts";
 import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
@@ -23,6 +31,7 @@ export interface RowFacts {
   readonly facts: Message;
 }
 
+/** The function for each row. `how` may replace the general advice on how to check a row. */
 export const FACTS: Readonly<Record<Check, (survey: Survey, how: Hints) => RowFacts>> = {
   members,
   servers: (survey) => ofEach(ownServers(survey), (each) => servers(each, survey)),
@@ -44,14 +53,17 @@ function clauses(...parts: readonly Message[]): Message {
   return joinMessages(parts, "; ");
 }
 
-/** A number may cover new failures too, so the user has to be able to recognize them. */
+/**
+ * `--accept leftovers=20` accepts a number of failed clients, which may cover new failures too. So the row names up to
+ * this many of them, for the user to recognize.
+ */
 const LEFTOVERS_NAMED_MAX = 10;
 
 /** `40 alive; web-7 and web-9 failed` */
 function members(survey: Survey): RowFacts {
   const { kind, alive, remote, rings, acceptedLeftovers = [] } = survey;
   const down = survey.down.filter(({ cluster }) => !remote.includes(cluster));
-  // Beside a new failure, leftovers are only counted.
+  // If there is a new failure, the leftovers (clients that failed long ago) are counted, but not named.
   const news = down.filter(({ isLeftover }) => isLeftover !== true);
   const named = news.length > 0 ? news : down;
   const failed = namesIn(named, "failed");
@@ -71,6 +83,8 @@ function members(survey: Survey): RowFacts {
   if (down.length > 0) return { status: "warning", facts };
   if (hasWanPool(kind) && !survey.poolTypes.includes("lan"))
     return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
+  // A list without failed members proves health only if the pool would show a missing one: it remembers failed members
+  // (Serf), the user has named every peer, or a hash ring was read.
   if (
     hasForceLeave(kind) ||
     areAllNamed(survey) ||
@@ -83,7 +97,10 @@ function members(survey: Survey): RowFacts {
   };
 }
 
-/** One row for several datacenters. It has room for a few, so those that aren't ok come first. */
+/**
+ * Combines the facts of several datacenters into one row: "fra (srv-1), ams (srv-4)". The row has room for two, so
+ * those with the worst status come first. Facts that are the same everywhere are given once, unless `isRemote` is set.
+ */
 function ofEach(
   all: readonly Leadership[],
   factsOf: (each: Leadership) => RowFacts,
@@ -131,6 +148,7 @@ function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, survey: Surve
   );
 }
 
+/** How many of the datacenter's missing servers the user has accepted. */
 function acceptedIn(datacenter: string, { acceptedServers = [] }: Survey): number {
   return acceptedServers.filter((each) => each === datacenter).length;
 }
@@ -164,17 +182,20 @@ function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   };
 }
 
+/** Whether the servers name a leader, but our request to that leader failed, or was refused. */
 function isOnlyNamed({ proof }: Leadership): boolean {
   return proof !== undefined && proof !== "reached";
 }
 
+/** The other datacenters' servers, the peerings, and what the pings between datacenters have shown. */
 function wan(survey: Survey, how: Hints): RowFacts {
   const { status, facts: ofServers } = wanServers(survey, how);
   const facts = clauses(ofServers, ...federatedFacts(survey), peeringFacts(survey));
   const { all = 0, passing = 0, failing = 0 } = survey.links ?? {};
 
   if (passing + failing === 0) {
-    // One datacenter's lists and calls say nothing about the link between two others.
+    // No link was pinged. What we read in one datacenter says nothing about the link between two others, so the row
+    // admits that.
     const others = survey.clusters.length + survey.remote.length - 1;
     const isGossipUnread = others > 0 && hasWanPool(survey.kind) && !survey.poolTypes.includes("wan");
     if (status === "ok" && isGossipUnread)
@@ -240,7 +261,8 @@ function wanServers(
 
 function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail } = each;
-  // Scripts look for "may fail" before they stop a server at home, so these words must differ.
+  // Scripts search the output for "may fail" before they stop a local server, so another datacenter's count says "to
+  // spare".
   const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(survey.kind);
   const spare = mayFail === 0 ? msg`none to spare` : msg`${mayFail ?? 0} to spare`;
   const count = series([
@@ -277,6 +299,7 @@ function rings({ rings, mayHavePartitions, hasLoneIngester }: Survey): RowFacts 
   };
 }
 
+/** "none seen", unless the member list lacks what it takes to notice that two pools have merged. */
 function merges(survey: Survey): RowFacts {
   const { kind, isAnonymous, lacksTags, servers } = survey;
   if (isAnonymous && !areAllNamed(survey))

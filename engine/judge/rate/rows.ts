@@ -1,4 +1,9 @@
-/** The rows of a report: what each check shows by itself, and the problems that stand in it. */
+/**
+ * Builds the rows of a report, one for each check that applies to the product: Members, Servers, Leader, and so on. A
+ * row combines the plain facts from `rowFacts.ts` with the rated problems that belong to its check, and takes the worst
+ * status among them. For example, the Members row may be a warning that says "41 alive; web-7 failed". `makeReport`
+ * calls this.
+ */
 import { worstMark } from "../../base/document.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
@@ -11,10 +16,13 @@ import { ownServers, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { FACTS, notChecked, type RowFacts } from "./rowFacts.ts";
 
-/** With the rows and the step, this many fill a terminal. */
+/** At most this many errors get a line of their own. Together with the rows and the next step, they fill a terminal. */
 const ERROR_LINES_MAX = 8;
 
-/** `without` are the checks of what the cluster lacks. They get a row only for a problem. */
+/**
+ * `problems` has the most urgent first. `without` are checks that don't apply to this cluster: they get a row only for
+ * a problem.
+ */
 export function rowsOf(
   problems: readonly Problem[],
   survey: Survey,
@@ -48,7 +56,10 @@ function appliesTo(check: Check, { kind, remote, rings }: Survey): boolean {
   return check !== "rings" || rings !== "none";
 }
 
-/** A missing leader is only a warning while an election may be under way. Without a quorum, none can succeed. */
+/**
+ * Whether a datacenter without a leader has also lost its quorum. A missing leader is only a warning while an election
+ * may be under way, but without a quorum no election can succeed.
+ */
 function cannotElect(problems: readonly Problem[], survey: Survey): boolean {
   const withoutQuorum = problems
     .filter(({ kind, status }) => kind === "quorumLost" && status === "error")
@@ -56,11 +67,15 @@ function cannotElect(problems: readonly Problem[], survey: Survey): boolean {
   return ownServers(survey).some(({ leader, cluster }) => leader === "" && withoutQuorum.includes(cluster));
 }
 
+/** Whether the problem means that the member list wasn't read, or not completely. */
 export function hidesMembers({ check, status }: Effect): boolean {
   return check === "members" && status === "unchecked";
 }
 
-/** Lowers a row that looks fine, if a merge or an incomplete list makes its facts unreliable. */
+/**
+ * Replaces the facts of a row that looks `ok`, if a merge of two pools or an incomplete member list makes them
+ * unreliable.
+ */
 function doubtAbout(check: Check, { facts }: RowFacts, problems: readonly Problem[]): RowFacts | undefined {
   const isOfRaft = check === "servers" || check === "leader";
   const isMerged = hasMerge({ problems });
@@ -73,6 +88,10 @@ function doubtAbout(check: Check, { facts }: RowFacts, problems: readonly Proble
   return undefined;
 }
 
+/**
+ * The row says its worst problem. Further errors get a line each if they are in `withLine`, and all other problems are
+ * only counted. `own` are the row's plain facts.
+ */
 function rowOf(
   check: Check,
   own: RowFacts,
@@ -80,7 +99,8 @@ function rowOf(
   withLine: readonly Problem[],
 ): CheckRow {
   const status = worstMark([own, ...problems].map((each) => each.status));
-  // The members' own facts name those that are down.
+  // The facts of the Members row already name the members that are down, so problems that say only that aren't
+  // repeated.
   const down = new Set(problems.flatMap((each) => (isListedDown(each) ? each.names : [])));
   const isCounted = (problem: Problem): boolean =>
     check === "members" &&
@@ -94,6 +114,8 @@ function rowOf(
   const moreErrors = others.filter((problem) => withLine.includes(problem)).map(sentenceOf);
   const unsaid = others.length - moreErrors.length;
   const text = unsaid === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${unsaid} more${CLI.verbose})`;
+  // The plain facts precede the problem in the Members row, and in any row where they are worse than the problem,
+  // unless they are `unchecked`.
   const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
   return {
     check,
@@ -106,7 +128,7 @@ function rowOf(
 }
 
 function sentenceOf({ kind, sentence, finding }: Problem): Message {
-  // The sentence of a merge only counts the newcomers.
+  // The sentence of a merge gives only the number of members from the other pool, so their names are added.
   const names = hasNature({ kind }, "merge") ? (finding?.brief?.names ?? []) : [];
   const text = names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
 

@@ -1,4 +1,12 @@
-/** How bad each reason is, and in which row it stands. Nothing else rates. */
+/**
+ * Turns reasons (problems that aren't rated yet) into the problems of a report. Each gets its row, its status (error,
+ * warning, unchecked or ok), and its tone, which is its colour and icon on screen. `makeReport` calls this, and no
+ * other code rates.
+ *
+ * The defaults for each kind are in `view/kinds/problemKinds.ts`, and a reason can override them with its `effect` and
+ * `tone`. For example, a lost quorum is an error with the tone `outage`, and one failed client is a warning with the
+ * tone `trouble`.
+ */
 import type { Mark } from "../../base/document.ts";
 import { hasForceLeave } from "../../base/products.ts";
 import { hasNature, isDoubt, PROBLEMS } from "../../view/kinds/problemKinds.ts";
@@ -11,6 +19,10 @@ import { inOrder } from "./order.ts";
 import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "../reason.ts";
 import { leaderStatus } from "../gather/servers.ts";
 
+/**
+ * `problems` mark the rows, and are sorted with the most urgent first. `notes` are harmless or out of date. `explained`
+ * are left out of the rows, because another problem is their cause.
+ */
 export function rate({ reasons, survey }: Gathered): Pick<Report, "problems" | "notes" | "explained"> {
   const isShown = ({ explainedBy, keepsRow }: Reason): boolean =>
     explainedBy === undefined || keepsRow === true;
@@ -20,7 +32,8 @@ export function rate({ reasons, survey }: Gathered): Pick<Report, "problems" | "
     survey,
   );
 
-  // Once no member answers, only a merge is known to last.
+  // Once no member answers, all other problems may be out of date, and become notes. Only a merge of two pools is known
+  // to last.
   const isSilent = reasons.some(({ kind }) => kind === "silent");
   const counts = (problem: Problem): boolean =>
     isSilent ? problem.kind === "silent" || hasNature(problem, "merge") : problem.status !== "ok";
@@ -57,20 +70,23 @@ function statusOf(reason: Reason, survey: Survey): Mark {
   const { kind, finding, step = [], effect } = reason;
   if (effect !== undefined) return effect.status;
 
-  // The members were seen to reach it, so only our own way there is closed.
+  // This machine can't reach a member that the others were seen to reach, so nothing is wrong with the pool.
   if (kind === "thisMachine" && finding?.certainty === "certain") return "ok";
 
-  // Where minutes count, a script must not wait for certainty.
+  // A suspected merge is an error if its step is urgent, as when Raft's data is at risk. A script must not wait for
+  // certainty then.
   if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
 
-  // The cause may be in doubt, but the servers say themselves that nobody leads.
+  // An outage or a cut is an error even if its finding is uncertain, as long as the servers there say that they have no
+  // leader.
   const isLeaderless = survey.servers.some(
     (each) => leaderStatus(each) === "error" && isAbout(reason, each.cluster),
   );
   if (hasNature(reason, "outage", "cut") && isLeaderless) return "error";
   if (isDoubt(reason)) return "warning";
 
-  // For Consul and Nomad, and for rings, a finding says when too many are down.
+  // Many failed members are an error in plain Serf. For Consul, Nomad and hash rings, a detector reports that in a
+  // finding of its own.
   const areManyDown = survey.kind === "serf" && survey.down.length > 0 && !areFewClientsDown(survey);
   return kind === "failed" && areManyDown ? "error" : (PROBLEMS[kind].status ?? "error");
 }
@@ -79,7 +95,7 @@ function toneFor(reason: Reason, status: Mark): Tone {
   if (hasNature(reason, "merge")) return "merge";
   if (reason.kind === "silent") return "silent";
 
-  // Red waits until a finding has ruled out an ordinary election.
+  // An `election` doesn't get the red `outage` tone. That waits until a detector has ruled out an ordinary election.
   const stopsService =
     hasNature(reason, "outage", "cut", "split") && !isDoubt(reason) && reason.kind !== "election";
   if (status === "error") return stopsService ? "outage" : "trouble";
@@ -87,7 +103,10 @@ function toneFor(reason: Reason, status: Mark): Tone {
   return PROBLEMS[reason.kind].isMissing ? "trouble" : "doubt";
 }
 
-/** Whether those that are down are what autoscaling leaves behind: no server, and less than a third of the pool. */
+/**
+ * Whether the members that are down look like what autoscaling leaves behind: no server, and only one member or less
+ * than a third of the pool. False for products that forget failed members.
+ */
 export function areFewClientsDown({ kind, alive, down }: Survey): boolean {
   const areFew = down.length === 1 ? alive > 0 : 2 * down.length < alive;
   return areFew && hasForceLeave(kind) && !down.some(({ isServer }) => isServer);

@@ -1,4 +1,10 @@
-/** The lines below the rows: retired servers, the leftovers, and what the user has accepted. */
+/**
+ * Writes three of the lines below the rows of a report, about things that are known and need no alarm. `makeReport`
+ * calls these functions, and each returns "" if it has nothing to say.
+ * - The old name of a rebuilt server: "Retired: srv-0 was rebuilt as srv-3."
+ * - Clients that failed long ago: "Leftovers: 4 clients failed at an unknown time, or over ten minutes ago."
+ * - What the user has accepted: "Accepted: up to 12 leftovers (10 now); the absence of ams."
+ */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
@@ -10,7 +16,10 @@ import { datacentersIn } from "../../view/kinds/subject.ts";
 import { PLAIN_NAME } from "./retireDatacenter.ts";
 import type { Retired } from "../explain/retired.ts";
 
-/** The removal costs a server for a while, so it is offered for one at a time, and only while the servers are well. */
+/**
+ * Removing an old name puts its successor out of service for a while. So the command is offered for one name at a time,
+ * and only if there is no merge and no trouble with the servers, and the quorum can spare one.
+ */
 export function retiredLine(
   [first, ...others]: readonly Retired[],
   problems: readonly Problem[],
@@ -28,7 +37,10 @@ export function retiredLine(
   return msg`${what} To remove the old name, run \`${removalOf(first, survey.kind)}\` in ${first.cluster}. ${afterRemoval(first, survey.kind)}`;
 }
 
-/** `isListRead`: no member is hidden, so the failed ones can't be one side of an unseen merge. */
+/**
+ * `isListRead`: the member list is complete. Only then is the removal offered, because otherwise the failed clients
+ * could be one side of a merge that we can't see.
+ */
 export function leftoversLine(
   problems: readonly Problem[],
   { remote }: Survey,
@@ -57,7 +69,10 @@ export function leftoversLine(
 
 const ACCEPTED_NAMES_MAX = 3;
 
-/** They may have failed seconds ago. So a wave is neither to be removed nor accepted, and a few are accepted by name. */
+/**
+ * The line for a single check, which can't tell whether the clients failed days or seconds ago. If many have failed, it
+ * offers neither to remove nor to accept them. It suggests accepting a few by name, and never by number.
+ */
 function ofUnknownAge(names: readonly string[], problems: readonly Problem[], removal: Message): Message {
   const what = msg`A single check can't tell when ${names.length}{this client|these # clients} failed.`;
   if (problems.some(({ kind }) => kind === "manyLeftovers")) return what;

@@ -1,4 +1,11 @@
-/** Where a firewall may cause a problem, and the part of its step that offers the rules for that. */
+/**
+ * Offers firewall rules for problems that a closed port may cause. `withClosedPaths` gives such a problem a
+ * `ClosedPath`, which says what traffic is missing between which ends. `toOpenPorts` makes a part of the report's next
+ * step from that.
+ *
+ * For example, if web-7 of fra has just failed, the step says "If a firewall is in the way", and gives a command that
+ * ends in `--only gossip:web-7.fra --format nftables`. The command writes rules that open this path.
+ */
 import { msg, series, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { HERE, pathText, type ClosedPath, type SavedBlock } from "../../view/kinds/closedPath.ts";
@@ -29,9 +36,10 @@ import { homeOf } from "../reason.ts";
 
 type Rated = Pick<Report, "problems" | "notes" | "explained">;
 
-/** More members than these rarely fail for their own firewalls. */
+/** If more members than this have failed, their own firewalls are an unlikely cause. */
 const FAILED_MAX = 3;
 
+/** Adds no path while there is a merge or a split: a port may then be closed on purpose, to separate two pools. */
 export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, survey: Survey): Rated {
   if (forbidsOpening(rated) !== undefined) return rated;
 
@@ -50,7 +58,8 @@ function pathOf(problem: Problem, cluster: WholeCluster | undefined, survey: Sur
   const { kind, finding, step, names, failedForMs } = problem;
   if (finding?.brief?.closed !== undefined) return finding.brief.closed;
 
-  // A member behind a closed port looks like one that has died. A leftover is no news, unless its host has just been silent.
+  // A member behind a closed port looks like one that has died. So rules are offered for a failed member whose host has
+  // ignored a health check's pings (`survey.silent`), or that we saw fail. Other old failures get none.
   const areFewFailed = isListedFailed(problem) && names.length <= FAILED_MAX;
   const silent = areFewFailed ? names.filter((name) => survey.silent?.includes(name)) : [];
   if (silent.length > 0)
@@ -64,7 +73,10 @@ function pathOf(problem: Problem, cluster: WholeCluster | undefined, survey: Sur
   return at.length === 0 ? undefined : { traffic: hasJustFailed ? "gossip" : "wan", at, to: [] };
 }
 
-/** Offers rules only if they would cover both ends, and undo no block. */
+/**
+ * The part of a step that offers the rules. They are offered only if both ends of the path are known, and if they would
+ * undo no block that the user has saved. Otherwise the part says why not, unless the firewall was only a guess.
+ */
 export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined, hints: Hints): Step {
   const { closed } = problem;
   const { openPorts, blocks = [] } = hints;
@@ -76,6 +88,7 @@ export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined,
   if (obstacle !== undefined) return isGuess ? [] : asAlternative([{ text: obstacle }]);
 
   const question = isGuess ? msg`If a firewall is in the way` : msg`For the hosts' own firewalls`;
+  // "" stands for a page, which shows a button instead of a command.
   if (openPorts === "") return asAlternative([{ text: msg`${question}:`, opens: closed }]);
 
   const [, ...others] = ALLOW_FORMATS;
@@ -96,7 +109,10 @@ function whyNoRules(
   return crossesBlock(ends.value, blocks, cluster) ? BLOCKED_ON_PURPOSE : undefined;
 }
 
-/** The members reach one that this machine doesn't. Once none of them answers, nothing shows that any more. */
+/**
+ * The line below the rows about a member that the others reach, but this machine doesn't. "" once no member answers,
+ * because nothing then shows that the others still reach it.
+ */
 export function thisMachineLine(rated: Omit<Rated, "explained">, { openPorts }: Hints): Message {
   const note = rated.notes.find(isOnlyMissedHere);
   if (note === undefined || hasProblem(rated, "silent")) return "";
@@ -105,6 +121,6 @@ export function thisMachineLine(rated: Omit<Rated, "explained">, { openPorts }: 
 }
 
 function openCommand(openPorts: string, path: ClosedPath): string {
-  // A command stays English.
+  // A plain string, because commands aren't translated.
   return `${openPorts} --only ${quoteIfNeeded(pathText(path))} --format ${ALLOW_FORMATS[0]}`;
 }

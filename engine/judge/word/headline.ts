@@ -1,4 +1,13 @@
-/** The first line of a report: its worst row in a dozen words, with what is wrong and where. */
+/**
+ * Chooses the first line of a report, which says in a dozen words what is wrong and where. `makeReport` calls this with
+ * the rated problems, the rows, and the survey (the summary of what was read). The headline is the first of these that
+ * applies:
+ * - While there is no error, a steady wording for trouble that is still developing: "Gossip in fra is unsteady".
+ * - The most urgent problem, as `troubleWords.ts` words it: "Server srv-3 of fra is down".
+ * - The facts of the worst row, if that has a warning or an error.
+ * - An all-clear that claims no more than was read: "fra is healthy", or "Gossip in fra is healthy; the leader wasn't
+ *   checked".
+ */
 import { worstMark, type Mark } from "../../base/document.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
@@ -20,7 +29,7 @@ import { question, trouble } from "./troubleWords.ts";
 
 type Headline = Pick<Report, "status" | "headline">;
 
-/** `problems` has the most urgent first. `sides` are those of a merge. */
+/** `problems` has the most urgent first. `sides` are the names of two pools that have or may have merged. */
 export function headlineOf(
   problems: readonly Problem[],
   rows: readonly CheckRow[],
@@ -48,7 +57,8 @@ export function headlineOf(
     };
   }
 
-  // Leftovers mark the Members row, but what couldn't be read comes first.
+  // Leftovers (clients that failed long ago) make the status a warning, but the headline is about what couldn't be
+  // read.
   if (problems.some(isLeftovers)) return { ...withoutTrouble(problems, rows, survey), status };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
@@ -57,7 +67,11 @@ export function headlineOf(
   return withoutTrouble(problems, rows, survey);
 }
 
-/** One headline for a server that has stopped, while it is suspected, fails, is replaced as the leader, and is marked as left. */
+/**
+ * "Server srv-3 of fra is down" (or "is suspected"), if a single server has stopped. Within seconds it is suspected,
+ * fails, is replaced as the leader, and is marked as left, and the headline shouldn't change with each. Undefined if
+ * more is wrong.
+ */
 function stoppedServer(problems: readonly Problem[], survey: Survey): Message | undefined {
   const servers = survey.down.filter(({ isServer }) => isServer);
   const crashed = problems.flatMap(({ kind, names }) => (kind === "serverCrashed" ? names : []));
@@ -68,7 +82,8 @@ function stoppedServer(problems: readonly Problem[], survey: Survey): Message | 
   if (name === undefined || another !== undefined || state === undefined || state.check === "wan")
     return undefined;
 
-  // If its whole datacenter is silent, or other members are accused too, it is only the first to be missed.
+  // If other members are suspected too, or a whole datacenter doesn't answer, this server is only the first to be
+  // missed.
   const isAlone = state.kind !== "suspect" || state.names.length === 1;
   const follows = (each: Problem): boolean =>
     each === state ||
@@ -87,7 +102,10 @@ function stoppedServer(problems: readonly Problem[], survey: Survey): Message | 
   return isElecting ? msg`${what}; no leader is elected yet` : what;
 }
 
-/** One headline for a datacenter that has stopped answering us, while its servers are suspected and fail one by one. */
+/**
+ * "Can't tell whether ams is healthy: it doesn't answer", if exactly one of several datacenters has stopped answering
+ * us. The headline stays the same while the servers of ams are suspected and fail one by one.
+ */
 function unanswered(first: Problem, problems: readonly Problem[], survey: Survey): Message | undefined {
   const [name, other] = new Set([...withFailedRequest(survey), ...problems.flatMap(unheardDatacenter)]);
   if (name === undefined || other !== undefined || survey.clusters.length + survey.remote.length < 2)
@@ -103,7 +121,10 @@ function unanswered(first: Problem, problems: readonly Problem[], survey: Survey
     : undefined;
 }
 
-/** If only one datacenter is read, a failed request to its own leader is another matter. */
+/**
+ * The datacenters whose leader our request didn't reach. If the members of only one datacenter are read, that one is
+ * left out.
+ */
 function withFailedRequest(survey: Survey): string[] {
   const names = [...survey.remote, ...(survey.clusters.length > 1 ? survey.clusters : [])];
   return names.filter((name) => {
@@ -112,13 +133,17 @@ function withFailedRequest(survey: Survey): string[] {
   });
 }
 
+/** The datacenter whose LAN pool has stopped answering, if that is what the problem says. */
 function unheardDatacenter({ kind, subject, check }: Problem): string[] {
   return kind === "unheard" && check === "members" && subject.kind === "source" && subject.datacenter
     ? [subject.datacenter]
     : [];
 }
 
-/** While members accuse each other, the names change every few seconds, and any may be at fault. The rows have them. */
+/**
+ * "Gossip in fra is unsteady", while members accuse each other. The headline names none of them, because the names
+ * change every few seconds, and an accuser may be the one at fault. The rows have the names.
+ */
 function unsteady(first: Problem, problems: readonly Problem[], survey: Survey): Message | undefined {
   const { kind, names, check, subject } = first;
   const running = problems.flatMap((each) =>
@@ -145,6 +170,7 @@ function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): bo
   return rows.some(({ check, status }) => checks.includes(check) && status === "unchecked");
 }
 
+/** The headline if nothing was found to be wrong. It says "healthy" without a reservation only if everything was read. */
 function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[], survey: Survey): Headline {
   const place = placeOf(survey);
   const count = Math.max(1, survey.clusters.length);
@@ -167,7 +193,7 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
 
   if (areAllNamed(survey)) return { status: "ok", headline: allNamed(survey) };
 
-  // Nomad's links can't be pinged, so there is nothing to wait for.
+  // The links between Nomad's regions can't be pinged, so for Nomad the status is `ok` without them.
   if (hasUntriedLinks(rows, survey))
     return {
       status: hasWanPool(survey.kind) ? "unchecked" : "ok",
@@ -197,14 +223,21 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   return { status: "ok", headline };
 }
 
-/** It gives their number, since DNS may have dropped a dead peer. Peers without UDP still list each other. */
+/**
+ * For a pool without Raft in which the user has named every running peer. The headline gives their number, because a
+ * DNS name may have dropped a dead peer. Peers list each other even if UDP is blocked, so "healthy" needs probes or a
+ * hash ring.
+ */
 function allNamed(survey: Survey): Message {
   return survey.hasProbes || survey.rings === "read"
     ? msg`All ${survey.alive} peers of ${placeOf(survey)} are healthy`
     : msg`All ${survey.alive} peers of ${placeOf(survey)} list each other; their gossip wasn't tested`;
 }
 
-/** The survivors' list looks like a whole cluster. */
+/**
+ * For a pool without Raft in which the user hasn't named every peer. The pool may have forgotten a dead peer, and the
+ * list of the survivors looks complete, so the headline doesn't say "healthy".
+ */
 function onlyListed(named: number, survey: Survey): Message {
   const found = msg`No problem found in the ${survey.alive}{one peer|# peers} that ${placeOf(survey)} lists`;
   return named > 1
@@ -212,12 +245,16 @@ function onlyListed(named: number, survey: Survey): Message {
     : msg`${found}; to notice a missing one, give the addresses of all`;
 }
 
-/** A cut between two of three datacenters shows in no list, because the third passes their gossip on. */
+/**
+ * Whether there are three or more datacenters, and not every link between them has passed a ping. A cut between two of
+ * them shows in no member list, because the third passes their gossip on.
+ */
 function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Survey): boolean {
   if (clusters.length < 3 || !rows.some(({ check }) => check === "wan")) return false;
   return links === undefined || links.passing < links.all;
 }
 
+/** Adds how the rest of the cluster is doing: "Client web-7 of fra has failed; all else is healthy". */
 function withAllElse(headline: Message, rows: readonly CheckRow[], survey: Survey): Message {
   if (rows.some(({ check, status }) => check !== "members" && isTrouble(status))) return headline;
   if (isUnchecked(rows, "leader")) return msg`${headline}; the leader wasn't checked`;

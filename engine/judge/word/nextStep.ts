@@ -1,4 +1,12 @@
-/** The one step below a report. `diagnose/steps/steps.ts` has the words of those that findings bring along. */
+/**
+ * Writes the next step, which is the advice at the end of a report. It is about the most urgent problem, and consists
+ * of parts, each a text with optional commands. For a failed client, it says "If it is gone for good, run this in fra:"
+ * and gives `consul force-leave web-7`. `makeReport` calls this.
+ *
+ * A detector's finding brings its own step, worded in `diagnose/steps/steps.ts`. This file adds urgent cautions from
+ * other problems and further remedies, and supplies a step for problems that have none. `Hints` has the commands that
+ * depend on how the user reached the cluster.
+ */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { holdsUpRepairs, isMerge } from "../../view/kinds/findingKinds.ts";
@@ -12,7 +20,7 @@ import { toOpenPorts } from "./closedPaths.ts";
 import { isMergeInDoubt } from "../reason.ts";
 import { PLAIN_NAME, remediesFor } from "./retireDatacenter.ts";
 
-/** `problems` has the most urgent first. */
+/** `problems` has the most urgent first. `isListRead`: the member list is complete. */
 export function nextStep(
   problems: readonly Problem[],
   { survey, isListRead, cluster }: { survey: Survey; isListRead: boolean; cluster: WholeCluster | undefined },
@@ -47,7 +55,10 @@ export function nextStep(
   ];
 }
 
-/** A dead server has the headline, but a merge below it puts data at risk. That advice can't wait for its turn. */
+/**
+ * The urgent cautions of a problem that isn't the first. For example, a dead server has the headline, but a merge of
+ * two pools further down puts Raft's data at risk. That advice can't wait until the server is repaired.
+ */
 function urgentParts(problems: readonly Problem[], first: Problem, { sides = [], separate }: Hints): Step {
   const problem = problems.find((each) => stepOf(each).some(isUrgent));
   if (problem === undefined) return [];
@@ -57,6 +68,10 @@ function urgentParts(problems: readonly Problem[], first: Problem, { sides = [],
   return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
 }
 
+/**
+ * The step for a lost quorum or for dead servers. It follows the step of a first problem that needn't be repaired
+ * beforehand.
+ */
 function forMissingServers(problems: readonly Problem[], hints: Hints): Step {
   const missing = problems.find(
     (each) => each.status === "error" && isKind(each, "quorumLost", "serversDown"),
@@ -70,6 +85,9 @@ function stepOf({ step = [] }: Problem): Step {
   return step;
 }
 
+/**
+ * Appends the arguments that reach the cluster, such as its URL, to the Lanekeeper commands of a part that needs them.
+ */
 export function withSource(part: StepPart, hints: Hints): StepPart {
   const { needsSource, commands = [], source = hints.source ?? "" } = part;
   return needsSource && source !== ""
@@ -81,6 +99,7 @@ function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
+/** General advice for a problem that has neither a finding nor a step. */
 function withoutFinding({ check, status, step }: Problem, survey: Survey, { toSettle, toWait }: Hints): Step {
   if (step !== undefined) return [];
   if (status === "unchecked")
@@ -90,7 +109,10 @@ function withoutFinding({ check, status, step }: Problem, survey: Survey, { toSe
 
 const COMMANDS_MAX = 3;
 
-/** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
+/**
+ * The step for failed members. It gives force-leave commands only for clients of the user's own datacenter, and only if
+ * `isCleanUp`: the whole list was read, and shows no merge and no other trouble.
+ */
 function aboutFailed({ names }: Problem, survey: Survey, isCleanUp: boolean, { leaveAll }: Hints): Step {
   const { kind, down, clusters } = survey;
   const count = names.length;

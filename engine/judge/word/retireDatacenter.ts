@@ -1,14 +1,23 @@
-/** Retiring a datacenter, which a step offers only while the whole report allows it. */
+/**
+ * Offers the commands that remove a dead datacenter's servers from the WAN pool, or those of a dead Nomad region.
+ * `nextStep.ts` adds them to the report's advice: "If ams is gone for good, run this on a server of fra", followed by
+ * `consul force-leave -wan srv-1.ams` for each server.
+ *
+ * The commands are offered only if all those servers are listed as failed, and nothing suggests that one still runs.
+ */
 import { msg } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { asAlternative, type Step } from "../../view/kinds/reportParts.ts";
 import { suspectedMerge, suspectedSplit, type Problem } from "../../view/report/report.ts";
 import { leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts";
 
-/** Any other name could be taken for an option, or needs quotes. */
+/** The names that are safe to put into a command. Any other could be taken for an option, or would need quotes. */
 export const PLAIN_NAME = /^\w[\w.-]*$/;
 
-/** A split may be a separation, and during a merge the datacenter may be the other side. */
+/**
+ * Offers nothing while a merge or a split is suspected. The unreachable datacenter may then be running: as the other
+ * side of the merge, or cut off on purpose to undo one.
+ */
 export function remediesFor(problem: Problem, problems: readonly Problem[], survey: Survey): Step {
   if ((suspectedMerge({ problems }) ?? suspectedSplit({ problems })) !== undefined) return [];
   return asAlternative(toRetire(problem, survey));

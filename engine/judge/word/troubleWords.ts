@@ -1,4 +1,8 @@
-/** One problem as a headline: what is wrong, and where. */
+/**
+ * Words one problem as the headline of a report: what is wrong, and where. `headline.ts` chooses the problem, and calls
+ * `trouble` or `question`. Examples are "Client web-7 of fra has failed", "fra has probably lost its quorum: srv-2 and
+ * srv-3 are down", and "Are fra and ams meant to be one pool?"
+ */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { titleOf } from "../../view/kinds/findingKinds.ts";
@@ -9,20 +13,26 @@ import type { Problem } from "../../view/report/report.ts";
 import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 
+/** The pieces from which the headline for a detector's finding is made. */
 interface Words {
+  /** Where the problem is, such as `fra` or `this pool`. */
   readonly place: Message;
-  /** The place, or the WAN pool if only that shows it. */
+  /** The same as `place`, or `the WAN pool` if the finding comes from Consul's WAN pool. */
   readonly pool: Message;
   /** `datacenter` or `region` */
   readonly noun: Message;
+  /** The members that the problem names, such as `srv-2 and srv-3`. `count` is their number. */
   readonly who: Message;
   readonly count: number;
   readonly isCertain: boolean;
-  /** Its servers say that they have no leader. */
+  /** The servers of `place` say that they have no leader. */
   readonly isLeaderless: boolean;
 }
 
-/** Other kinds get their title, with place and names. */
+/**
+ * The headline for each kind of finding. Other kinds get their title, with place and names: "Slow member in fra:
+ * web-7".
+ */
 const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>> = {
   quorumLost: ({ place, who, count, isCertain, isLeaderless }) => {
     const why = count === 0 ? msg`too few servers run` : msg`${who} ${count}{is|are} down`;
@@ -64,6 +74,7 @@ const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>
 
 const NAMES_MAX = 2;
 
+/** The headline for a merge that is only suspected. `sides` are the names of the two groups of members, if known. */
 export function question({ kind, status }: Problem, place: Message, sides: readonly string[]): Message {
   if (kind === "federation" || kind === "newFederation") return msg`Is the federation of ${place} intended?`;
   if (status === "error") return msg`Has another cluster joined ${place}? Raft's data may be at risk`;
@@ -72,6 +83,7 @@ export function question({ kind, status }: Problem, place: Message, sides: reado
     : msg`Are ${listed(sides)} meant to be one pool?`;
 }
 
+/** The headline for any other problem. `named` are the names of the sides of a merge, if the caller knows them. */
 export function trouble(problem: Problem, survey: Survey, named: readonly string[]): Message {
   const places = datacentersIn(problem.subject);
   const place = places.length > 0 ? listed(places) : placeOf(survey);
@@ -131,6 +143,7 @@ function ofFinding(
   return FINDINGS[kind]?.({ place, pool, noun, who, count, isCertain, isLeaderless }) ?? title;
 }
 
+/** The headline for a problem without a detector's finding, such as a member's state. */
 function ofState(
   { kind, check, sentence, names, failedForMs }: Problem,
   place: Message,
