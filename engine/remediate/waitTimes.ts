@@ -1,4 +1,8 @@
-/** How long the waits of a runbook take, computed from the size of the pool and memberlist's profile. */
+/**
+ * The waiting times for separating two merged pools, used by the runbooks and the force-leave scripts. Firewall rules
+ * ("the rules") cut the pool into two sides. Each side's agents then have to mark the other side as failed before they
+ * can force-leave it. How long that takes follows from the sizes of the sides and from memberlist's LAN or WAN defaults.
+ */
 import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../protocol/swim/config.ts";
 import type { PoolType } from "../view/pool/poolView.ts";
 
@@ -9,15 +13,15 @@ export interface Window {
 }
 
 /**
- * The rules stay this long after all agents showed `left`: a reconnect in progress retries its SYN for 10 s,
- * and would undo the force-leave.
+ * How long the firewall rules must stay after all agents have shown the other side as left. A reconnect that is in
+ * progress retries its SYN for 10 s, and would undo the force-leave if it got through.
  */
 export const HOLD_MS = 20_000;
-/** The last step watches this long. */
+/** How long the last step of a runbook watches that the pools stay separate. */
 export const WATCH_MS = 120_000;
 /**
- * The maximum age of a reading that leads to commands: two rounds of a guest that reads one agent every five
- * seconds.
+ * How old a member list may be if commands are to be based on it. Lanekeeper reads one agent every five seconds over
+ * gossip, and this allows for two rounds through all agents.
  */
 export function freshMs(agents: number): number {
   return Math.max(30_000, 10_000 * agents);
@@ -56,17 +60,21 @@ export function failureWindow(own: number, others: number, poolType: PoolType): 
   };
 }
 
+/** The upper end of `failureWindow` may be exceeded in one of this many runs. */
 const RUNS_PER_MISS = 10;
 
 /**
- * A member that is still active after this time isn't blocked. It is twice the window, because busy machines
- * are slow.
+ * The time after which to give up: if a member of the other side is still alive then, the rules don't block it. The limit
+ * is twice the upper end of `failureWindow`, because busy machines are slow.
  */
 export function failureLimitMs(own: number, others: number, poolType: PoolType): number {
   return 2 * failureWindow(own, others, poolType).toMs;
 }
 
-/** If no further member has failed for this long, those that are still active aren't blocked. */
+/**
+ * A second reason to give up, in a pool of `n` members: if no further member has failed for this long, the rules don't
+ * block those that are still alive.
+ */
 export function quietLimitMs(n: number, poolType: PoolType): number {
   return 2 * longestSuspicionMs(n, poolType);
 }
@@ -85,8 +93,8 @@ function configOf(poolType: PoolType): SwimConfig {
 }
 
 /**
- * `45 s`, `3 min 5 s`, `2 h 10 min`: for people who wait, so more exact than `durationText` of
- * `view/text/formatting.ts`.
+ * Formats a wait with up to two units: `45 s`, `3 min 5 s`, `2 h 10 min`. People time their work by it, so it is more
+ * exact than `durationText` in `view/text/formatting.ts`.
  */
 export function waitText(ms: number): string {
   const seconds = Math.max(0, Math.ceil(ms / 1_000));

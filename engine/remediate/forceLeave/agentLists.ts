@@ -1,19 +1,25 @@
-/** The member lists that a force-leave is checked against, each with the agent that gave it. */
+/**
+ * Collects the member lists that a force-leave is checked against, from a live pool or from pasted text. Each agent has a
+ * list of its own, and they can differ: srv-1 may show web-7 as failed while srv-2 still shows it as alive.
+ *
+ * A split (`Split`) divides the members into the two sides that are to be separated. `leavePlan.ts` needs to know from
+ * which side each list comes.
+ */
 import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import { reportedState } from "../../view/members/beliefs.ts";
 import type { MemberState, PoolView } from "../../view/pool/poolView.ts";
 import type { AgentList } from "./leavePlan.ts";
 
-/** One agent's list, with the ids of the split. */
+/** One agent's member list. `agent` and the argument of `stateOf` are the member ids that the split uses. */
 export interface SidedList {
   readonly agent: number;
-  /** ms since 1970. */
+  /** When the list was read, in ms since 1970. */
   readonly atMs: number;
   readonly stateOf: (id: number) => MemberState | undefined;
 }
 
-/** The lists of those members that answered. Ids are rows of the view. */
+/** The lists of the agents that answered without a problem. Member ids are row numbers in `view`. */
 export function readLists(view: PoolView): SidedList[] {
   return view.reporters.flatMap((reporter) => {
     const { member, answeredAtMs, problem } = reporter;
@@ -24,7 +30,7 @@ export function readLists(view: PoolView): SidedList[] {
   });
 }
 
-/** The lists in a view, of those members whose side is known. */
+/** The lists of a live pool, each with its agent's side. Lists of agents that are on neither side are dropped. */
 export function agentLists(view: PoolView, split: Split): AgentList[] {
   const sides = sidesBy(split, ({ id }) => id);
   return readLists(view).flatMap(({ agent, stateOf: state }) => {
@@ -33,7 +39,7 @@ export function agentLists(view: PoolView, split: Split): AgentList[] {
   });
 }
 
-/** Pasted lists, each with its agent's side; undefined if the list doesn't name its agent. */
+/** Pasted lists, each with its agent's side. `side` is undefined if the list's agent is unknown or on neither side. */
 export function reportedLists(lists: readonly ReportedList[], split: Split): AgentList[] {
   const sides = sidesBy(split, ({ name }) => name);
   return lists.map((list) => ({ side: sides.get(list.reporter), stateOf: (id) => list.stateOf(id) }));

@@ -1,4 +1,15 @@
-/** Cleaning up on an ordinary day: one force-leave for each failed client of a cluster, on an agent that lists it. */
+/**
+ * Routine cleanup of failed members, for `lanekeeper force-leave --failed` and the dashboard. It takes a cluster and its
+ * report, and returns a command sheet: one force-leave for each failed client, grouped by the agent on which to run it.
+ *
+ *     In fra, on srv-1 (10.1.0.4)
+ *     consul force-leave web-7
+ *
+ * Members that aren't safe to remove, such as servers, get a warning with the reason instead.
+ *
+ * A row is a member's index in the cluster's combined list (`whole.view`). A place is its entry in one pool; a Consul
+ * server has one in its LAN pool and one in the WAN pool. A division is a merge or a split that the report has found.
+ */
 import { addTo, groupBy } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool } from "../../base/products.ts";
@@ -41,7 +52,7 @@ import { agentsThatList, membersThatList } from "./listingAgents.ts";
 
 const NAMES_MAX = 20;
 
-/** Without `chosen`, it is about every member that some agent lists as failed. */
+/** The commands for the `chosen` members, or by default for every member that some agent lists as failed. */
 export function cleanUpSheet(
   whole: WholeCluster,
   report: Report,
@@ -90,7 +101,7 @@ export function cleanUpSheet(
   };
 }
 
-/** They may only be restarting. */
+/** A warning about the members that failed within the last ten minutes, because they may only be restarting. */
 function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): string[] {
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const fresh = rows.filter((row) => (seenForMs(view, row, nowMs) ?? Infinity) < NEWS_MS);
@@ -117,7 +128,10 @@ function refusalOf({ pools }: WholeCluster, report: Report): string | undefined 
   return undefined;
 }
 
-/** In a merge or a split, the failed members may be running on the other side. */
+/**
+ * The merge or split that affects this member, if any. During one, a member that looks failed may be running on the other
+ * side.
+ */
 function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem | undefined {
   const datacenter = shownDatacenter(whole.view, row);
   const inLan = whole.placesOf(row).filter(({ view }) => view.info.poolType === "lan");
@@ -147,7 +161,7 @@ function chosenRows(whole: WholeCluster, chosen: readonly ChosenMember[]): Membe
   return [...new Set(rows)];
 }
 
-/** The findings that know more about a member than that it has failed, such as a wave of failures or a crash loop. */
+/** For each member, a problem that says more than that it has failed, such as a wave of failures or a crash loop. */
 function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Map<MemberId, Problem> {
   const troubles = [...explained, ...problems].filter(
     ({ kind, finding }) =>
@@ -160,6 +174,7 @@ function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Ma
   );
 }
 
+/** Why the member gets no command; undefined if it gets one. The sentence is shared by all members with that reason. */
 function whyLeftOut(
   row: MemberId,
   whole: WholeCluster,
@@ -193,7 +208,10 @@ function whyLeftOut(
   return undefined;
 }
 
-/** What a pool and each of its agents say about a member, without the lists that are behind. */
+/**
+ * The member's state in one pool's view and in each agent's list. Lists that haven't caught up with its failure are
+ * skipped.
+ */
 function currentStates(place: MemberRef): MemberState[] {
   const lists = withCurrentLists(place.view, place.id).reporters.filter(
     ({ problem }) => problem === undefined,
@@ -205,11 +223,14 @@ function listersOf(row: MemberId, whole: WholeCluster): string[] {
   return [...new Set(placesToAsk(row, whole).flatMap(agentsThatList))];
 }
 
+/** The member's entries in pools that are read directly, except pools that have gone silent while others answer. */
 function placesToAsk(row: MemberId, whole: WholeCluster): MemberRef[] {
   return whole.placesOf(row).filter(({ view }) => !whole.isOutdated(view) && !view.info.isForwarded);
 }
 
-/** Prefers the agents that list the most, so that the user logs in to few hosts. */
+/**
+ * Assigns each member to one agent that lists it. Agents that list the most come first, so the user logs in to few hosts.
+ */
 function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeCluster): CommandGroup[] {
   const byAgent = new Map<string, MemberId[]>();
   for (const row of rows) for (const agent of listersOf(row, whole)) addTo(byAgent, agent, row);
@@ -231,7 +252,10 @@ function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeC
     });
 }
 
-/** The usual commands would go to whichever agent the user's shell names. */
+/**
+ * A test cluster gets one `lanekeeper cluster force-leave` line instead. `consul force-leave` would go to whichever agent
+ * the user's shell is set up for, which may be a real one.
+ */
 function commandsInTest(
   cluster: TestClusterInfo,
   datacenter: string,
@@ -247,6 +271,7 @@ function commandsInTest(
   return [{ where: t`In ${lineText(datacenter)}`, lines: [line], forceLeave: { agent, members } }];
 }
 
+/** Notes on why there may be more failed members than were found: no client was asked, or ACLs hide members. */
 function aboutUnread({ pools }: WholeCluster, { survey }: Report): string[] {
   const lans = pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
   const hasAskedClient = (view: PoolView): boolean =>

@@ -1,8 +1,18 @@
 /**
- * Writes a force-leave set as a shell script for one agent. The script waits until that agent shows all names
- * as failed, and `settleSeconds` longer. How long that takes follows from the sizes of both sides
- * (`../waitTimes.ts`). It works in batches, checks again before each name, and checks the result. Tokens come from
- * the environment, never from here.
+ * Writes the shell script that force-leaves the other side's members after two merged pools were cut apart. The input is
+ * a plan from `leavePlan.ts` and one of its sets, which holds the names to remove from one side. The user runs the script
+ * on one agent of that side. Its main function looks like this:
+ *
+ *     check_nothing_is_hidden
+ *     wait_until_failed
+ *     check_agent
+ *     leave 'stage-1'
+ *     leave 'stage-2'
+ *     check_result
+ *
+ * The script waits until the agent shows all names as failed, and `settleSeconds` longer; `../waitTimes.ts` gives the
+ * time limits. It then works in batches, and checks each name again just before removing it. A plan for routine cleanup
+ * (`isCleanUp`) skips the wait. Tokens come from the environment, and are never written into the script.
  */
 import { chunks } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";
@@ -23,7 +33,7 @@ export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, s
   ].join("\n")}\n`;
 }
 
-/** The script, and beside it its bare commands. */
+/** Two files: the script (`force-leave-a.sh`), and its commands without waits and checks (`force-leave-a.txt`). */
 export function forceLeaveFiles(
   plan: Omit<LeavePlan, "sets">,
   set: LeaveSet,
@@ -53,7 +63,8 @@ export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): st
 function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
   return [
     ...(plan.isCleanUp ? [CLEAN_UP] : aboutSides(plan, set)),
-    // Pasted into zsh, an apostrophe would unquote the names below.
+    // If the script is pasted into interactive zsh, comments are read as commands, and an apostrophe in one would flip
+    // the quoting of the names below. So notes get typographic apostrophes.
     ...plan.notes.map((note) => note.replaceAll("'", "’")),
     ...(set.refused.length === 0 ? [] : ["", "Left out:"]),
     ...set.refused.map(({ name, reason, advice }) =>
@@ -80,7 +91,10 @@ function aboutSides(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
   ];
 }
 
-/** How long this side needs to see the other one fail. For the smaller side, also why, and where to begin. */
+/**
+ * How long this side's agents can take to mark the whole other side as failed. The smaller side takes longer, so its text
+ * explains why, and tells the user to begin on the larger side.
+ */
 function failureText(poolType: PoolType, { ownCount, otherCount }: LeaveSet): string {
   const text = waitText(failureWindow(ownCount, otherCount, poolType).toMs);
   const agents = (count: number): string => (count === 1 ? "1 agent" : `${count} agents`);
@@ -97,7 +111,9 @@ function nothingToDo({ refused }: LeaveSet): string[] {
   return [`echo ${shellWord(`lanekeeper: nothing to force-leave: ${why}`)} >&2`, "exit 1"];
 }
 
-/** What a reviewer wants to see comes first: the steps, with the names. The functions that they call follow. */
+/**
+ * The script's body. `main`, with the steps and the names, comes first for reviewers; the functions that it calls follow.
+ */
 function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string[] {
   const paragraphs = [
     [
@@ -258,7 +274,7 @@ say() { printf 'lanekeeper: %s\n' "$*" >&2; }
 complain() { say "$*"; failures=$((failures + 1)); }
 refuse() { say "$*"; exit 1; }`;
 
-/** A name that is pruned gets a batch of its own. */
+/** Splits the targets into batches of at most `size`. A name that is pruned gets a batch of its own. */
 function inBatches(targets: readonly LeaveTarget[], size: number): LeaveTarget[][] {
   const batches: LeaveTarget[][] = [];
   for (const target of targets) {

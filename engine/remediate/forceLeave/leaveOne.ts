@@ -1,4 +1,12 @@
-/** The force-leave command for one member: where to run it and what it costs, or why not. */
+/**
+ * The force-leave command for a single member, for `lanekeeper force-leave NAME` and the editor. The result is a command
+ * with advice on its risks and on where to run it, or a refusal with the reason:
+ *
+ *     advice  If web-7 is gone for good, run this on srv-1 (10.1.0.4):
+ *     line    consul force-leave web-7
+ *
+ * A roster is the pool's member list, read live or from pasted text.
+ */
 import { t } from "../../base/message.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -32,6 +40,7 @@ export interface LeaveRefusal {
   readonly needsRunbook: boolean;
 }
 
+/** The command for a member of a live pool. */
 export function leaveOne(view: PoolView, id: MemberId, report?: Report): Result<OneLeave, LeaveRefusal> {
   const hasNamesake = view.findings.some(
     ({ kind, members }) => kind === "nameConflict" && members.includes(id),
@@ -43,7 +52,10 @@ export function leaveOne(view: PoolView, id: MemberId, report?: Report): Result<
   );
 }
 
-/** The same for pasted lists, with the findings about them. */
+/**
+ * The command for a member of a pasted list. `evidence` is the parsed text, which is examined for merges and name
+ * conflicts.
+ */
 export function leavePasted(
   source: LeaveSource,
   member: RosterMember,
@@ -86,6 +98,7 @@ function leaveMember(
     return refuse(t`${name} can't be force-left: ${refused.reason}. ${refused.advice}`);
 
   const where = whereToRun(source, id);
+  // If a new server runs at the failed server's address, advise removing the old name only once the new server votes.
   const successor =
     isWan || roster.testCluster !== undefined ? undefined : successorOf(member, roster.members);
   if (successor !== undefined) {
@@ -96,7 +109,8 @@ function leaveMember(
 
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
 
-  // The editor applies the usual command to its own built-in members, which no terminal can reach.
+  // No terminal can reach the built-in members of a test cluster that runs inside the editor. They get the ordinary
+  // command, which the editor applies itself. Other test clusters get `lanekeeper cluster force-leave`.
   const isInEditor = source.view !== undefined && isReadFromMemory(source.view);
   const agent = roster.members.find(({ state }) => state === "alive");
   if (roster.testCluster !== undefined && agent !== undefined && !isWan && !isInEditor) {
@@ -112,7 +126,10 @@ function leaveMember(
   return ok({ line: forceLeaveLine(plan, member.name), advice });
 }
 
-/** Other clusters may have a member of this name, so the advice names an agent of this one. */
+/**
+ * Names an agent on which to run the command, such as `srv-1 (10.1.0.4)`. On an agent of another cluster, the command
+ * could hit a different member of the same name.
+ */
 function whereToRun({ roster, view }: LeaveSource, id: MemberId): string {
   const [lister] = view === undefined ? [] : agentsThatList({ view, id });
   if (lister !== undefined) return lister;
@@ -122,6 +139,7 @@ function whereToRun({ roster, view }: LeaveSource, id: MemberId): string {
   return agent === undefined ? t`a live agent of this pool` : t`${lineText(agent.name, 128)} (${agent.ip})`;
 }
 
+/** The refusal for a WAN pool with a server that lacks `force-leave -wan`. It gives the LAN command to use instead. */
 function inOwnDatacenter(roster: Roster, member: RosterMember): string {
   const datacenter = clusterName(member);
   const node = nodeOfWanName(member.name, datacenter) ?? member.name;
@@ -130,7 +148,10 @@ function inOwnDatacenter(roster: Roster, member: RosterMember): string {
     again. If it is gone for good, run this on a live server of ${lineText(datacenter, 64)}: ${lineText(line, 400)}`;
 }
 
-/** A warning if the member is or may be a server, else "". One that failed before observing began has no tags. */
+/**
+ * A warning if the member is or may be a server, else "". A member that failed before Lanekeeper began to observe has no
+ * address and no tags, so its role is unknown.
+ */
 function costOf({ kind, members }: Roster, member: RosterMember): string {
   const name = lineText(member.name, 128);
   if (!hasRaft(kind)) return "";

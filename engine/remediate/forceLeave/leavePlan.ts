@@ -1,7 +1,12 @@
 /**
- * Decides which members to force-leave from which pool once the sides are isolated, and why others are left
- * out. The plan uses lists that were read before, so its script checks each name again on the agent. Tested
- * in test/netns: serfIsolation, serfTraps and serfReturns.
+ * Plans the force-leaves that follow once two merged pools were cut apart. It takes the pool's member list (the roster)
+ * and its division into sides a and b (the split), and says for each side which of the other side's names to remove.
+ *
+ * For example, with the sides prod and stage, the set for prod has stage-1 as a target if no agent of prod still shows it
+ * as running. If one shows stage-2 as alive, that name is refused, with the reason "it is still alive".
+ *
+ * The plan rests on lists that were read earlier, so the script (`forceLeaveScript.ts`) checks each name again on the
+ * agent. Tested in test/netns: serfIsolation, serfTraps and serfReturns.
  */
 import { msg, series, t, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
@@ -22,7 +27,7 @@ import { settleMs } from "../waitTimes.ts";
 /** A name that may be forced out. */
 export interface LeaveTarget {
   readonly name: string;
-  /** Also forget the name. Allowed only if every agent shows it as left. */
+  /** Whether to add `-prune`, which erases the name from the lists. Allowed only if every agent shows it as left. */
   readonly prune: boolean;
 }
 
@@ -39,7 +44,7 @@ export interface LeaveSet {
   readonly kind: PoolKind;
   /** Printable name of that side. */
   readonly sideName: string;
-  /** How many agents that side has itself, and how many the other one. */
+  /** The number of agents on side `on`, and on the other side. */
   readonly ownCount: number;
   readonly otherCount: number;
   readonly targets: readonly LeaveTarget[];
@@ -51,13 +56,15 @@ export interface LeavePlan {
   readonly poolType: PoolType;
   /** The admin partition whose pool this is; "" for the default one. */
   readonly partition: string;
-  /** The larger side comes first: it is the first to show all others as failed. */
+  /** One set for each side. The larger side comes first, because it is the first to show the other side as failed. */
   readonly sets: readonly [LeaveSet, LeaveSet];
   /** Wait between the last member that became failed and the first command, seconds. */
   readonly settleSeconds: number;
+  /** The script force-leaves this many names, and then pauses for `pauseSeconds`. */
   readonly batchSize: number;
   readonly pauseSeconds: number;
   readonly notes: readonly string[];
+  /** Set for routine cleanup of failed members, where there is no merge and no firewall. */
   readonly isCleanUp?: boolean | undefined;
 }
 
@@ -74,7 +81,7 @@ type SidedList = AgentList & { readonly side: SideKey };
 export interface LeaveOptions {
   /** Lists that were read. If there are none, the roster's own states are used as one list. */
   readonly lists: readonly AgentList[];
-  /** Failed members leave a pool that shows no merge, so there are no sides and no firewall rules. */
+  /** Set for routine cleanup of failed members in a pool that shows no merge. No firewall rules are involved. */
   readonly isCleanUp?: boolean;
   /** Whether `lists` are those of all agents of both sides. */
   readonly listsAreComplete: boolean;
@@ -103,6 +110,7 @@ export function planForceLeave(
 ): LeavePlan {
   const lists = sidedLists(options.lists.length > 0 ? options.lists : [ownStates(split)], split);
   const [partition = "", ...otherPartitions] = partitionsOf(roster);
+  // These reasons concern the whole pool, and refuse every name.
   const poolRefusal =
     lanWanRefusal(roster) ??
     wanRefusal(roster) ??
@@ -160,8 +168,8 @@ export function planForceLeave(
 }
 
 /**
- * The admin partitions of a roster's clients. Servers are in the pool of each, and have no partition of their
- * own.
+ * The admin partitions (Consul Enterprise) that the clients belong to, without the default one. Servers are in the pool
+ * of every partition, and belong to none.
  */
 export function partitionsOf({ members, poolType }: Pick<Roster, "members" | "poolType">): string[] {
   return poolType === "wan" ? [] : [...new Set(members.flatMap(({ agent }) => agent.partition || []))];
@@ -185,7 +193,8 @@ function nameRefusal({ name }: RosterMember, ambiguous: ReadonlySet<string>): Re
       advice: t`Rename one of the agents and let it rejoin its own pool. A force-leave can't distinguish them.`,
     };
   }
-  // The script reads names from the tools' tables, where spaces and bars separate the columns.
+  // Accept only names without whitespace, bars, or control characters. The script reads names from the output of commands
+  // like `consul members`, where spaces and bars separate the columns.
   if (name !== "" && !/[\s|\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(name)) return undefined;
   return {
     reason: t`its name can't be read reliably from a member table`,
@@ -205,7 +214,8 @@ function answerRefusal({ id }: RosterMember, on: SideKey, lists: readonly SidedL
 }
 
 /**
- * Refuses all targets if no agent of side `on` was read, and the other side still shows one of them as alive.
+ * The fallback if no agent of side `on` was read. If the other side's lists still show a member of side `on` as running,
+ * the sides aren't isolated, and all targets are refused.
  */
 function notIsolatedRefusal(on: SideKey, split: Split, lists: readonly SidedList[]): Refusal | undefined {
   if (lists.some(({ side }) => side === on)) return undefined;
@@ -222,6 +232,7 @@ function mayBeAlive(state: MemberState | undefined): boolean {
   return !isGone(state);
 }
 
+/** The roster's own states as one list, for when no agent's list was read. */
 function ownStates({ a, b }: Split): AgentList {
   const states = new Map([...a, ...b].map(({ id, state }) => [id, state]));
   return { side: undefined, stateOf: (id) => states.get(id) };
@@ -245,9 +256,12 @@ function sidedLists(lists: readonly AgentList[], split: Split): SidedList[] {
 }
 
 /**
- * Names that occur on more than one side, and a WAN name with its LAN name if both are in the list. Several
- * lines of a name on one side are one member, since a pool knows each name once: rules need all its
- * addresses.
+ * The names for which a force-leave could hit the wrong member:
+ * - a name that is on both sides, or on a side and also outside the sides;
+ * - a server's LAN and WAN names, `srv-1` and `srv-1.dc1`, if the list has both.
+ *
+ * Several rows with one name on one side aren't ambiguous. A pool knows each name once, so they are one member with
+ * several addresses, which the roster keeps for the firewall rules.
  */
 export function ambiguousNames(
   { members }: Pick<Roster, "members">,

@@ -1,4 +1,8 @@
-/** Force-leave commands outside a runbook, for the command line and for the editor: whom they name, or why not. */
+/**
+ * Plans force-leaves outside a runbook, for the command line and the editor. The user names two sides
+ * (`--a dc1 --b dc2`), or picks some members, in which case all others form the side called "the rest". This file gathers
+ * the agents' lists, calls `planForceLeave`, and says whether anything forbids showing the commands.
+ */
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { isGone } from "../../view/members/memberStates.ts";
@@ -20,23 +24,24 @@ import { clusterCommand, type TestClusterInfo } from "../../view/pool/testCluste
 import { t } from "../../base/message.ts";
 
 export interface LeaveSource {
+  /** The pool's member list. */
   readonly roster: Roster;
-  /** The live pool, or else the lists that were pasted. */
+  /** The live pool. Undefined for pasted text, which comes with `lists` instead. */
   readonly view: PoolView | undefined;
-  /** The report on its cluster. The command line reads only this pool, so there it is made from the view. */
+  /** The report on the pool's cluster. If it is absent, as on the command line, one is made from `view` alone. */
   readonly report?: Report | undefined;
   readonly lists?: readonly ReportedList[];
 }
 
 export interface LeaveAnswer {
   readonly plan: LeavePlan;
-  /** The sides on which commands run. Against "the rest", only the chosen members leave. */
+  /** The sets to show: one for each side, or only the set for "the rest" if the user picked members to remove. */
   readonly sets: readonly LeaveSet[];
   /** What must happen before any commands are given; "" if nothing. */
   readonly obstacle: string;
 }
 
-/** Every member must have a side. */
+/** `sides` must give every member a side. `pace` sets the size of the script's batches and the pause between them. */
 export function requestForceLeave(
   { roster, view, report, lists = [] }: LeaveSource,
   sides: SidesRule,

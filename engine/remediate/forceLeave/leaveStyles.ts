@@ -1,6 +1,14 @@
 /**
- * Shell functions that list members, one "STATE NAME" per line, and force one out, for each tool. `whole` succeeds if the last
- * list, in `$listing`, is known to have everybody: Consul's ACLs leave members out, Serf and Nomad show all or none.
+ * The commands that list members and force one out, for each tool (called a style): Consul's command line or HTTP API,
+ * Serf, or Nomad. `forceLeaveLine` gives a single command. `styleFunctions` gives the part of the script in
+ * `forceLeaveScript.ts` that differs by tool:
+ *
+ *     list         prints one line for each member, such as "failed web-7"
+ *     whole        succeeds if the last list, in $listing, is known to be complete
+ *     force_leave  removes the member $1, and prunes it if $2 is set
+ *     $needs       the permissions that these take, for error messages
+ *
+ * `whole` matters only for Consul, whose ACLs can hide single members. Serf and Nomad show all members or none.
  */
 import { unreachable } from "../../base/assert.ts";
 import { agentProductOf, isWanPool } from "../../base/products.ts";
@@ -18,7 +26,7 @@ export function defaultStyle(kind: PoolKind): LeaveStyle {
   return program === "consul" ? "cli" : program;
 }
 
-/** The command for one member that has failed in a pool that isn't merged. */
+/** The plain command for one member, without any checks: `consul force-leave web-7`. */
 export function forceLeaveLine(
   { kind, poolType, partition }: Pick<LeavePlan, "kind" | "poolType" | "partition">,
   name: string,
@@ -31,10 +39,13 @@ export function forceLeaveLine(
   return [agentProductOf(kind).commands.forceLeave, ...flags, quoteIfNeeded(name)].join(" ");
 }
 
-/** `agent:read` shows how many members there are. Source: consul agent_endpoint.go, AgentForceLeave and AgentMembers. */
+/**
+ * The token needs `agent:read` only to get the member count, which shows whether ACLs hide members. Source: consul
+ * agent_endpoint.go, AgentForceLeave and AgentMembers.
+ */
 const CONSUL_NEEDS = `needs='an agent that runs and, with ACLs, a token with operator = "write", node_prefix "" { policy = "read" } and agent_prefix "" { policy = "read" }'`;
 
-/** `partition` is Consul Enterprise's, "" for the default one. */
+/** The script lines that define the shell functions. `partition` is an admin partition of Consul Enterprise, or "". */
 export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: string): string[] {
   const isInPartition = !isWan && partition !== "";
   const wanFlag = isWan ? " -wan" : "";
@@ -45,7 +56,7 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
       return [
         "# The RPC address and token are read from SERF_RPC_ADDR and SERF_RPC_AUTH by serf itself.",
         "needs='an agent that runs; SERF_RPC_ADDR if its RPC port is not the usual one, and SERF_RPC_AUTH if it has an rpc_auth'",
-        // It prints errors on standard output too.
+        // `serf members` prints errors on standard output too, so keep only the lines with a state in the third column.
         "list() { serf members | awk '$3 ~ /^(none|alive|leaving|left|failed)$/ { print $3, $1 }'; }",
         "whole() { :; }",
         'force_leave() { serf force-leave ${2:+-prune} -- "$1"; }',
@@ -67,7 +78,7 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
         `needs='a server that runs and, with ACLs, a token with agent { policy = "write" } and node { policy = "read" }'`,
         "# Not `nomad server members`: it asks every region for its leader too, which takes half a minute while one is cut off.",
         "# `nomad operator api` is there from Nomad 1.3 on, and would send what it finds on standard input.",
-        // Go writes a quote, a backslash and three more characters of a name as escapes.
+        // The last `sed` undoes the JSON escapes that Go writes in a name: those for a quote, a backslash, &, < and >.
         String.raw`list() { nomad operator api /v1/agent/members </dev/null | tr '{' '\n' | sed -n 's/.*"Name":"\(\([^"\]*\\.\)*[^"\]*\)".*"Status":"\([a-z]*\)".*/\3 \1/p' | sed 's/\\u0026/\&/g; s/\\u003c/</g; s/\\u003e/>/g; s/\\\(.\)/\1/g'; }`,
         "whole() { :; }",
         'force_leave() { nomad server force-leave ${2:+-prune} -- "$1"; }',
@@ -77,6 +88,7 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
   }
 }
 
+/** The shell function `whole` for Consul's command line: the list is complete if `consul info` counts as many members. */
 function wholeByCount(isWan: boolean): string {
   return `whole() {
   size=$(consul info | awk '/^[a-z_]+:/ { part = $1 } part == "serf_${isWan ? "wan" : "lan"}:" && $1 == "members" { print $3 }')
@@ -85,8 +97,11 @@ function wholeByCount(isWan: boolean): string {
 }
 
 /**
- * `pool` is a URL query parameter. The CONSUL_HTTP_* variables work as in consul: TLS is used if any of them asks for
- * it. curl reads secrets from standard input, so that no process list shows them, and a redirect is an error.
+ * The shell functions for Consul's HTTP API, using curl and jq. `pool` is the query parameter that selects the pool:
+ * `wan=1`, `partition=NAME`, or "".
+ *
+ * The CONSUL_HTTP_* variables work as they do for `consul`: TLS is used if any of them asks for it. curl reads secrets
+ * from standard input, so that no process list shows them. A redirect is an error.
  */
 function httpFunctions(pool: string): string[] {
   // Older agents lack the ACL filter header, so fall back to their member count. Partitions have no count of their own.

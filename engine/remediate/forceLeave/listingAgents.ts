@@ -1,4 +1,9 @@
-/** Where a force-leave works. Consul refuses a name that the agent doesn't list, and a restarted agent has forgotten the dead. */
+/**
+ * Finds the agents on which a force-leave of a given member will work, so that the advice can say where to run it. Not
+ * every agent will do: Consul refuses a name that the agent doesn't list, and an agent that was restarted has forgotten
+ * the failed members. A `MemberRef` is one member in the view of one pool; the view's `reporters` are the agents that
+ * were asked for their lists.
+ */
 import { t } from "../../base/message.ts";
 import { isServer } from "../../view/members/datacenters.ts";
 import { isObserver } from "../../view/members/role.ts";
@@ -22,7 +27,7 @@ export function agentsThatList(place: MemberRef): string[] {
   );
 }
 
-/** The names of those agents, where they are known. */
+/** Like `agentsThatList`, but bare names such as `fra-1`. Agents that are known only by an address are left out. */
 export function membersThatList(place: MemberRef): string[] {
   return listersOf(place).flatMap(({ member }) =>
     member === undefined ? [] : memberName(place.view, member),
@@ -38,7 +43,8 @@ function listersOf({
   );
   const lists = answering.filter(({ member }) => member === undefined || isAgent(view, member));
 
-  // A test cluster, or a Lanekeeper that has joined, has only its own list.
+  // No agent was asked: a test cluster, or a Lanekeeper that has joined the pool, has only its own list. Take any live
+  // agent.
   if (lists.length === 0) {
     const agent = idsWith(view, view.columns.state, stateCode("alive")).find((each) => isAgent(view, each));
     return agent === undefined ? [] : [{ member: agent, address: "" }];

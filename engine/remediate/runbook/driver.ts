@@ -1,6 +1,17 @@
 /**
- * Runs a runbook for the command line and for the editor. They bring readings and the user's answers, and
- * store the journal afterwards. What is accepted, and in which order, is decided here.
+ * The interface through which the command line and the editor run a runbook, the steps that separate two merged pools
+ * (the sides). The caller makes a driver from the journal, which is the runbook's saved state, and saves it again
+ * afterwards:
+ *
+ *     const driver = new RunbookDriver(journal, nowMs);
+ *     driver.paste(output);                       // or remember(), for readings that the caller took itself
+ *     driver.advance();                           // closes the steps that are done
+ *     const commands = driver.show(() => true);   // what the user should run next
+ *     save(driver.journal);
+ *
+ * A reading is one agent's member list or Raft configuration. The open step is the first one that isn't done. The short
+ * cure (`shortCure/`) is the runbook for a shared Raft that needs no firewall; its input is the servers' reports from the
+ * script `cure.sh`. The driver decides which input is accepted, and leaves the steps to `runbook.ts`.
  */
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -40,14 +51,14 @@ export interface RunbookState extends RunbookContext {
   readonly status: RunbookStatus;
   /** What the user can answer about the open step now. */
   readonly answers: readonly RunbookAnswer[];
-  /** Whether it waits for the user, not for the pool. */
+  /** Whether the runbook waits for the user rather than for the pool: there is an alarm, a command, or a question. */
   readonly needsPerson: boolean;
 }
 
 /** What an agent printed. `agent` is its name, or "" if the user didn't say. */
 export interface AgentOutput {
   readonly text: string;
-  /** What to call it in messages. */
+  /** What messages call this text, such as the name of its file. */
   readonly name: string;
   readonly agent: string;
   readonly atMs: number;
@@ -63,7 +74,7 @@ export class RunbookDriver implements RunbookContext {
   private readonly fresh: Observation[];
   private isAnswered = false;
 
-  /** `live` is what is being observed right now. It isn't stored. */
+  /** `live` is what the caller's connections to the pool show right now. It isn't stored in the journal. */
   constructor(
     journal: Journal,
     readonly nowMs: number,
@@ -77,6 +88,7 @@ export class RunbookDriver implements RunbookContext {
     return this.current;
   }
 
+  /** All that steps are checked against: the readings stored in the journal, and those given to this driver. */
   get seen(): Observation {
     return this.seenWith(this.current);
   }
@@ -97,7 +109,7 @@ export class RunbookDriver implements RunbookContext {
     this.fresh.push(...readings.map(({ seen }) => seen));
   }
 
-  /** Returns warnings about lines that weren't understood. The error says why the text is of no use. */
+  /** Adds pasted output. Returns warnings about lines that weren't understood, or an error if the text is of no use. */
   paste({ text, name, agent, atMs }: AgentOutput): Result<string[], string> {
     const runbookCase = this.current.case;
     if (isShortCure(runbookCase)) {
@@ -130,7 +142,8 @@ export class RunbookDriver implements RunbookContext {
     if (corrected !== undefined) this.continueAs(corrected);
 
     const step = currentStep(this.current);
-    // Time alone closes no step, but a confirmation or a report may.
+    // Without new readings, check the step again only if an answer or a server's report may have finished it. The passing
+    // of time alone must not close a step.
     if (this.fresh.some(hasReadings)) this.current = observe(this.current, this.seen, this.nowMs);
     else if (
       step !== undefined &&
@@ -140,8 +153,9 @@ export class RunbookDriver implements RunbookContext {
   }
 
   /**
-   * `step` is the one that the user saw. False if it is no longer open, or doesn't take this answer now. Call
-   * `advance` after the next reading, so that no older one closes the steps after it.
+   * Records the user's answer. `step` is the id of the step that the user saw. Returns false if that step is no longer
+   * open, or doesn't take this answer now. Take new readings before calling `advance`, so that older ones don't close the
+   * following steps.
    */
   answer(step: string, answer: RunbookAnswer): boolean {
     const { status, answers } = this.state();
@@ -160,14 +174,14 @@ export class RunbookDriver implements RunbookContext {
     if (step !== undefined) this.record({ step: step.id, what: "down", member });
   }
 
-  /** The commands of the allowed actions that `isWanted`. The journal records that they may be run from now on. */
+  /** Returns the commands of the allowed actions that pass `isWanted`, and records in the journal that they were shown. */
   show(isWanted: (action: Action) => boolean): Result<ShownCommands, string>[] {
     const { seen, nowMs } = this;
     const allowed = (): readonly Action[] => runbookStatus(this.current, seen, nowMs).actions;
     return allowed()
       .filter(isWanted)
       .flatMap((action) => {
-        // Each offer may change what else is allowed.
+        // Check again, because showing the previous action's commands may have changed what is allowed.
         if (!allowed().some((each) => actionKey(each) === actionKey(action))) return [];
         const commands = commandsOf({ journal: this.current, seen, nowMs }, action);
         if (commands.ok) this.current = offer(this.current, seen, action, nowMs);
@@ -176,8 +190,9 @@ export class RunbookDriver implements RunbookContext {
   }
 
   /**
-   * The shown commands that the latest readings still allow. Ignores that this step has offered them, which would
-   * hide them until the next reading.
+   * Of the commands that were `shown`, those that the latest readings still allow, so that the editor can keep them on
+   * screen. Commands that were just shown are normally withheld until the next reading, so this asks as if the open step
+   * had shown nothing yet.
    */
   stillAllowed(shown: readonly ShownCommands[]): AllowedCommands[] {
     if (shown.length === 0) return [];
@@ -187,14 +202,17 @@ export class RunbookDriver implements RunbookContext {
     return runbookStatus(journal, seen, nowMs).actions.flatMap((action) => {
       const commands = shown.find(({ id }) => id === commandsId(action));
       if (commands === undefined) return [];
-      // Which agent still needs the commands, and which agents are stopped, may have changed.
+      // Refresh the parts that name hosts: another agent may need the commands by now, or one may have been stopped.
       const latest = commandsOf({ journal: current, seen, nowMs }, action);
       const { where, lines } = latest.ok ? latest.value : commands;
       return [{ action, commands: { ...commands, where, ...(action.kind === "cure" && { lines }) } }];
     });
   }
 
-  /** Records pings between the sides, if they cover every member. `isConfirmed`: no rollback timer runs. */
+  /**
+   * Records a test of the firewall rules by pings between the sides. Fails unless the pings cover every member.
+   * `isConfirmed` says that the user has confirmed the rules on every host, so that no timer will remove them.
+   */
   recordPings(results: readonly RoundResult[], isConfirmed: boolean): Result<undefined, string> {
     const rows = rowsOf(this.current, results);
     if (!rows.ok) return rows;
@@ -216,7 +234,7 @@ export class RunbookDriver implements RunbookContext {
   /** Switches to another runbook, before anything is blocked or stopped. Only the step `freeze` stays done. */
   private continueAs(runbookCase: RunbookCase): void {
     const { freeze } = this.current.verified;
-    // In the short cure, that step also saves the data again.
+    // In the short cure, `freeze` also saves the data a second time, so it has to be repeated.
     const verified = freeze === undefined || isShortCure(runbookCase) ? {} : { freeze };
 
     const text = t`This is now the runbook for ${kindTitle(runbookCase)}. It has its own steps.`;
@@ -224,6 +242,10 @@ export class RunbookDriver implements RunbookContext {
     this.current = addToLog(journal, this.nowMs, text, { reopenedFor: text, isNewRunbook: true });
   }
 
+  /**
+   * The user doesn't want the data of a side that is a single server. Goes on with the step that only removes that
+   * server.
+   */
   private continueWithStray(): void {
     const { case: runbookCase, verified } = this.current;
     const stray = removableStray(this.current);
@@ -237,7 +259,10 @@ export class RunbookDriver implements RunbookContext {
     this.current = addToLog(journal, this.nowMs, text);
   }
 
-  /** Of the servers' reports, only what they showed about the data is kept. A new short cure asks them again. */
+  /**
+   * The journal with another case. The servers' reports are dropped, and only the verdict on whose data each side holds
+   * is kept. Without reports, an earlier verdict is kept too, unless the short cure follows: it asks the servers again.
+   */
   private withCase(runbookCase: RunbookCase, verified: Journal["verified"]): Journal {
     const reports = savedReports(this.current);
     const earlier = isShortCure(runbookCase) ? undefined : this.current.data;
@@ -263,7 +288,11 @@ function whatCounts(runbookCase: RunbookCase): string {
     : t`A runbook needs the complete output of one agent's members or Raft command, pasted only once, and that agent's name.`;
 }
 
-/** Gossip doesn't show Raft, so a runbook may start as the wrong kind. Undefined if it is right, or too late. */
+/**
+ * Gossip doesn't show whether Raft is shared, so a runbook may have been opened as the wrong kind. Returns the case as
+ * `raft` instead of `pools`, or the reverse, if the Raft readings call for that. Undefined if the kind is right, or if
+ * the runbook has gone too far to switch.
+ */
 function correctedCase(context: RunbookContext): RunbookCase | undefined {
   const { case: runbookCase, verified } = context.journal;
   if (runbookCase.kind === "pools" && verified.isolate === undefined && isMerged(context, 0))

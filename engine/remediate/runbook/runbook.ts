@@ -1,7 +1,12 @@
 /**
- * The runbook as a pure state machine. It takes observations and people's statements, and returns a journal and
- * the actions that may be run now. It has no clock and runs nothing. A step is done when an observation shows
- * it, and is reopened when an observation disproves it.
+ * The state machine of a runbook, the steps that separate two merged pools. Its state is the journal. It takes
+ * observations (the member lists and Raft configurations read from the agents) and statements (what the user confirms),
+ * and returns a new journal and the actions that may be run now. It is pure: it has no clock and runs nothing. The
+ * command line and the editor use it through `driver.ts`, and `steps/index.ts` supplies the steps.
+ *
+ * A step is done when an observation shows it: "Wait until failed" needs every agent to list the other side as failed. An
+ * observation can also show a problem (a `Relapse`), which reopens an earlier step or raises an alarm. While a problem
+ * still needs a second reading, it is a doubt, and no commands are offered.
  *
  * Invariant: commands that depend on readings are offered again only after newer readings.
  * Invariant: after `resume`, readings from before it lead to no commands.
@@ -38,7 +43,7 @@ export interface StepProgress {
   readonly verifiedAtMs: number | undefined;
 }
 
-/** Where a runbook stands. */
+/** The progress of a runbook, and what may be done next. */
 export interface RunbookStatus {
   readonly steps: readonly StepProgress[];
   /** Undefined once all steps are done. */
@@ -47,7 +52,7 @@ export interface RunbookStatus {
   readonly check: StepCheck;
   /** The actions that may be run now. */
   readonly actions: readonly Action[];
-  /** "" when all is well. */
+  /** A confirmed problem that must be fixed before the steps continue; "" if there is none. */
   readonly alarm: string;
 }
 
@@ -87,9 +92,10 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
   return next;
 }
 
-/** An election, or a member that refutes its failure, takes less than this. */
+/** How much later a reading must be to confirm a problem. An election, or a member refuting its failure, is over by then. */
 const SECOND_READING_MS = 10_000;
 
+/** One reading is enough to reopen a step, unless the problem may be temporary. An alarm always needs a second reading. */
 function isProven({ backTo, mayPass = false }: Relapse, context: RunbookContext): boolean {
   return (backTo !== undefined && !mayPass) || isProblemSeenAgain(context);
 }
@@ -106,7 +112,7 @@ function isProblemSeenAgain({ journal, seen, nowMs }: RunbookContext): boolean {
   );
 }
 
-/** A step starts from readings of at most this age, ms: time enough to collect them by hand. */
+/** The maximum age of a reading that carries over into the next step. It leaves time to collect the readings by hand. */
 const OPENING_READING_MS_MAX = 300_000;
 
 /**
@@ -142,8 +148,8 @@ export function recordStatement(journal: Journal, said: Omit<UserStatement, "atM
 }
 
 /**
- * Records a verification. Unless `isConfirmed`, a rollback timer may run, and then blocked pairs prove
- * nothing.
+ * Records a verification: a test of the firewall rules by pings between the sides. Unless `isConfirmed`, a timer may
+ * still remove the rules, so blocked pairs prove nothing.
  */
 export function recordVerification(
   journal: Journal,
@@ -232,11 +238,12 @@ export function currentStep({ case: runbookCase, verified }: Journal): RunbookSt
 /** The action that removes the rules during an alarm, if they may be in place. */
 function rollbackActions({ verified, liftedAtMs, offered }: Journal): Action[] {
   const mayBeBlocked = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
-  // After Raft was recovered, an undo would open the RPC port of the recovered side. Only a person may decide
-  // that.
+  // Once a side's Raft was recovered with peers.json, undoing the rules would open its RPC port to the other side again.
+  // The runbook doesn't offer that; only a person may decide it.
   return mayBeBlocked && verified.recover === undefined ? [{ kind: "rollBack" }] : [];
 }
 
+/** Sets members that had left, but are running again, to alive in the case, so that steps require their lists too. */
 function markReturnedMembers(journal: Journal, seen: Observation, nowMs: number): Journal {
   const returned = returnedMembers(journal, seen);
   if (returned.length === 0) return journal;
@@ -309,21 +316,21 @@ export function isIsolationStep({ current }: RunbookStatus): boolean {
   return current?.id === "isolate" || current?.id === "cutRpc";
 }
 
-/** Whether the pools end up separate without this action too. */
+/** Whether the action may be skipped. Only pruning may: it tidies the lists, and the pools are separate without it. */
 export function isOptional(action: Action): boolean {
   return action.kind === "forceLeave" && action.prune;
 }
 
 /**
- * The agents whose member list, and the servers whose Raft or WAN list, the open step looks at and doesn't find in
- * `seen`.
+ * The readings that the current step still lacks: the agents whose member list, and the servers whose Raft configuration
+ * or WAN list, it uses but hasn't got since it began.
  */
 export function neededReadings(
   journal: Journal,
   seen: Observation,
   nowMs: number,
 ): Readonly<Record<"lists" | "raft" | "wan", readonly CaseMember[]>> {
-  // Running the step shows which readings it uses, so no step has to declare them.
+  // Run the step with getters that note which kinds of readings it touches, so that no step has to declare them.
   const uses = { lists: false, raft: false, wan: false };
   const watched: Observation = {
     ...seen,

@@ -1,6 +1,11 @@
 /**
- * Finds out whether a runbook for a shared Raft has two Rafts after all, so that only the pools need separating. Sides
- * that list each other's servers must show that twice.
+ * Finds out whether two merged clusters (the sides) that seem to share a Raft have one each after all. If so, `driver.ts`
+ * switches to the runbook that only separates the gossip pools, and no agent has to stop.
+ *
+ * A leader adds every server that it meets in gossip as a peer, even one that TLS keeps it from reaching. So prod's Raft
+ * may list stage-1, and stage's Raft prod-1, while each has only voters of its own. A real merge can look the same at
+ * first, so every server must show this in two readings, two minutes apart. The first ones are kept in the runbook's
+ * journal, as `ownLeaders`.
  */
 import { msg } from "../../base/message.ts";
 import { BETWEEN_RAFT_READINGS_MS, hasOneLeaderEach, soleSide } from "../../diagnose/census/raftState.ts";
@@ -13,7 +18,7 @@ import { runningServers, savedReports } from "./shortCure/members.ts";
 import type { StepCheck, RunbookContext } from "./state/step.ts";
 import { waitText } from "../waitTimes.ts";
 
-/** Without a time, a reading can't be told from a copy of an earlier one. */
+/** One server's Raft peers. A reading without a time can't count as first or second, since it may be a copy of another. */
 type Reading = Pick<RaftReading, "peers"> & { readonly server: number; readonly atMs: number | undefined };
 
 /** Whether every server has a leader of its own side, and lists no peer of the other. */
@@ -22,7 +27,10 @@ export function hasOwnPeersOnly(context: RunbookContext): boolean {
   return readings !== undefined && stateOfReadings(context.journal.case, readings) === "apart";
 }
 
-/** Keeps each server's first reading for as long as it names the same leader. */
+/**
+ * Updates `ownLeaders`. It keeps a server's first reading that shows a leader of its own side, until a later reading
+ * names another leader or none.
+ */
 export function noteOwnLeaders(context: RunbookContext): Journal {
   const { journal } = context;
   const ownLeaders = new Map(journal.ownLeaders?.map((first) => [first.server, first]));
@@ -39,7 +47,10 @@ export function noteOwnLeaders(context: RunbookContext): Journal {
   return isUnchanged ? journal : { ...journal, ownLeaders: [...ownLeaders.values()] };
 }
 
-/** Undefined unless each side has its own leader and voters. Done once a second reading has shown the same. */
+/**
+ * Checks whether a second reading has confirmed two separate Rafts, and otherwise says which servers to read. Undefined
+ * unless the newest readings show that each side has its own leader and voters.
+ */
 export function secondReading(context: RunbookContext): StepCheck | undefined {
   const { journal } = context;
   const readings = withOwnLeaders(context);
@@ -74,14 +85,20 @@ export function secondReading(context: RunbookContext): StepCheck | undefined {
   };
 }
 
-/** Whether every server showed its peers, and in no list both sides take part. A side may only be holding an election. */
+/**
+ * Whether the readings leave two separate Rafts possible: each lists peers, and in none do both sides take part. A side
+ * without a leader may only be holding an election.
+ */
 export function mayBeTwoRafts(context: RunbookContext): boolean {
   const readings = newestReadings(context);
   const isAllRead = readings.length > 0 && readings.every(({ peers }) => peers.length > 0);
   return isAllRead && stateOfReadings(context.journal.case, readings) !== "merged";
 }
 
-/** Whether the runbook is still to find out whose Raft it is: no side was chosen to stay, and nothing is blocked. */
+/**
+ * Whether the runbook can still switch to two Rafts: no side was chosen to keep the shared one, and no firewall rules
+ * were applied.
+ */
 function isRaftInQuestion({ case: { kind }, verified, survivor }: Journal): boolean {
   return kind === "raft" && (verified.isolate ?? verified.survivor ?? survivor) === undefined;
 }
@@ -105,12 +122,13 @@ function withOwnLeaders(context: RunbookContext): Reading[] | undefined {
   return hasOneLeaderEach(rafts) ? readings : undefined;
 }
 
+/** The id of the reading's leader, if only one side takes part in that Raft. */
 function ownLeader(journal: Journal, reading: Reading): number | undefined {
   if (soleSide(placedReading(journal.case, reading)) === undefined) return undefined;
   return reading.peers.find(({ leader }) => leader)?.id;
 }
 
-/** Servers that are down, and that their own side's Raft still has. */
+/** Servers that gave no reading, although the Raft of their own side still lists them. */
 function unreadPeers({ case: { members } }: Journal, readings: readonly Reading[]): CaseMember[] {
   const isOwnPeer = ({ id, side }: CaseMember): boolean =>
     readings.some(
@@ -121,7 +139,10 @@ function unreadPeers({ case: { members } }: Journal, readings: readonly Reading[
   );
 }
 
-/** A report of `cure.sh` is dated by its new snapshot, so that saving the same output again proves nothing. */
+/**
+ * Each server's newest Raft reading. In the short cure, these come from the reports of `cure.sh save`, and are dated by
+ * the snapshot taken for the report. So pasting the same output twice doesn't make a second reading.
+ */
 function newestReadings(context: RunbookContext): Reading[] {
   const { journal } = context;
   if (!isRaftInQuestion(journal)) return [];

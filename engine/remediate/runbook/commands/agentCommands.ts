@@ -1,6 +1,14 @@
 /**
- * Commands for an agent's own machine: stop and start it, delete its Serf snapshots, join a member of its own
- * side. test/netns runs them on real agents.
+ * The commands that a runbook has the user run on the agents' own hosts: stop and start an agent, search or delete its
+ * Serf snapshots, and rejoin a member of its own side. The sides are the two groups of members to separate. A Serf
+ * snapshot is the file from which a restarted agent rejoins the members that it knew, so it can merge the pools again.
+ *
+ * `commands.ts` calls `agentCommands` with an action. `{ kind: "rejoin", members: [4] }` gives lines like these:
+ *
+ *     # on web-7
+ *     consul join '10.1.0.4:8301'
+ *
+ * test/netns runs the commands on real agents.
  */
 import { formatAddress } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
@@ -145,8 +153,8 @@ function startCommands({ case: runbookCase }: Journal, servers: boolean): Action
 }
 
 /**
- * Prints the members that the agent would join when it starts, as `address name`. Later lines of a snapshot
- * undo earlier ones. Stays English: it is a command.
+ * An awk program that reads a Serf snapshot, and prints the members that the agent would join when it starts, as
+ * `address name`. Later lines of a snapshot undo earlier ones. Stays English: it is a command.
  */
 const REJOINS_AWK = [
   '/^alive: /{ at = $NF; sub(/^alive: /, ""); sub(/ [^ ]*$/, ""); alive[$0] = at }',
@@ -240,7 +248,7 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
   };
 }
 
-/** A runbook for merged LAN and WAN pools has one side only. */
+/** The sides that have members. A runbook for merged LAN and WAN pools puts all members on side a. */
 export function sidesOf({ kind }: RunbookCase): SideKey[] {
   return kind === "lan-wan" ? ["a"] : ["a", "b"];
 }

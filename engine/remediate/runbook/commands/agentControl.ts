@@ -1,4 +1,8 @@
-/** How a runbook stops and starts its agents: with systemd, or by hand if they run in Kubernetes. */
+/**
+ * The shell lines with which a runbook's commands stop and start an agent, with the notes that go with them. On ordinary
+ * hosts, they use systemd: `systemctl stop consul`. Kubernetes has no safe equivalent, so there each line is an `echo`
+ * that tells the user what to do by hand.
+ */
 import { msg, t, type Message } from "../../../base/message.ts";
 import { agentProductOf } from "../../../base/products.ts";
 import { shellWord } from "../../../base/shell.ts";
@@ -11,7 +15,7 @@ interface AgentControl {
   readonly kill: string;
   readonly start: string;
   readonly notes: readonly Message[];
-  /** The shell variable with the data_dir of an agent that is stopped. */
+  /** The name of the shell variable that the user sets to the stopped agent's data_dir. */
   readonly dataDir: string;
   readonly dataDirNote: Message;
 }
@@ -31,8 +35,8 @@ export function agentControl(runbookCase: RunbookCase): AgentControl {
 }
 
 /**
- * These lines only say what to achieve. The data has a variable of its own, so that a block that is pasted into a running
- * pod changes no file, even if an earlier step has set DATA_DIR there.
+ * The lines for Kubernetes, which only print what the user has to do. They use STOPPED_DATA_DIR instead of DATA_DIR, so
+ * that a block pasted into a running pod changes no file, even if an earlier step has set DATA_DIR there.
  */
 function inKubernetes(): AgentControl {
   // Stays English: it is a command.

@@ -1,5 +1,7 @@
 /**
- * Pieces of the commands that run on an agent's host. Lanekeeper doesn't know how the agent is started there.
+ * Small pieces of the shell commands that the user runs on an agent's host, shared by the runbooks and the recovery from
+ * a lost quorum. Lanekeeper doesn't know how agents are installed there. So it assumes systemd (`systemctl stop consul`),
+ * leaves the data directory to the variable DATA_DIR, and has a note for each of these.
  */
 import { joinMessages, listed, msg, t, textOf } from "../../../base/message.ts";
 import { agentProductOf, raftProductOf } from "../../../base/products.ts";
@@ -21,7 +23,7 @@ export function startLine(kind: PoolKind): string {
   return `systemctl start ${agentProductOf(kind).program}`;
 }
 
-/** A comment that says on whose machine the next lines are run. */
+/** A shell comment that says on which hosts to run the next lines: `# one at a time: on srv-1 and srv-2`. */
 export function onEach(members: readonly Pick<CaseMember, "name">[], when = ""): string[] {
   const where = members.length === 0 ? t`on no host` : t`on ${hostNames(members)}`;
   return [`# ${commentText(joinMessages([when, where], ": "))}`];
@@ -33,12 +35,18 @@ export function hostNames(members: readonly Pick<CaseMember, "name">[]): string 
   return textOf(listed(names, Infinity));
 }
 
-/** A server's folder with `node-id`, `raft` and `serf`, to be put in double quotes in a script. */
+/**
+ * A server's folder with `node-id`, `raft` and `serf`, to be put in double quotes in a script. For Consul, it is
+ * `${DATA_DIR:?}`.
+ */
 export function serverFolder(kind: PoolKind, dataDir = DATA_DIR): string {
   return `\${${dataDir}:?}${raftProductOf(kind).files.subfolder}`;
 }
 
-/** Copies the keystore, which every copy of Raft needs: before Nomad 1.9, variables can't be read without it. */
+/**
+ * The line that copies Nomad's keystore; none for Consul. Before Nomad 1.9, the variables in a copy of Raft can't be read
+ * without the keystore.
+ */
 export function copyKeystore(kind: PoolKind): string[] {
   const { keystore } = raftProductOf(kind).files;
   if (keystore === undefined) return [];

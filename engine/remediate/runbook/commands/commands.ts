@@ -1,6 +1,10 @@
 /**
- * The exact commands of an action: files to save, lines to type, where to run them, and what is not known
- * from here. Nothing is run. Tokens come from the operator's environment.
+ * Turns an action, which a runbook's step offers as plain data, into what the user needs to carry it out: files to save,
+ * lines to type, where to run them, and notes. For example, `{ kind: "block", ports: "gossip" }` with iptables gives the
+ * file `rules.sh`, and the lines `sh rules.sh check` and `sh rules.sh apply`.
+ *
+ * This file handles firewall rules and force-leaves between the two sides, the groups of members to separate, and
+ * dispatches all other actions. Nothing is run. Tokens come from the operator's environment.
  */
 import { unreachable } from "../../../base/assert.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -59,6 +63,7 @@ export function remainingOf(journal: Journal): Remaining | undefined {
   return remaining?.commands ? { ...remaining, commands: withApi(journal, remaining.commands) } : remaining;
 }
 
+/** Adds what a host needs to call its own API, if that uses TLS or an unusual port. */
 function withApi(journal: Journal, commands: ActionCommands): ActionCommands {
   const { lines, afterwards } = commands;
   return {
@@ -145,7 +150,10 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
   });
 }
 
-/** The files of the gossip-only rules. They also come with the second rule set, for rolling it back. */
+/**
+ * The files of the gossip-only rules. The runbook for a shared Raft applies those first, and later a second set that
+ * blocks RPC too. The second set comes with these files, so that the user can go back.
+ */
 function firstRuleFiles(journal: Journal): RuleFile[] {
   const set = ruleSetOf(journal.case, "gossip");
   return set.ok ? set.value.files.filter(({ name }) => name !== "undo.sh" && name !== "README.md") : [];
@@ -158,7 +166,7 @@ function isRpcBlocked(journal: Journal): boolean {
   return shownAtMs("gossipAndRpc") > shownAtMs("gossip");
 }
 
-/** Goes back from the second rule set to the first. Removing all rules would merge the pools again. */
+/** Goes back from the rules for gossip and RPC to those for gossip only. Removing all rules would merge the pools again. */
 function reopenRpcCommands(journal: Journal): Result<ActionCommands, string> {
   const set = ruleSetOf(journal.case, "gossip");
   if (!set.ok) return set;
@@ -184,8 +192,8 @@ function appliedWhere({ group }: FirewallFormat): string {
 }
 
 /**
- * Removes all rules, at the end or because they do harm. Both rule sets have one id, so one script removes
- * either.
+ * Removes all rules, at the end of the runbook (`lift`) or because they do harm (`rollBack`). The rule sets with and
+ * without RPC have the same id, so one script removes either.
  */
 function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<ActionCommands, string> {
   const wasRpcOffered = offeredAt(journal, actionKey({ kind: "block", ports: "gossipAndRpc" })) !== undefined;
@@ -269,7 +277,7 @@ function membersOf({ journal }: RunbookContext, { members }: ForceLeave): CaseMe
   return journal.case.members.filter(({ id }) => members.includes(id));
 }
 
-/** The part of a set that concerns the members of the action. */
+/** Narrows a side's force-leave set, which covers the whole other side, to the members that the action names. */
 function restricted(set: LeaveSet, context: RunbookContext, action: ForceLeave): LeaveSet {
   const names = new Set(membersOf(context, action).map(({ name }) => name));
   const targets = set.targets.filter(({ name }) => names.has(name));
@@ -301,7 +309,8 @@ function whereText(
     return reachesOwnSide && !own.some(({ id }) => stateOf(id) === "leaving");
   });
 
-  // An agent that has restarted lists no member of the other side, so a force-leave there would do nothing.
+  // Prefer the agent that lists the most targets. One that has restarted lists none, so a force-leave there would do
+  // nothing.
   const wanted = prune ? "left" : "failed";
   const targetCount = ({ stateOf }: ListReading): number =>
     members.filter((id) => stateOf(id) === wanted).length;

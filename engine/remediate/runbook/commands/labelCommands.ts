@@ -1,4 +1,14 @@
-/** The settings of each round of restarts, and the script that makes a side's rings forget the other side. */
+/**
+ * The commands of the runbooks for Loki, Tempo, Mimir and Alertmanager (`../steps/labels.ts`). They separate two merged
+ * pools, the sides, by giving each its own cluster label. With rings, that takes three rounds of restarts:
+ *
+ *     acceptLabels  members accept packets with any label
+ *     setLabels     each side sends its own label, such as cluster_label: prod
+ *     verifyLabels  members drop packets with another label
+ *
+ * `restartCommands` gives the settings of a round; Alertmanager only needs `--cluster.label`. `forgetCommands` writes the
+ * script that then removes the other side's instances from a side's hash rings.
+ */
 import { t } from "../../../base/message.ts";
 import { ALERTMANAGER_NOTES, CHARTS, labelsOf } from "../../firewall/formats/clusterLabels.ts";
 import { shellWord } from "../../../base/shell.ts";

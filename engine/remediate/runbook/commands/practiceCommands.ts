@@ -1,6 +1,8 @@
 /**
- * The commands for a test cluster on a machine that has only 127.0.0.1, such as a Mac. No firewall rule can
- * separate members that share an address, so the cluster itself does.
+ * A runbook's commands for a test cluster whose members all have the address 127.0.0.1, as on a Mac. No firewall rule can
+ * separate members that share an address, so `commands.ts` shows commands of the test cluster instead:
+ *
+ *     lanekeeper cluster fault partition prod-1 prod-2 --to stage-1 stage-2
  */
 import { t } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";

@@ -1,6 +1,8 @@
 /**
- * Commands that save and protect a side's data, give it a Raft of its own, and restore the data.
- * test/netns/consulRaftRunbook and nomadRaft run them, as printed, on merged clusters.
+ * The commands of the runbook that uses firewall rules to separate two clusters, the sides, that share a Raft
+ * (`../steps/raft.ts`). They save each side's data, protect the leader's side, give the other side a Raft of its own with
+ * peers.json, and restore its data from a snapshot such as `lanekeeper-3f2a-side-b.snap`. `commands.ts` calls one
+ * function for each action. test/netns/consulRaftRunbook and nomadRaft run the commands, as printed, on merged clusters.
  */
 import { msg, t } from "../../../base/message.ts";
 import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf, rpcPortOf } from "../../../base/products.ts";
@@ -65,12 +67,19 @@ function saveLines(kind: PoolKind, file: string): string[] {
   return [saveLoop(kind, file), `chmod 600 ${file}`];
 }
 
+/**
+ * Tries up to six times to save a snapshot. After servers were added, Raft takes none until something is written, hence
+ * the write.
+ */
 function saveLoop(kind: PoolKind, file: string): string {
   const { snapshot, harmlessWrite } = raftProductOf(kind).raft;
   return `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${harmlessWrite} || :; sleep 5; done`;
 }
 
-/** The second snapshot gets its name only if it has the side's mark, and never replaces the first. */
+/**
+ * Saves a second snapshot of a side after its writes were paused. The file is kept, as `*-paused.snap`, only if it
+ * contains the side's mark: a KV key or job that only this side has. It never replaces the first snapshot.
+ */
 export function saveAgainCommands(journal: Journal, on: SideKey): ActionCommands {
   const { names, poolKind } = journal.case;
   const first = snapshotName(journal.case, on);
@@ -123,6 +132,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   };
 }
 
+/** Restarts a server without its Raft folder, so that it gets all data from its leader. The old folder is only renamed. */
 export function resetCommands(runbookCase: RunbookCase, member: number): ActionCommands {
   const server = runbookCase.members.filter(({ id }) => id === member);
   const control = agentControl(runbookCase);
@@ -148,7 +158,7 @@ export function resetCommands(runbookCase: RunbookCase, member: number): ActionC
   };
 }
 
-/** A side whose log had stalled can take a snapshot once it has a leader of its own. */
+/** A note for a side whose stalled log kept it from taking a snapshot: it can take one once it has a leader of its own. */
 function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   const file = snapshotName(runbookCase, on);
   // Stays English: it is a command.
@@ -156,7 +166,10 @@ function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   return t`If no server of ${runbookCase.names[on]} could save ${file} before, run \`${save}\` now, on one that lists the side's own data.`;
 }
 
-/** Takes the second snapshot, if there is one. */
+/**
+ * The line that restores a side: from the second snapshot (`saveAgainCommands`) if there is one, otherwise from the
+ * first.
+ */
 function restoreLine(journal: Journal, on: SideKey): string {
   const restore = `${raftProductOf(journal.case.poolKind).raft.snapshot} restore`;
   const first = snapshotName(journal.case, on);
@@ -167,6 +180,7 @@ function restoreLine(journal: Journal, on: SideKey): string {
   return `if [ -s ${second} ]; then ${restore} ${second}; else ${restore} ${first}; fi`;
 }
 
+/** Saves the side's current data as `*-replaced.snap`, restores its snapshot, and compares checksums across the servers. */
 export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const { names, poolKind } = journal.case;
   const servers = runningServers(journal, on);
@@ -176,7 +190,8 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const other = names[otherSide(on)];
   const { snapshot, listData, exportData } = raftProductOf(poolKind).raft;
 
-  // Without a token, every server gives the same empty or refused answer. Stays English: it is a command.
+  // Prints a checksum of the data. An empty or refused answer is an error, because without a token all servers would
+  // print the same sum. Stays English: it is a command.
   const stateSum = `data=$(${exportData}); case $data in "["*"{"*) echo "$data" | cksum ;; *) echo "no sum: the answer is empty or was refused" >&2; false ;; esac`;
 
   return {
@@ -230,7 +245,10 @@ export function reviewAfterRestore(journal: Journal): Remaining {
   };
 }
 
-/** Restores the file that `restoreCommands` saved first, on whichever side that was. */
+/**
+ * The command that undoes a restore, from the `*-replaced.snap` that `restoreCommands` saved. The pattern fits both
+ * sides.
+ */
 export function undoRestoreCommand({ id, poolKind }: RunbookCase): string {
   return `${raftProductOf(poolKind).raft.snapshot} restore lanekeeper*${id.slice(-4)}*-replaced.snap`;
 }
@@ -244,7 +262,10 @@ function snapshotName(runbookCase: RunbookCase, side: SideKey, suffix = ""): str
   return `${baseName(runbookCase, side)}${suffix}.snap`;
 }
 
-/** Runbooks of the first edition may have saved a file under their longer name already. */
+/**
+ * The start of a snapshot's file name. Runbooks of the first edition keep their longer name, since a file may have it
+ * already.
+ */
 function baseName({ id, edition }: RunbookCase, side: SideKey): string {
   return edition === undefined ? `lanekeeper_${id}_${side}` : `lanekeeper-${id.slice(-4)}-side-${side}`;
 }

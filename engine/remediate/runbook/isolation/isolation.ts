@@ -1,11 +1,17 @@
 /**
- * Tests firewall rules from inside the pool: a member, the helper, is asked to ping a member of the other side.
+ * Tests the firewall rules between two groups of members, the sides, from inside the pool. A member, the helper, is asked
+ * to ping a member of the other side, the target. This file plans, runs, and judges these pings for `verification.ts`.
  * Not all pairs are tested, but every member is at least once a helper and once a target.
  *
- * An ack proves that both directions are open. A nack proves that one direction is closed, but only if helper
- * and target are healthy. So in the same round the helper must reach a peer on its own side, and a peer of the
- * target must reach the target. `blocked` means three nacks and both of these acks. Any ack from the other side
- * means `open`, and everything else is `unknown`, with the reason.
+ * An ack proves that both directions are open. A nack proves that one direction is closed, but only if helper and target
+ * are healthy. So the round for one pair has five pings:
+ *
+ *     prod-1  pings stage-1   three times, across the rules
+ *     prod-1  pings prod-2    shows that the helper can reach a member
+ *     stage-2 pings stage-1   shows that the target is up
+ *
+ * `blocked` means three nacks and both of these acks. Any ack across the rules means `open`, and everything else is
+ * `unknown`, with the reason.
  * Source: memberlist net.go, handleIndirectPing (UDP only: it never tries TCP).
  */
 import type { Address } from "../../../base/address.ts";
@@ -20,6 +26,7 @@ const TRIES = 3;
 
 /** One pair, and a peer of each end that shows whether this end is healthy. */
 export interface PingRound {
+  /** The helper's side. */
   readonly side: SideKey;
   readonly helper: RosterMember;
   readonly target: RosterMember;
@@ -58,8 +65,8 @@ export function planIsolation(split: Split): IsolationPlan {
     split[key].filter(({ ip, state }) => ip !== "" && state !== "left");
   const a = participants("a");
   const b = participants("b");
-  // The other direction uses other pairs. With two pairs per member, the open ones show which end lacks the
-  // rules.
+  // Shift the pairing for the second direction, so that each member is tested with two different partners. If both of a
+  // member's pairs are open, that member is the one that the rules miss.
   const rounds = [...oneWay("a", a, b, 0), ...oneWay("b", b, a, 1)];
   return { rounds, probeCount: rounds.reduce((sum, round) => sum + probesOf(round).length, 0) };
 }
@@ -124,6 +131,7 @@ function pingFrom(helper: RosterMember, member: RosterMember): MemberProbe {
   return { kind: "pingFrom", helper: helper.name, member: member.name, lastAt };
 }
 
+/** Undefined if a health ping got through; otherwise the complaint `what`, with the cause if one is known. */
 function missing(answer: ProbeAnswer | undefined, what: string): string | undefined {
   if (answer?.kind === "reached") return undefined;
   return answer === undefined ? what : `${what} (${silenceText(answer)})`;

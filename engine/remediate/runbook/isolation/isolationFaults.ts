@@ -1,8 +1,11 @@
 /**
- * Nine kinds of firewall rules that look right but don't isolate, and what a verification shows for each. A
- * ping is UDP and needs both directions, so it can neither show nor exclude some of them. For those, the text
- * names a check that can. Source: test/netns on real agents: serfTraps (scenes P2, P3), serfVerify and
- * serfHoles (P4).
+ * Nine mistakes that make firewall rules between two sides look right without isolating them, and what the test results
+ * say about each. The input is the pings between pairs of members (`isolation.ts`), and what the member lists show;
+ * `isolationReport.ts` presents the result. For example, if every pair with web-7 is open and all others are blocked, the
+ * fault "one member missing" is `shown`.
+ *
+ * A ping is UDP and needs both directions, so it can neither show nor exclude some faults. For those, the text names a
+ * check that can. Source: test/netns on real agents: serfTraps (scenes P2, P3), serfVerify and serfHoles (P4).
  */
 import { msg, t, textOf, type Sentence, type Message } from "../../../base/message.ts";
 import { lineText } from "../../firewall/plainText.ts";
@@ -27,16 +30,22 @@ export interface IsolationFault {
   readonly id: IsolationFaultId;
   /** Name for people. */
   readonly name: string;
-  /** `excluded` is true only of the pairs that were asked; `unknown` means that pings can't tell. */
+  /**
+   * What the results say about this fault. `excluded` holds only for the tested pairs; `unknown` means that pings can't
+   * tell.
+   */
   readonly standing: "shown" | "possible" | "excluded" | "unknown";
-  /** Why, or which check can tell. */
+  /** The reason for `standing`, or the check that would settle it. */
   readonly why: string;
 }
 
 /** What the lists of each side's agents show about the other side; from `isolationReport.ts`. */
 export type ListsSay = Readonly<Record<SideKey, SideSays>>;
 
-/** undefined: not all of its agents were read, or it is too early to tell. */
+/**
+ * `failed`: no agent of this side shows the other side as running. `heard`: one still does, although a failure should
+ * have shown by now. Undefined: not all of the side's agents were read, or it is too early to tell.
+ */
 export type SideSays = "failed" | "heard" | undefined;
 
 const UNREAD: ListsSay = { a: undefined, b: undefined };
@@ -81,7 +90,7 @@ function judgeFor(results: readonly PairResult[], lists: ListsSay): (id: Isolati
 type Judgement = readonly [IsolationFault["standing"], Message];
 type Judge = (id: IsolationFaultId) => Judgement;
 
-/** Every ping passes: UDP is blocked nowhere. */
+/** Judges the faults if every pair with a result is open: UDP is blocked nowhere. */
 function judgeOpen(decided: readonly PairResult[]): Judge {
   const hasV6 = decided.some(isV6);
   return (id) => {
@@ -119,7 +128,7 @@ function judgeOpen(decided: readonly PairResult[]): Judge {
   };
 }
 
-/** No ping passes: UDP is closed in one direction at least. */
+/** Judges the faults if every pair with a result is blocked: UDP is closed in at least one direction. */
 function judgeBlocked(results: readonly PairResult[], lists: ListsSay): Judge {
   const blocked = results.filter(({ verdict }) => verdict.kind === "blocked");
   const helpers = new Set(blocked.map(({ round }) => round.helper.id));
@@ -173,7 +182,10 @@ function judgeBlocked(results: readonly PairResult[], lists: ListsSay): Judge {
   };
 }
 
-/** If only one side drops, it can still reach the other one over TCP, and so goes on hearing it. */
+/**
+ * The explanation for "ports dropped on one side only". The side that drops can still open TCP connections to the other
+ * side, so it keeps seeing that side as alive. `hearing` are the sides that still do.
+ */
 function oneSideText(hearing: readonly SideKey[]): string {
   const [only] = hearing;
   return only === undefined || hearing.length > 1
@@ -181,11 +193,12 @@ function oneSideText(hearing: readonly SideKey[]): string {
     : t`No ping passes, and only side ${only.toUpperCase()} doesn't show the other one as failed. That happens if only its hosts drop packets. ${ONE_SIDE}`;
 }
 
-/** Some pings pass. */
+/** Judges the faults if some pairs are open and some blocked, by looking for a pattern: one member, or IPv6. */
 function judgePartlyOpen(decided: readonly PairResult[], open: readonly PairResult[]): Judge {
   const forgotten = forgottenMembers(decided);
   const isByFamily = decided.every((pair) => (pair.verdict.kind === "open" ? touchesV6(pair) : !isV6(pair)));
   const isExplained = forgotten.length > 0 || isByFamily;
+  // If both patterns fit, neither is proven.
   const shown = forgotten.length > 0 && isByFamily ? "possible" : "shown";
 
   return (id) => {
@@ -227,7 +240,10 @@ function judgePartlyOpen(decided: readonly PairResult[], open: readonly PairResu
   };
 }
 
-/** Members with at least two judged pairs, all of them open. Empty if every pair is open: then nothing is blocked. */
+/**
+ * The members that the rules seem to miss: those with at least two judged pairs, all of them open. Empty if every pair is
+ * open, because then nothing is blocked at all.
+ */
 export function forgottenMembers(results: readonly PairResult[]): RosterMember[] {
   const decided = results.filter(({ verdict }) => verdict.kind !== "unknown");
   const tally = new Map<number, { readonly member: RosterMember; pairs: number; open: number }>();

@@ -1,4 +1,13 @@
-/** Sums up a verification: the result in one sentence, the gaps in the rules, and what stays unproven. */
+/**
+ * Sums up a verification, the test of the firewall rules between two sides in which one member (the helper) pings a
+ * member of the other side (the target). The report has a summary, the holes in the rules, and what pings can't prove:
+ *
+ *     summary  10 of 12 pairs are blocked, 2 open, 0 unknown.
+ *     holes    web-7 is not blocked. It applies no rules, and the other side's rules don't have its address. ...
+ *
+ * This file also converts the results to and from the rows that a runbook's journal stores, and judges the rules by the
+ * agents' member lists (`judgeLists`).
+ */
 import {
   literal,
   pageTitle,
@@ -54,7 +63,7 @@ export interface IsolationReport {
   readonly faults: readonly IsolationFault[];
 }
 
-/** `lists` is what the agents' lists show, if they were read late enough. */
+/** `lists` is the result of `judgeLists`, if the agents' member lists were read. */
 export function reportIsolation(results: readonly PairResult[], lists?: ListsSay): IsolationReport {
   const faults = isolationFaults(results, lists);
   const count = (kind: PairResult["verdict"]["kind"]): number =>
@@ -133,11 +142,15 @@ function holesOf(results: readonly PairResult[], faults: readonly IsolationFault
   );
 }
 
-/** A ping is UDP and needs both directions, so rules on one side only, or for UDP only, look complete. */
+/**
+ * What the user still has to check after blocked pings. A ping is UDP and needs both directions, so it also fails if the
+ * rules are on one side only, or for UDP only.
+ */
 function unprovenOf(results: readonly PairResult[]): string[] {
   const [first] = results.filter(({ verdict }) => verdict.kind === "blocked");
   if (first === undefined) return [];
   const { helper, target } = first.round;
+  // The target's address as `nc` takes it: `10.2.0.4 8301`.
   const place =
     target.ip === ""
       ? ""
@@ -198,7 +211,7 @@ export function pairsOf({ members }: RunbookCase, rows: readonly IsolationRow[])
   });
 }
 
-/** Whether the rules of this case undo themselves unless they are confirmed. */
+/** Whether the case's firewall rules come as a script, which removes them again unless the user confirms them in time. */
 export function hasRollbackTimer({ firewallFormat }: RunbookCase): boolean {
   const found = firewallFormatOf(firewallFormat);
   return found?.isScript === true;
@@ -210,7 +223,7 @@ function isAcross({ case: { members } }: Journal, helper: number, target: number
   return a !== "apart" && b !== "apart" && a !== b;
 }
 
-/** When a side's lists should show the other side as failed, if the rules were in place at `blockedAtMs`. */
+/** The time by which a side's lists should show the other side as failed, if the rules were in place at `blockedAtMs`. */
 export function conclusiveFromMs(
   split: Pick<Split, SideKey>,
   side: SideKey,

@@ -1,4 +1,11 @@
-/** Tests the isolation of two sides, for the command line and for the editor: pings first, then the members' lists. */
+/**
+ * Runs a verification, for `lanekeeper unmix verify` and the editor: a test of whether firewall rules isolate two groups
+ * of members, the sides. First, members ping each other across the sides (`isolation.ts`). Pings are UDP only, so if none
+ * gets through, it then waits for the agents to list the other side as failed, which shows that TCP is blocked too.
+ *
+ * `runbookVerification` and `poolVerification` make the plan, and `verify` runs it. The caller supplies the network and
+ * the clock, as a `Verifier`.
+ */
 import type { Document } from "../../../base/document.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -65,7 +72,7 @@ export function runbookVerification(
   return ok({ plan: casePlan(journal), lists });
 }
 
-/** For a live pool whose sides the user named. */
+/** Plans a verification without a runbook, for a live pool whose sides the user has named. */
 export function poolVerification(view: () => PoolView, split: Split): Verification {
   const lists = { split, poolType: view().info.poolType, read: () => readLists(view()) };
   return { plan: planIsolation(split), lists };
@@ -98,7 +105,7 @@ async function awaitLists(
   const conclusiveMs = (["a", "b"] as const).map((side) =>
     conclusiveFromMs(split, side, poolType, blockedAtMs),
   );
-  // After that time, each agent must be read once more.
+  // After the time by which the failures should show, allow for reading each agent once more.
   const readingMs = 5_000 + 1_000 * members * readScale(members);
   await verifier.waitForLists(
     () => Object.values(judge()).every((side) => side !== undefined),

@@ -1,4 +1,11 @@
-/** Finds the servers that a recovery with peers.json is about, for the command line and the editor. */
+/**
+ * The entry point for recovering a Consul or Nomad cluster that has lost its Raft quorum, for `lanekeeper peers-json` and
+ * the dashboard. For example, srv-2 and srv-3 are gone for good, and srv-1 can't elect a leader alone. A peers.json that
+ * lists only srv-1 makes it a cluster of one.
+ *
+ * This file finds the servers in a live pool or in pasted text, and picks the instructions: for hosts (`peersJson.ts`),
+ * for Kubernetes (`podRecovery.ts`), or for a test cluster (`practiceRecovery.ts`).
+ */
 import { pageTitle, paragraph, type Document } from "../../../base/document.ts";
 import { toMarkdown } from "../../../base/markdown.ts";
 import { msg, type Message } from "../../../base/message.ts";
@@ -25,14 +32,18 @@ interface Source {
 interface LostQuorum {
   readonly kind: RaftKind;
   readonly servers: Servers;
+  /** Leaders named by answers that aren't part of `servers`. Any of them forbids a recovery. */
   readonly leaders: readonly string[];
-  /** Set if its Raft may have the servers of two clusters. */
+  /** Set if a finding says that this Raft may have the servers of two clusters. */
   readonly merge: CaseFinding | undefined;
   readonly testCluster: Roster["testCluster"];
   readonly view: PoolView | undefined;
 }
 
-/** Without the name of a datacenter or region, it takes the one that has no leader. */
+/**
+ * Finds the servers of `place`, a datacenter or region. Without one, it prefers a cluster that has no leader, then one
+ * that has lost its majority.
+ */
 export function serversToRecover(
   { roster, view, evidence }: Source,
   place = "",
@@ -70,7 +81,10 @@ export function serversToRecover(
   });
 }
 
-/** The steps of the recovery, or why there is none. After a merge, the servers that are left may hold the other side's data. */
+/**
+ * The steps of the recovery, or why there is none. After a Raft merge, the remaining servers may hold the other cluster's
+ * data, so a possible merge adds a warning, and a likely or certain one refuses.
+ */
 export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
   const { kind, servers, leaders, merge, testCluster, view } = lost;
   if (testCluster !== undefined && testCluster.real === undefined) return fail(NO_RAFT);
@@ -89,7 +103,10 @@ export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
   return merge.certainty === "possible" ? ok([paragraph(warning), ...steps]) : fail(warning);
 }
 
-/** A guest's view leaves out an API's leader that may be outdated. A recovery has to hear of it. */
+/**
+ * Adds to `view` the answers of HTTP APIs that name a leader. A view read over gossip leaves such an answer out if it may
+ * be outdated, but any sign of a leader must stop a recovery.
+ */
 export function withLeadersOf(apis: readonly PoolView[], view: PoolView): PoolView {
   const named = apis.flatMap(({ raftAnswers = [] }) => raftAnswers.filter(leaderOf));
   return { ...view, raftAnswers: [...(view.raftAnswers ?? []), ...named] };

@@ -1,4 +1,11 @@
-/** Recovery from a lost quorum: when peers.json may be written, what it lists, and the steps around it. */
+/**
+ * Recovery from a lost Raft quorum with peers.json, a file that replaces a server's list of peers when it starts:
+ *
+ *     [{ "id": "NODE_ID", "address": "10.1.0.4:8300", "non_voter": false }]
+ *
+ * A wrong file loses data. So `planRecovery` checks the servers' answers first, and picks the survivors, the servers that
+ * the file lists. `recoveryDocument` writes the steps for ordinary hosts. `lostQuorum.ts` calls both.
+ */
 import { ipOf } from "../../../base/hostPort.ts";
 import { formatAddress } from "../../../base/address.ts";
 import { paragraph, script, title, type Block, type Document } from "../../../base/document.ts";
@@ -59,7 +66,10 @@ export function ownPeersJson(folder: string): string {
   return `chown --reference="${folder}/raft" "${folder}/raft/peers.json"`;
 }
 
-/** The error says why peers.json would be wrong or unsafe, and what to do instead. `leaders` were named without peers. */
+/**
+ * Picks the survivors. The error says why peers.json would be wrong or unsafe, and what to do instead. `leaders` are
+ * leaders named by further answers, besides those in `servers`. `isPractice` is set for a test cluster.
+ */
 export function planRecovery(
   kind: RaftKind,
   servers: Servers,
@@ -98,7 +108,10 @@ export function planRecovery(
 
 const OWN_URLS = msg`The URL answers as several agents, like a load balancer. Give each server's own URL.`;
 
-/** Any answer counts, even if the member list has that leader as failed: the list may be of a server that is cut off. */
+/**
+ * The objection if any answer names a leader; "" if none does. It counts even if the member list shows that leader as
+ * failed, because the list may come from a server that is cut off.
+ */
 function namedLeader({ raft, cluster }: Servers, leaders: readonly string[]): Message {
   if (raft?.leader)
     return msg`${raft.leader} leads ${cluster}, so there is nothing to recover. \`lanekeeper check-pool\` shows what else is wrong.`;
@@ -116,6 +129,7 @@ function unreadServers(running: readonly Member[], { answers }: RaftCluster): re
   return running.filter(({ name }) => !answers.some(({ member }) => member === name));
 }
 
+/** The objection if the leader is missing for a reason that peers.json doesn't fix. */
 function wrongCause(kind: RaftKind, servers: Servers): Message | undefined {
   if (servers.raft?.peers.length === 0)
     return msg`These servers have never had a leader, so they have no data to recover. Start the missing servers, or open the RPC port.`;
@@ -129,6 +143,7 @@ function wrongCause(kind: RaftKind, servers: Servers): Message | undefined {
   ]);
 }
 
+/** The objection if a survivor's ID or address is unknown, or if the survivors may not all belong to this Raft. */
 function wrongSurvivors(
   kind: RaftKind,
   servers: Servers,
@@ -145,10 +160,13 @@ function wrongSurvivors(
   )
     return msg`These servers belong to several Raft clusters, and one file would overwrite the data of all but one. Run \`lanekeeper check-pool\`.`;
 
-  // After a lost quorum, a server with another ID at a peer's address may be a replacement without the data.
+  // A stranger is a survivor that Raft doesn't list as it is. One that only moved to a new address is accepted. One with
+  // another ID at a peer's address may be a replacement without the data, so it is accepted only if such a wrong entry is
+  // why there is no leader (`ownEntry`).
   const known = whyNoLeader(servers) === "ownEntry" ? raft.mismatched : raft.moved;
   const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
-  // A server that was removed has older data than the others. One that was just added may have newer data.
+  // If only some answers list a stranger, it was either removed and has older data, or just added and may have newer
+  // data.
   const disputed = strangers.filter((server) => raft.answers.some((answer) => isPeer(server, answer)));
   if (disputed.length > 0)
     return msg`The servers disagree on whether ${hostNames(disputed)} ${disputed.length}{is a peer|are peers}. Start the missing servers. If they are gone for good, stop the servers whose \`last_log_index\` is below the highest, and run this again.`;
@@ -157,10 +175,12 @@ function wrongSurvivors(
     : msg`Raft doesn't know ${hostNames(strangers)}. Stop ${strangers.length}{that server|those servers}, and run this again.`;
 }
 
+/** The server's ID for peers.json: the one in Raft's configuration, or else the node ID from gossip. */
 export function idIn({ peers }: RaftCluster, server: Member): string {
   return peers.find((peer) => isSameServer(peer, server) && isNodeId(peer.id))?.id ?? server.agent.nodeId;
 }
 
+/** Step 1 of a recovery: the user makes sure that the servers which the file leaves out are gone for good. */
 export function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: RaftCluster): Block[] {
   const standsFor = (server: Member, address: string): boolean =>
     mismatched.includes(server) ? server.ip === ipOf(address) : rpcAddressOf(server) === address;

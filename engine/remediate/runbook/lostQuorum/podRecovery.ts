@@ -1,6 +1,9 @@
 /**
- * The recovery with peers.json for servers in Kubernetes. A stopped pod can't be written to, so the file is written while
- * the servers run. They read it only when they start.
+ * The instructions for recovering from a lost Raft quorum with peers.json if the servers run in Kubernetes. The
+ * survivors, the servers that the file lists, come from `planRecovery` in `peersJson.ts`.
+ *
+ * A stopped pod can't be written to. So the file is written with `kubectl exec` while the servers run, and the pods are
+ * then deleted. That works because a server reads the file only when it starts.
  */
 import { paragraph, script, title, type Document } from "../../../base/document.ts";
 import { msg } from "../../../base/message.ts";
@@ -54,7 +57,7 @@ export function podRecovery(
   ];
 }
 
-/** Every survivor has answered, so it is among the reporters, as `namespace/pod`. */
+/** The name of a server's pod. Every survivor was asked and has answered, so `view.reporters` has it as `namespace/pod`. */
 function podOf(server: string, view: PoolView): string {
   const id = findMember(view, server);
   return view.reporters.find(({ member }) => member === id)?.address.split("/")[1] ?? "POD";

@@ -1,4 +1,8 @@
-/** The recovery with peers.json in a test cluster: the five steps of a real one, with this cluster's agents and folders. */
+/**
+ * The instructions for practicing a recovery from a lost Raft quorum, in a test cluster of real Consul agents that
+ * Lanekeeper runs on this machine. They are the five steps of `recoveryDocument` in `peersJson.ts`, with the agents'
+ * actual folders, and with commands such as `lanekeeper cluster restart` in place of systemctl.
+ */
 import { paragraph, script, title, type Document } from "../../../base/document.ts";
 import { msg } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";

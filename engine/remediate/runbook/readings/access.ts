@@ -1,5 +1,12 @@
 /**
- * How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself.
+ * Helpers for a runbook's access settings (`Access`), which say how to reach the pool: addresses, and the files that hold
+ * keys and tokens, but never a secret itself. They are the options of `lanekeeper unmix next`, remembered in the journal,
+ * the runbook's saved state:
+ *
+ *     { gossip: ["10.1.0.4:8301"], keyFile: "gossip.key" }     --from 10.1.0.4:8301 --key-file gossip.key
+ *
+ * This file formats the settings, suggests missing ones, and adds the API's address to commands that the user runs on the
+ * hosts. It contacts nothing. A side is one of the two groups of members to separate.
  */
 import { formatAddress, isLoopback, parseHostPort } from "../../../base/address.ts";
 import { t } from "../../../base/message.ts";
@@ -43,7 +50,7 @@ export const ACCESS_OPTIONS: Readonly<Record<keyof Access, string>> = {
 
 const FIELDS = Object.keys(ACCESS_OPTIONS) as (keyof Access)[];
 
-/** The record as options of a command, quoted for a shell and always in the same order. */
+/** The settings as command line options, quoted for a shell and always in the same order. */
 export function accessArguments(access: Access): string {
   return FIELDS.flatMap((field) => {
     const values = field === "cidr" ? access.cidr?.join(",") : access[field];
@@ -70,7 +77,7 @@ export function rememberedAccess({ access, readBy }: Journal): Access {
   );
 }
 
-/** The record's addresses that look like tunnels which the user made. `ownIps` are those of this machine. */
+/** The addresses in `access` that look like tunnels which the user has set up. `ownIps` are this machine's addresses. */
 export function tunnelsOf(
   { case: { members } }: Journal,
   access: Access,
@@ -84,6 +91,7 @@ export function tunnelsOf(
   ];
 }
 
+/** The settings without loopback addresses, which mean another machine once `--via` changes. */
 export function withoutLoopback({ gossip = [], http = [], rpc = [], assign = [], ...rest }: Access): Access {
   const isRemote = (text: string): boolean => !isLoopback(placeOf(text.replace(/=[ab]$/, "")).host);
   const kept = Object.entries({ gossip, http, rpc, assign })
@@ -96,7 +104,7 @@ export function isOnSideB({ case: { members } }: Journal, url: string): boolean 
   return members.some(({ side, ip }) => side === "b" && ip !== "" && ip === placeOf(url).host);
 }
 
-/** A side as the owner of a secret, still without that secret. */
+/** A side's name and addresses, which say where that side's token may be sent. The caller adds the token as `login`. */
 export function ownerOfSide({ names, members }: RunbookCase, side: SideKey): SecretOwner {
   const own = members.filter((member) => member.side === side);
   const everywhere = own.flatMap((member) => addressesOf(member).map(({ ip }) => ({ ...member, ip })));
@@ -109,9 +117,9 @@ function placeOf(text: string, usualPort = 1): { readonly host: string; readonly
 }
 
 /**
- * The fields to change so that every agent can be read, also while the rules are in place; empty if none.
- * `usualApi` is an API address that the user works with elsewhere. Nothing here is contacted before the user
- * has given it as an option.
+ * Suggests the settings to change so that every agent can be read, even with firewall rules between the sides; empty if
+ * none are needed. `usualApi` is an API address that the user works with elsewhere. A suggested address isn't contacted
+ * until the user has given it as an option.
  */
 export function suggestAccess(journal: Journal, access: Access, usualApi?: string): Access {
   const { gossip = [], cidr = [], http = [], rpc = [] } = access;
@@ -119,7 +127,7 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   if (access.kube !== undefined) return otherInstallations(agents, access.kube);
   const ips = agents.map(({ ip }) => ip);
   const isReadByApi = http.length + rpc.length >= agents.length;
-  // Behind the rules, a member lists only its own side.
+  // Once the sides are blocked from each other, a member leads only to its own side, so each side needs an address.
   const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
   const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
   const knownUrl = http[0] ?? usualApi;
@@ -133,7 +141,10 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   };
 }
 
-/** Sides whose Rafts TLS has kept apart have a CA each. The user's is known to fit only the side of `knownUrl`. */
+/**
+ * Whether the user's CA file may not fit `url`. If TLS has kept two Rafts apart, each side has its own CA, and the user's
+ * is known to fit only the side of `knownUrl`.
+ */
 function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undefined, url: string): boolean {
   if (runbookCase.hasForeignPeers !== true || !url.startsWith("https:")) return false;
 
@@ -142,7 +153,10 @@ function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undef
   return sideAt(url) !== sideAt(knownUrl);
 }
 
-/** Extends `kube` from the plan's one installation to those of both sides. The one with the token stays first. */
+/**
+ * If `--kube` names one installation but the members run in several, suggests all of them. The given one stays first,
+ * because `--token-file` belongs to the first.
+ */
 function otherInstallations(agents: readonly CaseMember[], [first, ...others]: readonly string[]): Access {
   const releases = agents.map(({ release = "" }) => release).filter((each) => !["", NO_POD].includes(each));
   const withToken = releases.filter((each) => each === first);
@@ -153,13 +167,17 @@ function otherInstallations(agents: readonly CaseMember[], [first, ...others]: r
 /** The likely URL of each server's HTTP API, since gossip doesn't advertise it. */
 export function serverApis(journal: Journal, knownUrl = ""): string[] {
   const servers = agentsToRead(journal).filter((member) => isServer(member) && member.ip !== "");
-  // The tag is about RPC. It is the best sign there is, and a wrong guess sends no token in the clear.
+  // `usesTls` comes from a gossip tag about RPC, not HTTP. It is still the best hint, and wrongly guessing https sends no
+  // token in the clear.
   const usesTls = journal.access?.caFile !== undefined || servers.some(({ agent }) => agent.usesTls);
   const { scheme, port } = likelyApi(journal, knownUrl, usesTls);
   return servers.map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
 }
 
-/** The scheme of `knownUrl`, and also its port if that URL is a member's own. */
+/**
+ * Guesses the scheme and port of the agents' HTTP API. The scheme comes from `knownUrl`, or else from `usesTls`. The port
+ * comes from `knownUrl` only if its host is a member, and otherwise is the product's default.
+ */
 function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "", usesTls = false) {
   const parsed = parseApiUrl(knownUrl);
   const known = parsed.ok ? parsed.value : undefined;
@@ -172,7 +190,10 @@ function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "", uses
 /** A line that calls the product's command line, by itself or through one of our scripts. */
 const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|(?:^|until )sh (?:force-leave|cure\.sh (?!reset))/;
 
-/** What a host needs to call its own API over TLS. `cure.sh` says that itself. */
+/**
+ * If the API uses TLS and `lines` call it, a note on the certificates and token that each host needs. The short cure gets
+ * none, because its script `cure.sh` says that itself.
+ */
 export function hostAccessNotes(journal: Journal, lines: readonly string[]): string[] {
   const usesTls = likelyApi(journal, journal.access?.http?.[0]).scheme === "https";
   if (!usesTls || isShortCure(journal.case) || !lines.some((line) => CALLS_API.test(line))) return [];
@@ -200,7 +221,7 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
     value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
   );
 
-  // Stays English: it is a command. A host's own settings stand.
+  // Stays English: it is a command. It exports nothing on a host where the address variable is already set.
   return commandBlocks(lines).flatMap((block) => [
     ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
     ...(block.lines.some((line) => CALLS_API.test(line))

@@ -1,4 +1,12 @@
-/** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
+/**
+ * Checks over the member lists of all agents, from which a runbook's steps are built. A runbook separates two groups of
+ * members, the sides. A typical check is `everyAgentShows`, whose result reads like this:
+ *
+ *     progress  5 of 6 agents show every member of the other side as failed
+ *     missing   stage-1 is alive on prod-2.
+ *
+ * A list that wasn't read proves nothing, so an agent without a recent list keeps the check from passing.
+ */
 import { flattened, groupBy, memoize } from "../../../base/collections.ts";
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
@@ -63,7 +71,7 @@ export function otherSideSightings(
   return sightings(context, sinceMs, on, otherSide).filter(({ state }) => wanted(state));
 }
 
-/** The same for members of the agent's own side. */
+/** Like `otherSideSightings`, for the members of each agent's own side. */
 export function ownSideSightings(
   context: RunbookContext,
   sinceMs: number,
@@ -96,8 +104,8 @@ function sightings(
 }
 
 /**
- * A member that ACLs may hide counts as gone only after every agent has shown the whole other side as failed
- * or left.
+ * A member's state in one list. If ACLs may hide the member, it is `unknown` at first. It counts as gone (undefined) only
+ * after every agent has shown the whole other side as failed or left.
  */
 function shownState(
   { verified, leftAtMs }: Journal,
@@ -171,7 +179,10 @@ export function everyAgentShows(
   };
 }
 
-/** An observer that starts when the rules are already in place can read only one side. */
+/**
+ * A hint if exactly one side wasn't read at all. That happens if Lanekeeper starts observing one member after the
+ * firewall rules are in place.
+ */
 function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMember[]): Message[] {
   const sides = [...new Set(agents.map(({ side }) => side))];
   const isUnread = (key: CaseMember["side"]): boolean =>
@@ -193,6 +204,7 @@ export function missingAgents(context: RunbookContext): CaseMember[] {
   return agentsToRead(context.journal).filter(({ id }) => inactive.has(id) || !answering.has(id));
 }
 
+/** Tells the user which of the `agents` still have to be read. */
 export function unreadText(unread: readonly CaseMember[], agents: readonly CaseMember[]): Message[] {
   if (unread.length === 0) return [];
   // With half or more unread, the problem is access. Don't advise stopping them: that would be an outage.

@@ -1,6 +1,7 @@
 /**
- * Checks the Raft configurations of both sides, and whether a server can be removed without losing the
- * majority.
+ * Checks over the Raft configurations that a runbook has read from the servers of its two sides, the clusters to
+ * separate. Steps ask them whether Raft is shared, who leads, and whether a server can be removed without losing the
+ * majority. For example, `ownPeersOnly` fails with "Raft still holds servers of the other side on prod-1."
  */
 import { msg } from "../../../base/message.ts";
 import { stateOfRafts, type PlacedRaft, type RaftState } from "../../../diagnose/census/raftState.ts";
@@ -11,6 +12,7 @@ import type { RaftMember, RaftReading } from "../state/observation.ts";
 import type { StepCheck, RunbookContext } from "../state/step.ts";
 import { agentsToRead, memberNames } from "./listChecks.ts";
 
+/** The servers that may be running, on `side` or on both sides. */
 export function serversOf({ journal }: Pick<RunbookContext, "journal">, side?: SideKey): CaseMember[] {
   return agentsToRead(journal).filter(
     (member) => isServer(member) && (side === undefined || member.side === side),
@@ -28,7 +30,7 @@ export function raftSince({ seen }: RunbookContext, sinceMs: number): Map<number
   return newest;
 }
 
-/** Peers that are not of that side, or that the case does not know. */
+/** The peers that don't belong to `side`, including those that the runbook doesn't know. */
 export function otherSidePeers(
   { journal }: RunbookContext,
   { peers }: RaftReading,
@@ -37,10 +39,7 @@ export function otherSidePeers(
   return peers.filter(({ id }) => id === undefined || journal.case.members[id]?.side !== side);
 }
 
-/**
- * Checks that every server of the side was read after `sinceMs`, and that its Raft has a leader and only own
- * peers.
- */
+/** Checks that every server of the side was read after `sinceMs`, names a leader, and lists only peers of that side. */
 export function ownPeersOnly(context: RunbookContext, side: SideKey, sinceMs: number): StepCheck {
   const servers = serversOf(context, side);
   const read = raftSince(context, sinceMs);
@@ -97,8 +96,9 @@ export function agreedLeader(
 }
 
 /**
- * The servers of `side` that still have the leaderless side's old Raft, which lists servers of both sides. Their log is
- * longer than the leader's and in the same term, so they acknowledge the leader's entries but store none.
+ * The servers of `side`, the side without the `leader`, that are stuck with their old Raft configuration: it lists
+ * servers of the leader's side, but doesn't have the leader as a voter. Their log is longer than the leader's and in the
+ * same term, so they acknowledge the leader's entries but store none.
  */
 export function stalledServers(
   context: RunbookContext,
@@ -118,8 +118,9 @@ export function stalledServers(
 }
 
 /**
- * Whether `peer` may be removed from Raft now. Of the voters that stay, those that answered must be
- * a majority with one to spare, since one may die before the command has run.
+ * Whether `peer` may be removed from the Raft that `side` leads. The voters that answered must be a majority with one to
+ * spare, since one may die before the command has run. That must hold among all remaining voters, and among those of
+ * `side` alone.
  */
 export function keepsQuorum(context: RunbookContext, side: SideKey, peer: number, sinceMs: number): boolean {
   const leader = agreedLeader(context, sinceMs, side);
@@ -139,6 +140,7 @@ export function keepsQuorum(context: RunbookContext, side: SideKey, peer: number
 
 type ServerPeers = Pick<RaftReading, "server" | "peers">;
 
+/** Adds the side of the server and of each peer to a reading, as `diagnose/census/raftState.ts` needs it. */
 export function placedReading({ members }: RunbookCase, { server = -1, peers }: ServerPeers): PlacedRaft {
   return {
     owner: members[server]?.side,
@@ -150,12 +152,17 @@ export function stateOfReadings(runbookCase: RunbookCase, readings: readonly Ser
   return stateOfRafts(readings.map((reading) => placedReading(runbookCase, reading)));
 }
 
-/** What the configurations that were read after `sinceMs` show. `unreadRaft` names those that are missing. */
+/**
+ * Whether Raft is shared, separate, or undecided, by the configurations read after `sinceMs`. Unread servers are ignored.
+ */
 export function raftState(context: RunbookContext, sinceMs: number): RaftState {
   return stateOfReadings(context.journal.case, [...raftSince(context, sinceMs).values()]);
 }
 
-/** Peers of the other side count as a merge, unless two readings have shown that they are only listed. */
+/**
+ * Whether to treat Raft as shared. Merely listing the other side's servers counts too, unless two readings have shown
+ * that each side has a Raft of its own (`hasForeignPeers`).
+ */
 export function isMerged(context: RunbookContext, sinceMs: number): boolean {
   const state = raftState(context, sinceMs);
   return state === "merged" || (state === "undecided" && context.journal.case.hasForeignPeers !== true);

@@ -1,7 +1,9 @@
 /**
- * What a runbook remembers of earlier readings: the newest member list of each agent, and the newest Raft
- * configuration of each server. Each keeps its time, so a remembered reading proves no more than the same
- * file given again.
+ * Stores readings in a runbook's journal, its saved state, and gets them back. A reading is one agent's member list or
+ * one server's Raft configuration, and only the newest of each is kept. So the user can paste the output of prod-1 now
+ * and that of prod-2 in the next run, and the step sees both.
+ *
+ * A stored reading keeps its original time, so it proves no more than the same output given again would.
  */
 import { MEMBER_STATES, stateCode } from "../../../view/pool/poolView.ts";
 import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "../state/journal.ts";
@@ -65,7 +67,7 @@ export function forgetSources(journal: Journal, sources: readonly string[]): Jou
   };
 }
 
-/** The remembered readings that are newer than the last possible change to the pool. */
+/** The stored readings that were taken after commands that change the pool were last shown or confirmed. */
 export function recallReadings(journal: Journal, nowMs: number): Observation {
   const sinceMs = lastChangeMs(journal);
   const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];

@@ -1,7 +1,10 @@
 /**
- * Chooses the observed pools that a runbook may learn from. Behind the rules, each side is read through its
- * own address. Other pools, above all test clusters, may have the same names and addresses, and must not
- * close a step.
+ * Chooses which of the pools observed in the editor a runbook may take its readings from, and joins them into one
+ * observation. One connection isn't enough: once firewall rules separate the two sides, the user observes each through an
+ * address of its own, such as 10.1.0.4:8301 and 10.2.0.4:8301.
+ *
+ * Unrelated pools, above all test clusters, may have the same member names and addresses, and must not finish a step. So
+ * an agent that was asked for its list (a reporter) counts only if it is known to be one of the runbook's members.
  */
 import { ipOf } from "../../../base/hostPort.ts";
 import { formatAddress } from "../../../base/address.ts";
@@ -23,7 +26,7 @@ import {
 
 export interface RunbookPool {
   readonly view: PoolView;
-  /** As for `observeView`. */
+  /** How far the pool's clock is ahead of the system's. */
   readonly aheadMs: number;
 }
 
@@ -82,8 +85,8 @@ export function observePools(
 }
 
 /**
- * The test cluster of a pool and when it was first seen, since a later cluster may have the same name;
- * undefined for a pool of real agents.
+ * Identifies the test cluster that a pool belongs to, by its name and the time when it was first seen, since a later
+ * cluster may have the same name. Undefined for a pool of real agents.
  */
 export function testClusterOf({ info, columns }: PoolView): string | undefined {
   const isTest = info.attach === "cluster" || info.attach === "simulation";
@@ -95,7 +98,10 @@ function testClusterName(poolId: string): string {
   return poolId.replace(/\/(lan\/[^/]*|wan)$/, "");
 }
 
-/** A test cluster's addresses mean nothing in another test cluster or on a real network. */
+/**
+ * Whether `view` is on the same network as the runbook's own pool: both are real, or both are in the same test cluster. A
+ * test cluster's addresses mean nothing outside it.
+ */
 function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefined): boolean {
   if (view === ownView) return own.testCluster === undefined || own.testCluster === testClusterOf(view);
   if (testClusterOf(view) === undefined) return own.testCluster === undefined;
@@ -108,9 +114,9 @@ function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefin
 }
 
 /**
- * The reporters that are known to be agents of the case: by node id, or because they were asked at the
- * address that the case has for them. A tunnel's address proves nothing. The runbook's own pool needs no
- * proof, unless all its agents have other node ids.
+ * The reporters of a view that are known to be the runbook's members: they have the same node id, or were asked at the
+ * address that the runbook has for them. A tunnel's address proves nothing. The pool that the runbook was opened for, and
+ * pools of its test cluster, need no such proof. A pool in which all known node ids differ never counts.
  */
 function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Reporter[] {
   const reader = new ViewReader();
@@ -138,7 +144,7 @@ function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase):
   return view.reporters.filter(({ member = -1, address }) => {
     const agent = byRow.get(member);
     if (agent === undefined) return false;
-    // An API has a port of its own.
+    // An API listens on another port than gossip, so compare only the host.
     const isAskedThere =
       view.info.attach === "api" ? hostOf(address) === agent.ip : address === agent.address;
     return agent.isSameId === true || isAskedThere;

@@ -1,6 +1,7 @@
 /**
- * What a runbook has read of each agent and when, for the dashboard, and which agents it has no recent
- * reading of.
+ * Tells the editor how well a runbook can read its agents. A runbook's steps need recent readings: each agent's member
+ * list, and often each server's Raft configuration. `readingsView` makes the dashboard's table of when each was last
+ * read, with counts such as 5 of 6 lists. `unreadAgents` finds the agents that have no recent reading.
  */
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { either, textOf } from "../../../base/message.ts";
@@ -21,7 +22,7 @@ export function unreadAgents(context: RunbookContext): Record<"withoutList" | "w
   const sinceMs = nowMs - freshMs(journal.case.members.length);
   const lists = readingsSince(context, sinceMs);
   const raft = raftSince(context, sinceMs);
-  // A ring's lists belong to addresses, not to agents.
+  // Lists of Loki, Tempo, Mimir and Alertmanager carry no agent id, so match them by the address that they came from.
   const isRead = ({ id, ip }: CaseMember): boolean =>
     lists.has(id) || (seen.rings ?? []).some(({ from }) => from.includes(`${ip}:`));
   return {
@@ -30,7 +31,10 @@ export function unreadAgents(context: RunbookContext): Record<"withoutList" | "w
   };
 }
 
-/** `problems`: why a server's Raft configuration isn't read now, by the server's id. */
+/**
+ * `problems` says, by server id, why a server's Raft configuration can't be read. Undefined for the runbooks of Loki,
+ * Tempo, Mimir and Alertmanager, whose members can't be tracked one by one.
+ */
 export function readingsView(
   context: RunbookContext,
   problems: ReadonlyMap<number, string>,

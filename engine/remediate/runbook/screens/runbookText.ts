@@ -1,6 +1,11 @@
 /**
- * Writes a runbook as Markdown: what to run now, the steps, and the record of all that was offered, seen and
- * said.
+ * Writes a whole runbook, the steps that separate two merged pools, as a Markdown document for the command line and the
+ * editor. It is made from the journal, the runbook's saved state, and has these sections:
+ *
+ *     Now       the current step, what is missing, and the commands that were shown
+ *     Steps     all steps as a checklist, with their reasons and how to undo them
+ *     Evidence  the members with their sides, and the last test of the firewall rules
+ *     Record    the journal's log
  */
 import {
   list,
@@ -39,7 +44,7 @@ const CERTAINTY_TEXT: Readonly<Record<Certainty, Sentence>> = {
   possible: msg`not certain: make sure of the kind before you apply firewall rules`,
 };
 
-/** `commands` are those that were shown for the open step. `through` says which pools were read. */
+/** `commands` are those that were shown for the current step. `through` is a sentence such as "Read through dc1 LAN." */
 export function runbookMarkdown(
   journal: Journal,
   status: RunbookStatus,
@@ -102,7 +107,7 @@ function nowSection(
   ];
 }
 
-/** Commands appear only on request, so that the record has the time when they were shown. */
+/** The text in place of commands. They appear only on request, so that the journal can record when they were shown. */
 function nothingShown({ actions }: RunbookStatus): string {
   return actions.length === 0
     ? t`Nothing to run now.`

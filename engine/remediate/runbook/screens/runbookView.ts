@@ -1,5 +1,9 @@
 /**
- * A runbook for the dashboard. Everything is computed and printable, so the page needs no runbook machine.
+ * Turns a runbook, the steps that separate two merged pools, into the plain data that the dashboard shows
+ * (`RunbookView`): all steps, the current step with its commands, and the recent log. The input is the state from
+ * `../driver.ts`. Everything is computed and formatted here, so the page needs none of the runbook's logic.
+ *
+ * A verification is the test of the firewall rules in which pairs of members ping each other across the two sides.
  */
 import { joinMessages, t, textOf } from "../../../base/message.ts";
 import { lineText } from "../../firewall/plainText.ts";
@@ -36,13 +40,14 @@ import {
 } from "../state/step.ts";
 import { casePlan } from "../isolation/verification.ts";
 
-/** Maximum number of lines of the record that the page gets. */
+/** The page gets at most this many entries of the journal's log. */
 const RECORD_MAX = 50;
 
 /** All that the view of a runbook is made from. */
 export interface RunbookViewInput extends RunbookState {
+  /** Whether the runbook's pool is being observed. Always true for the short cure, which needs no connection. */
   readonly isAttached: boolean;
-  /** The pools that were read, in a sentence. */
+  /** A sentence that names the pools that were read, such as "Read through dc1 LAN (10.1.0.4:8301)." */
   readonly through: string;
   /** Commands that were shown for the open step, and are still allowed. */
   readonly shown: readonly AllowedCommands[];
@@ -193,7 +198,10 @@ function isolationView({ journal, seen, running }: RunbookViewInput): IsolationV
   };
 }
 
-/** Pairs with an answer; also those still to be asked, if the verification is running or never ran. */
+/**
+ * The pairs to draw: those with an answer, plus those still to be asked if the verification is running or never ran.
+ * Above `PAIRS_MAX`, open and unknown pairs are kept first.
+ */
 function shownPairs(
   { rounds }: IsolationPlan,
   rows: readonly IsolationRow[],

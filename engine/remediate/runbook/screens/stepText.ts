@@ -1,6 +1,8 @@
 /**
- * The open step of a runbook as text for a terminal: one instruction, its commands, and what is still
- * missing.
+ * Prints the current step of a runbook for a terminal, as `lanekeeper unmix next` shows it: one instruction, what is
+ * still missing, and the commands. The input is the runbook's saved state (the journal) and its status from
+ * `../runbook.ts`. The text is a title such as "Step 1 of 8: Copy Raft, now", labeled rows such as "do", "now" and
+ * "missing", and a section "To run". The Markdown document and the dashboard reuse some of the pieces.
  */
 import {
   detail,
@@ -39,7 +41,7 @@ import { waitText } from "../../waitTimes.ts";
 export interface StepTextOptions {
   /** The commands that were just offered. */
   readonly commands?: readonly ActionCommands[];
-  /** Where their files are. */
+  /** Gives the path at which a file of the commands was saved. */
   readonly pathOf?: (name: string) => string;
   /** Also show the reasons, the way back, and everything that is missing. */
   readonly why?: boolean;
@@ -71,7 +73,7 @@ export function stepText(
   const { journal } = context;
   if (current === undefined) return toTerminal(doneDocument(journal), terminal);
 
-  // During an alarm, the only commands are those that mend it.
+  // These rows are replaced by the warning during an alarm, when the only commands are those that fix the problem.
   const orders: Row[] = [
     ...reopenedRows(journal),
     ...(check.isStopped === true ? missingOf(check) : []).map((each): Row => [
@@ -79,7 +81,7 @@ export function stepText(
       lineText(each, SENTENCE_LENGTH_MAX),
     ]),
     [t`OUTAGE`, current.outage?.(journal) ?? ""],
-    // Commands that were just offered are no longer among the actions.
+    // Commands that were just shown drop out of `actions`, so `currentInstruction` would wrongly tell the user to wait.
     [
       t`do`,
       commands.length > 0 ? instructionOf(current, journal) : currentInstruction(current, journal, actions),
@@ -152,7 +154,7 @@ function progressRows(
   ];
 }
 
-/** `8 member lists 3 s ago; Raft of 6 servers 2 s to 1 min 5 s ago`. */
+/** How old the readings are: `8 member lists, 3 s ago; Raft of 6 agents, 2 s to 1 min 5 s ago`. */
 function ageText({ lists, raft }: Observation, nowMs: number): string {
   const summary = (readings: readonly (readonly [agent: number | undefined, atMs: number])[]) => {
     const newest = new Map([...readings].sort(([, one], [, other]) => one - other));
@@ -191,7 +193,7 @@ export function toRunBlocks(commands: ActionCommands, pathOf = (name: string) =>
   ];
 }
 
-/** `12 s to 1 min 3 s`; "" where it can't be computed. */
+/** How long a step takes, such as `12 s to 1 min 3 s`; "" if that can't be computed. */
 export function windowText(journal: Journal, { window }: RunbookStep): string {
   const span = window?.(journal);
   if (span === undefined) return "";

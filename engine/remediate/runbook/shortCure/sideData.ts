@@ -1,6 +1,12 @@
 /**
- * Whose data does each side hold? This is judged once, from the reports of `cure.sh save`. The journal keeps the
- * answer, and every later screen quotes it, whichever runbook follows.
+ * Judges whose data each side holds after two clusters, the sides, have merged their Rafts: its own, a mix, its own but
+ * frozen, or the other side's (`DataState`). The input is the reports that `cure.sh save` prints on each server.
+ *
+ * The user names a mark for each side: a KV key or job that only this side had. The script looks for both marks in each
+ * server's snapshots. If a new snapshot on stage-1 has prod's mark and not stage's, its data was `replaced`. A server is
+ * frozen if its data is ahead of the leader's log, so that it applies no new writes (see `isPastLog`).
+ *
+ * This is judged once. The journal keeps the answer, and every later screen quotes it, whichever runbook follows.
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { isShared } from "../../../diagnose/census/raftState.ts";
@@ -28,11 +34,11 @@ export function judgeData(
   return { a: judge("a"), b: judge("b") };
 }
 
-/** Why the marks prove nothing. */
+/** Why the marks prove nothing, if they look swapped or every server has both. Undefined if they are usable. */
 export function marksDoubt(runbookCase: RunbookCase, reports: readonly ServerReport[]): Message | undefined {
   const { names } = runbookCase;
 
-  // A merge can't replace the data of both sides.
+  // A merge can't replace the data of both sides. If both look replaced, the user has swapped the marks.
   const looksReplaced = (side: SideKey): boolean =>
     reportsOn(runbookCase, reports, side).some(({ files }) =>
       files.some(({ marks, servers }) => isForeign(marks, side) && servers.includes(side)),
@@ -46,7 +52,7 @@ export function marksDoubt(runbookCase: RunbookCase, reports: readonly ServerRep
     : undefined;
 }
 
-/** What the server of one of the reports holds. */
+/** Whose data the server of `report` holds. `reports` are those of all servers, for comparison with the leader's. */
 export function dataOn(
   runbookCase: RunbookCase,
   reports: readonly ServerReport[],
@@ -55,14 +61,16 @@ export function dataOn(
   const side = runbookCase.members[report.agent]?.side ?? "apart";
   if (side === "apart") return "unknown";
 
-  // A refused token may be a typo, so it counts only beside a snapshot of the other side's data.
+  // Normally only the new snapshot counts. A server that refused its side's token couldn't take one. The refusal may mean
+  // replaced data or just a typo, so there an older snapshot has to show the other side's data.
   const shown = report.files.filter(({ isCurrent }) => isCurrent || report.isRefused);
   if (shown.some(({ marks }) => isForeign(marks, side))) return "replaced";
   if (!hasMark(report, side)) return "unknown";
   if (isFrozen(runbookCase, reports, report)) return "frozen";
   if (report.wasFrozen) return "mixed";
 
-  // A mark is old, so a server can apply the other side's log without ever getting its mark.
+  // Following a leader of the other side that holds its own data means `mixed`, even without the other side's mark: a
+  // mark was written long ago, so a server can apply that side's new entries without ever getting it.
   const other = otherSide(side);
   const foreignLeader = reportsOn(runbookCase, reports, other).find(
     ({ agent }) => agent === leaderIn(report)?.id,
@@ -91,14 +99,15 @@ function isFrozen(runbookCase: RunbookCase, reports: readonly ServerReport[], re
   const logs = [report.logEnd, ...inSameRaft.map(currentFile)];
   if (logs.some((log) => log !== undefined && isPastLog(data, log))) return true;
 
-  // In the same term, it takes the leader's entries for its own, and so keeps a list in which the leader has no vote.
+  // If both logs are in the same term, the test above can't tell. A frozen server then mistakes the leader's entries for
+  // ones that it already has, and so keeps an old Raft configuration in which the leader has no vote.
   const ofLeader = inSameRaft.filter(({ agent }) => agent === leader?.id).map(currentFile);
   return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= data.index);
 }
 
 /**
- * Marks the new reports of servers that were frozen before. Once the log has passed a server's index, it looks healthy
- * again, but it has skipped all writes in between.
+ * Sets `wasFrozen` on the new reports of servers that were frozen before. Once the leader's log has passed a server's
+ * index, the server looks healthy again, but it has skipped all writes in between.
  */
 export function withEarlierFreezes(journal: Journal, added: readonly ServerReport[]): ServerReport[] {
   const earlier = savedReports(journal);
@@ -110,7 +119,7 @@ export function withEarlierFreezes(journal: Journal, added: readonly ServerRepor
   );
 }
 
-/** The state of a side, whose servers may differ. */
+/** Combines the states of a side's servers, which may differ, into one. */
 function combine(ofServers: readonly DataState[]): DataState {
   const has = (state: DataState): boolean => ofServers.includes(state);
 
@@ -123,18 +132,19 @@ function hasMark(report: ServerReport, side: SideKey): boolean {
   return currentFile(report)?.marks.includes(side) === true;
 }
 
+/** Whether a snapshot with these marks has only the other side's data. */
 function isForeign(marks: readonly SideKey[], side: SideKey): boolean {
   return marks.includes(otherSide(side)) && !marks.includes(side);
 }
 
 /** Whether a new snapshot of that side could have writes that the first one lacks. */
 export function mayGainFromSaving({ case: { strayToRecover }, data }: Journal, side: SideKey): boolean {
-  // Under a leader of their own, frozen servers apply writes again.
+  // With the stray server stopped, the frozen servers elect a leader of their own, and apply writes again.
   if (strayToRecover !== undefined) return true;
   return data?.[side].state !== "frozen" && data?.[side].state !== "replaced";
 }
 
-/** The line that screens quote: `prod: its own; stage: mixed`. "" if the servers haven't all reported. */
+/** The line that screens quote: `prod: its own; stage: mixed`. It is "" until all running servers have reported. */
 export function dataLine(journal: Journal): Message {
   const { names, stray } = journal.case;
   const reports = savedReports(journal);

@@ -1,4 +1,15 @@
-/** The merge that a runbook undoes: its kind, each member's side, and the firewall format. Plain JSON. */
+/**
+ * A case describes the merge that a runbook undoes: its kind, the members with their sides, and the firewall format. The
+ * sides, a and b, are the two groups of members to separate. For example, the clusters prod and stage are both called
+ * dc1, and one wrong join gave them one pool and one Raft: a case of kind `raft`, with prod as side a and stage as side
+ * b.
+ *
+ * `openCase` makes a case from a member list (the roster) and the user's choice of sides. The case is plain JSON, and is
+ * stored in the journal (`journal.ts`). `../steps/index.ts` picks the steps for it.
+ *
+ * The short cure (`../shortCure`) is the default runbook for a shared Raft: one side stops, is reset, and is restored
+ * from a snapshot. The other runbook for a shared Raft uses firewall rules.
+ */
 import type { Address } from "../../../base/address.ts";
 import { memoize } from "../../../base/collections.ts";
 import { t, type Message } from "../../../base/message.ts";
@@ -40,17 +51,18 @@ import { ambiguousNames } from "../../forceLeave/leavePlan.ts";
 
 /** One agent. `id` is its position in `RunbookCase.members`. */
 export interface CaseMember extends RosterMember {
+  /** `apart` means on neither side: the runbook leaves that member alone. */
   readonly side: SideKey | "apart";
-  /** Further addresses that the list gave for it: of the other IP family, or from before it moved. */
+  /** Further addresses that the list gave for this agent: of the other IP family, or from before it moved. */
   readonly alsoAt?: readonly Address[];
 }
 
-/** A side that is one server, whose data the user doesn't want. */
+/** A side that consists of one server, such as a laptop that joined by mistake, and whose data the user doesn't want. */
 export interface Stray {
   readonly side: SideKey;
-  /** Whether it was seen to have the other side's Raft data. If not, it still may. */
+  /** Whether the stray server was seen to hold the other side's Raft data. False doesn't rule that out. */
   readonly hasRaftData: boolean;
-  /** The other side's servers that never vote. */
+  /** Ids of the other side's servers that never vote. */
   readonly replicas: readonly number[];
 }
 
@@ -61,18 +73,28 @@ export interface RunbookCase {
    * Edition 3 adds the short cure.
    */
   readonly edition?: 2 | 3;
-  /** Why a shared Raft is separated with a firewall, and not by the short cure. */
+  /** Set if a shared Raft is separated with firewall rules instead of the short cure. The text says why. */
   readonly firewallReason?: string;
-  /** The short cure only removes this server. */
+  /** Set if the short cure only has to remove this stray server. */
   readonly stray?: Stray;
-  /** The side that stays is one stopped server, which the short cure starts alone. */
+  /**
+   * Set if this side is a single stopped server that has the newest data. It stays, and the short cure starts it as a
+   * Raft of one (`../shortCure/stoppedStray.ts`).
+   */
   readonly strayToRecover?: SideKey;
-  /** Two readings have shown a Raft on each side, although it lists the other side's servers. */
+  /**
+   * Set if the sides list each other's servers as Raft peers, but two readings have shown that each side has a Raft of
+   * its own (`../twoRafts.ts`).
+   */
   readonly hasForeignPeers?: boolean;
-  /** The runbook for LAN pools separates the servers' WAN pool too. A stored one without this keeps its steps and rules. */
+  /**
+   * Set if this runbook for LAN pools also separates the servers' WAN pool. A stored case without the flag keeps the
+   * steps and rules that it began with.
+   */
   readonly coversWan?: true;
   readonly kind: MergeKind;
   readonly certainty: Certainty;
+  /** The name of the pool, safe to print. */
   readonly pool: string;
   /** The members are those of a test cluster in the editor, which has no hosts. */
   readonly isPractice?: true;
@@ -84,7 +106,7 @@ export interface RunbookCase {
   readonly firewallFormat: FirewallFormatId;
   /** The findings that the kind follows from, one sentence each. */
   readonly findings: readonly string[];
-  /** ms since 1970. */
+  /** When the runbook was opened, in ms since 1970. */
   readonly openedAtMs: number;
 }
 
@@ -95,7 +117,7 @@ export interface CaseFinding {
   readonly sentence: Message;
 }
 
-/** Every merge in a live pool, or else in pasted text. */
+/** The findings that report a merge: those of the live pool if there is a `view`, otherwise those in the pasted text. */
 export function mergesShownBy(
   { view, evidence }: { readonly view: PoolView | undefined; readonly evidence: Evidence },
   lanes: readonly Lane[] = [],
@@ -112,12 +134,15 @@ export interface CaseOptions {
   readonly nowMs: number;
 }
 
-/** In order of precedence: kinds in which firewall rules do harm come first. */
+/**
+ * If findings of equal certainty suggest several kinds, the first here wins. Kinds in which firewall rules do harm come
+ * first.
+ */
 const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", "one-sided", "pools"];
 
 /**
- * The error gives the reason and advice. Merged LAN and WAN pools are always of kind `lan-wan`, whatever was
- * chosen.
+ * Makes the case for a new runbook, or returns why none can be opened, with advice. Evidence overrides `options.kind`:
+ * merged LAN and WAN pools always get the kind `lan-wan`.
  */
 export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions): Result<RunbookCase, string> {
   if (roster.testCluster?.real !== undefined)
@@ -169,8 +194,9 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     openedAtMs: options.nowMs,
   };
 
-  // While Raft is unread, the `raft` runbook is the safe choice: it saves the data first, then checks for a merge.
-  // Raft soon drops a stray server that was stopped, which may have changed the data before.
+  // Switch from `pools` to `raft` if the sides could share a Raft and nothing rules that out. The `raft` runbook is the
+  // safe choice, because it saves the data first and then checks. Nothing rules it out if Raft wasn't read, or if one
+  // side is a single stopped server: Raft soon drops such a server, but it may have changed the data before.
   const stray = straySide(runbookCase);
   const isStrayGone = stray !== undefined && split[stray].every(({ state }) => isGone(state));
   const isRaftUnknown = options.kind === undefined && ((roster.raft ?? []).length === 0 || isStrayGone);
@@ -235,7 +261,7 @@ export function isShortCure({ kind, edition, firewallReason }: RunbookCase): boo
   return kind === "raft" && edition === 3 && firewallReason === undefined;
 }
 
-/** The side that is only one server, in a pool with a larger cluster. */
+/** The side that consists of a single server, if the other side has more than one member. */
 export function straySide(runbookCase: RunbookCase): SideKey | undefined {
   const split = caseSplit(runbookCase);
   return SIDES.find(
@@ -243,7 +269,7 @@ export function straySide(runbookCase: RunbookCase): SideKey | undefined {
   );
 }
 
-/** The roster of a case, for the modules that generate commands. */
+/** The case's members as a roster, the member list from which firewall rules and force-leaves are generated. */
 export function caseRoster({ pool, poolKind, poolType, members }: RunbookCase): Roster {
   return { name: pool, kind: poolKind, poolType, members, unread: [] };
 }
@@ -265,7 +291,8 @@ export function sideKinds(runbookCase: RunbookCase): Readonly<Record<SideKey, Po
 }
 
 /**
- * The side with more agents comes first. Behind the rules, it is the first to show the other side as failed.
+ * Both sides with their agent counts, the larger one first. Once gossip is blocked, the larger side is the first to show
+ * the other side as failed.
  */
 export function largerFirst({ members }: Pick<RunbookCase, "members">): readonly [SizedSide, SizedSide] {
   const sized = (key: SideKey): SizedSide => ({
@@ -283,14 +310,17 @@ export interface SizedSide {
 }
 
 /**
- * Kind `lan-wan`: ids of the WAN names whose server is also in the case under its LAN name. These aren't
- * separate agents.
+ * When LAN and WAN pools have merged, a server is listed twice, as `srv-1` and `srv-1.dc1`. Returns the ids of those WAN
+ * names, which aren't separate agents.
  */
 export function wanAliases(runbookCase: RunbookCase): ReadonlySet<number> {
   return new Set(lanWanMerge(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
 }
 
-/** The same sides and ids in the WAN pool, if the runbook covers that too: `prod-1` is `prod-1.dc1` there. */
+/**
+ * The case as it appears in the WAN pool; undefined unless the runbook covers that pool too. Ids stay the same. Servers
+ * keep their side and get their WAN name and port (`prod-1` becomes `prod-1.dc1`), and clients are on neither side.
+ */
 export const wanCaseOf = memoize(({ coversWan, ...runbookCase }: RunbookCase): RunbookCase | undefined => {
   if (coversWan !== true || runbookCase.kind !== "pools" || runbookCase.isPractice === true) return undefined;
 
@@ -307,7 +337,7 @@ export function hasSharedRaft(runbookCase: RunbookCase): boolean {
   return mayShareRaft(caseRoster(runbookCase), caseSplit(runbookCase));
 }
 
-/** Ids of the members that share their name with another member. */
+/** Ids of the members whose name could mean another member too, so that a force-leave might hit the wrong one. */
 export function ambiguousMembers(runbookCase: RunbookCase): ReadonlySet<number> {
   const names = ambiguousNames(runbookCase, caseSplit(runbookCase));
   return new Set(runbookCase.members.flatMap(({ id, name }) => (names.has(name) ? [id] : [])));
@@ -319,7 +349,10 @@ export function otherSide(side: SideKey): SideKey {
   return side === "a" ? "b" : "a";
 }
 
-/** The id is part of file names. IP ranges would make those hard to read. */
+/**
+ * The start of a case's id, made from the names of the sides. The id is part of file names, so sides that are given as IP
+ * ranges get `unmix` instead.
+ */
 function idPrefix({ a, b }: SidesRule): string {
   return a.ranges.length + b.ranges.length > 0 ? "unmix" : slug(`${a.name}_${b.name}`, 16);
 }

@@ -1,18 +1,18 @@
 /**
- * Keeps a runbook going after the computer's clock was set back. Otherwise no reading would be newer than the
- * open step until the clock had caught up.
+ * Keeps a runbook going after the computer's clock was set back. A step counts only member lists and Raft configurations
+ * that were read after it began. If a step began at 14:00 and the clock is then set to 13:00, nothing would count for an
+ * hour. So `../driver.ts` passes every journal, the runbook's saved state, through `correctClockSetback`.
  */
 import { t } from "../../../base/message.ts";
 import { addToLog, type Journal } from "./journal.ts";
 import { waitText } from "../../waitTimes.ts";
 
-/** A smaller setback is over before the next reading. */
+/** Smaller setbacks are ignored, because the clock has caught up by the next reading. */
 const SET_BACK_MS_MIN = 2_000;
 
 /**
- * If the journal has times in the future, moves all its times back by the same amount, so that the newest is
- * now. Their order and distances stay, and only new readings count. The log keeps the times that the clock
- * showed.
+ * If the journal has times in the future, moves all its times back by the same amount, so that the newest is now. Their
+ * order and distances are kept, and stored readings are dropped. The log keeps its original times.
  */
 export function correctClockSetback(journal: Journal, nowMs: number): Journal {
   const { case: runbookCase, verified, said, offered, isolation, readings } = journal;
@@ -54,8 +54,8 @@ export function correctClockSetback(journal: Journal, nowMs: number): Journal {
 }
 
 /**
- * Whether a file's modification time can be compared with the steps. After the clock was set back, a file
- * counts only once it was saved again.
+ * Whether the modification time of a file with an agent's output says when that output was read. A time in the future
+ * doesn't. After a setback, the time counts only once it differs from the one that `recordFileTime` noted.
  */
 export function isFileTimeReliable(
   { oldFiles }: Journal,

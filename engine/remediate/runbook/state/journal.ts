@@ -1,6 +1,14 @@
 /**
- * The state of a runbook, as plain JSON. The caller saves it, so that the runbook can continue after a
- * restart.
+ * The journal is the whole state of a runbook, as plain JSON: the merge to undo (`case.ts`), the steps that are done, the
+ * commands that were shown, and what the user confirmed. The command line and the editor save it, so that a runbook
+ * survives a restart. `../runbook.ts` advances it. For example, this journal is at its second step:
+ *
+ *     { verified: { freeze: 1718000060000 }, said: [{ step: "freeze", what: "done", atMs: 1718000060000 }], ... }
+ *
+ * A side is one of the two groups of members to separate, and "the rules" are the firewall rules between them. A reading
+ * is one agent's member list or Raft configuration at one moment. The short cure (`../shortCure`) separates a shared Raft
+ * without a firewall: one side leaves, and is restored from a snapshot. Members are referred to by their index in
+ * `case.members`, and times are in ms since 1970.
  */
 import { t, textOf, type Message } from "../../../base/message.ts";
 import { fromStoredMember, toStoredMember, type StoredMember } from "../../firewall/storedMember.ts";
@@ -66,11 +74,12 @@ export interface UserStatement {
    * stopped.
    */
   readonly what: "done" | "kept" | "down";
+  /** For `down`: the id of the stopped member. */
   readonly member?: number;
   readonly atMs: number;
 }
 
-/** Commands that were shown, so they may have been run. `action` is an `actionKey`. */
+/** A record that commands were shown to the user, so they may have been run. `action` is an `actionKey` (`step.ts`). */
 export interface Offer {
   readonly action: string;
   readonly atMs: number;
@@ -81,14 +90,17 @@ export interface LogEntry {
   readonly text: string;
   /** If this entry reopened earlier steps, the reason. */
   readonly reopenedFor?: string;
-  /** They are the steps of another runbook. */
+  /** Set if the steps were reopened because the case switched to another runbook. */
   readonly isNewRunbook?: true;
 }
 
+/** The result of the last test of the firewall rules, in which members pinged each other across the sides. */
 export interface StoredVerification {
   readonly atMs: number;
   readonly rows: readonly IsolationRow[];
-  /** Whether the rules had been confirmed on every host, so that no rollback timer was running. */
+  /**
+   * Whether the rules had been confirmed on every host. Until then, a timer may remove them, so the result doesn't count.
+   */
   readonly isConfirmed: boolean;
 }
 
@@ -134,7 +146,9 @@ interface StoredReading {
 export interface StoredList extends StoredReading {
   /** One character for each member of the case: the code of its state, or "-" if the list doesn't name it. */
   readonly states: string;
+  /** Whether ACLs may hide members from this list. */
   readonly isPartial: boolean;
+  /** Names of running members that aren't in the case. */
   readonly unknownMembers: readonly string[];
 }
 
@@ -142,39 +156,46 @@ export interface StoredRaft extends StoredReading {
   readonly peers: readonly RaftMember[];
 }
 
-/** The first reading in which a server had this leader, and only voters of its own side. */
+/**
+ * The first reading in which `server` named `leader` as the leader of a Raft in which only the server's own side takes
+ * part. `../twoRafts.ts` compares a later reading with it.
+ */
 export interface OwnLeader {
   readonly server: number;
   readonly leader: number;
-  /** In the short cure, by the server's clock. */
+  /** When the reading was taken. In the short cure, this comes from the server's clock. */
   readonly atMs: number;
 }
 
-/** A file on a server, with the data of that server's side. */
+/** A Raft snapshot file on the server `agent`, with the data of that server's side. */
 export interface DataSnapshot {
   readonly agent: number;
   readonly path: string;
   readonly takenAtMs: number;
-  /** When the first snapshot of the same data was taken. It has no later write. */
+  /** When the earliest snapshot with the same last log entry was taken. The file holds no write after that time. */
   readonly dataAtMs?: number;
   /** Whether it is from before the merge, and so holds nothing of the other side. */
   readonly isClean: boolean;
-  /** The index of its last log entry. Earlier releases stored neither this nor `hasOtherMark`. */
+  /** The index of its last log entry. Journals of earlier releases have neither this nor `hasOtherMark`. */
   readonly index?: number;
+  /** Whether it contains the other side's mark (see `DATA_STATES`). */
   readonly hasOtherMark?: boolean;
 }
 
 /**
- * - `own`: it has its own mark, and no sign of the other side's log.
+ * Whose data a side holds after its Raft has merged with another. To tell, the user names a mark for each side: a KV key
+ * or job that only this side had. `../shortCure/sideData.ts` judges the state.
+ *
+ * - `own`: the side has its own mark, and no sign of the other side's log.
  * - `mixed`: it has data of both sides, and may lack some of its own.
  * - `frozen`: it has its own data, but has applied no write since the merge.
  * - `replaced`: it has the other side's data instead of its own.
- * - `unknown`: the reports don't show it.
+ * - `unknown`: the servers' reports don't show it.
  */
 export const DATA_STATES = ["own", "mixed", "frozen", "replaced", "unknown"] as const;
 export type DataState = (typeof DATA_STATES)[number];
 
-/** What a side held before anything was changed. */
+/** What data a side held before the runbook changed anything. */
 export interface SideData {
   readonly state: DataState;
   /** Its newest snapshot from before the merge. */
@@ -183,12 +204,13 @@ export interface SideData {
 
 /** What the short cure has decided from the servers' reports. */
 export interface Decision {
+  /** The side that keeps running. The other one is the leaving side. */
   readonly stays: SideKey;
   /** The newest snapshot with the leaving side's own data. */
   readonly file: DataSnapshot;
-  /** If that one isn't clean, the newest that is. The user chooses between them. */
+  /** If `file` may hold the other side's data: the newest snapshot from before the merge. The user chooses between them. */
   readonly cleanFile?: DataSnapshot;
-  /** Whether `file` is from a later save than the first, for which the side was to pause its applications. */
+  /** Whether `file` comes from a second save, before which the user was asked to pause the side's writes. */
   readonly isSavedAgain?: boolean;
   /** Whether the leaving side's data is `replaced`. A journal of release 0.1.0 has only this, and no `data`. */
   readonly isOverwritten: boolean;
@@ -196,7 +218,7 @@ export interface Decision {
   readonly order: readonly number[];
   /** For each side, a Raft index from before the merge: no key below it was written by the other side. */
   readonly cleanIndex: Readonly<Record<SideKey, number>>;
-  /** Other datacenters or regions. The leaving side's new key would cut it off from them. */
+  /** Other datacenters or regions in the federation. The leaving side's new gossip key would cut it off from them. */
   readonly datacenters: readonly string[];
   /** Servers that never vote. */
   readonly replicas?: readonly number[];
@@ -209,15 +231,17 @@ export interface Journal {
   readonly case: RunbookCase;
   /** When each step was verified last, ms since 1970; a step that is reopened is not in it. */
   readonly verified: Readonly<Partial<Record<StepId, number>>>;
-  /** When the current step began. It counts only readings that are newer. */
+  /** When the current step began. Its check counts only readings that are newer. */
   readonly stepSinceMs: number;
+  /** What the user has confirmed, oldest first. */
   readonly said: readonly UserStatement[];
+  /** The commands that were shown, oldest first. */
   readonly offered: readonly Offer[];
   /** Since when every agent has shown every member of the other side as failed or gone, without a break. */
   readonly failedSinceMs?: number | undefined;
   /** When every agent was last seen to show every member of the other side as left or gone. */
   readonly leftAtMs?: number | undefined;
-  /** Since when no agent was missing or shown as failed by its own side. */
+  /** Since when, without a break, every agent has answered and has been shown as running by its own side. */
   readonly presentSinceMs?: number | undefined;
   /** When the commands that lift the rules were shown: from then on, the rules may be gone. */
   readonly liftedAtMs?: number | undefined;
@@ -225,38 +249,42 @@ export interface Journal {
   readonly isWanApart?: boolean | undefined;
   /** Kind `raft`: the side that keeps its Raft. */
   readonly survivor?: SideKey | undefined;
-  /** Kind `raft`: the other side took Raft over, so each side may have the other's entries. */
+  /** Kind `raft`: the lead passed from one side to the other during the runbook, so both sides need a restore. */
   readonly wasTakenOver?: boolean | undefined;
-  /** Kind `raft`: what a second reading must confirm, to show that each side has its own Raft. */
+  /** Kind `raft`: the first readings that showed a separate Raft on each side. A second reading must confirm them. */
   readonly ownLeaders?: readonly OwnLeader[] | undefined;
   /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
-  /** The short cure: the newest report of each server, for the open step. */
+  /** The short cure: each server's newest output of `cure.sh`, for the current step. */
   readonly reports?: readonly ServerReport[] | undefined;
   readonly decision?: Decision | undefined;
-  /** Absent if no server has reported its data. */
+  /** Whose data each side holds. Absent if no server has reported its data. */
   readonly data?: Readonly<Record<SideKey, SideData>> | undefined;
-  /** Rings: the names that members had after the last round of restarts. */
+  /** For Loki, Tempo, Mimir and Alertmanager: the names of the members after the last round of restarts. */
   readonly runningNames?: readonly string[] | undefined;
   readonly isolation?: StoredVerification | undefined;
   /** The problem that must be fixed or rolled back before the steps continue; "" if there is none. */
   readonly alarm: string;
   /** A problem that one reading showed. No commands are offered until a later one confirms or refutes it. */
   readonly doubt?: { readonly sinceMs: number; readonly reason: string } | undefined;
-  /** When the runbook was opened or resumed. Older readings no longer lead to offers. */
+  /** When the runbook was opened or resumed. No force-leave is offered on the basis of older readings. */
   readonly resumedAtMs: number;
   /**
    * Set once the clock was set back: the modification time of each file when it was first read after that.
    */
   readonly oldFiles?: Readonly<Record<string, number>> | undefined;
-  /** Contact its addresses only if this user has confirmed them: a journal may come from anywhere. */
+  /**
+   * How to reach the pool. Contact these addresses only if this user has confirmed them: a journal may come from
+   * anywhere.
+   */
   readonly access?: Access | undefined;
-  /** The kind of problem that each URL of `access` had on the last screen, which has shown it. */
+  /** For each URL in `access`, the kind of problem that the last run has already shown, so that it isn't repeated. */
   readonly apiProblems?: Readonly<Record<string, string>> | undefined;
   /** Whether no URL of `access` has ever been reached, so that its scheme and port may be a wrong guess. */
   readonly isApiUnreached?: boolean | undefined;
   /** What release 0.1.0 stored in place of `access`: options as they were typed. */
   readonly readBy?: { readonly gossip?: string; readonly api?: string } | undefined;
+  /** The newest readings of each agent, kept between runs by `../readings/readings.ts`. */
   readonly readings?:
     | {
         readonly lists: readonly StoredList[];
@@ -264,7 +292,7 @@ export interface Journal {
         readonly wan?: readonly StoredList[];
       }
     | undefined;
-  /** The record, oldest first. */
+  /** What has happened so far, oldest first. Screens show it as the "Record". */
   readonly log: readonly LogEntry[];
 }
 

@@ -1,6 +1,12 @@
 /**
- * An observation is what was read from both sides, in terms of a case's member ids. Steps are checked against
- * it.
+ * Turns a live pool or pasted output into an observation: the member lists and Raft configurations that were read from
+ * the agents. A runbook's steps are checked against observations.
+ *
+ * The case (`case.ts`) is the runbook's fixed list of members, each on one of the two sides to separate. An observation
+ * refers to members by their ids in the case. If prod-1 is member 0 and stage-1 is member 3, then `consul members` on
+ * prod-1 becomes a `ListReading` with `agent: 0`, whose `stateOf(3)` may be "failed".
+ *
+ * A member that is missing from a list counts as gone, so much of this file makes sure that a list is complete.
  */
 import { ipOf } from "../../../base/hostPort.ts";
 import { t, type Message } from "../../../base/message.ts";
@@ -55,11 +61,11 @@ export interface RaftMember {
   readonly raftId: string;
   readonly voter: boolean;
   readonly leader: boolean;
-  /** A non-voter whose index is shown, and above 0: the other servers reach it. */
+  /** Set for a non-voter whose log index is shown and is above 0, which proves that the leader reaches it. */
   readonly hasEntries?: true;
 }
 
-/** One pair of a verification, as the journal keeps it. */
+/** One result of the test of the firewall rules (`../isolation`): the member `helper` was asked to ping `target`. */
 export interface IsolationRow {
   readonly helper: number;
   readonly target: number;
@@ -74,11 +80,11 @@ export interface Observation {
   readonly raft: readonly RaftReading[];
   /** The same servers' lists of their WAN pool, if the runbook covers that too and any was read. */
   readonly wan?: Observation;
-  /** Instead of `lists`, in the runbook of a ring. */
+  /** Replaces `lists` for Loki, Tempo, Mimir and Alertmanager. */
   readonly rings?: readonly RingList[];
   /**
-   * Active members that aren't in the case, and unread rows that may be such members. Untrusted text: quote
-   * it.
+   * Names of running members that aren't in the case, and the positions of unparsable rows, which may be such members.
+   * This is untrusted text: quote it.
    */
   readonly unknownMembers: readonly string[];
   /** Sentences about members that returned after they had failed or left, and through which agent. */
@@ -110,8 +116,8 @@ export function combineObservations(parts: readonly Observation[], nowMs: number
 }
 
 /**
- * The observation of a live pool, with the lists of those `reporters` that answered. A pool's clock never
- * goes back, so it may be `aheadMs` ahead of the system's.
+ * The observation of a live pool, with the lists of those `reporters` (the agents that were asked) that answered. A
+ * pool's clock never goes back, so after the system's clock was set back it is `aheadMs` ahead; that is subtracted.
  */
 export function observeView(
   view: PoolView,
@@ -147,6 +153,7 @@ export function observeView(
     if (agent === undefined || answeredAtMs === 0 || problem !== undefined) return [];
 
     const stateIn = (row = -1): MemberState | undefined => reportedState(view, reporter, row);
+    // Members of the other side that this agent lists at a new address: from the id in the case to the row in the view.
     const moved = new Map(
       strangers
         .filter(({ id }) => isInPool(stateIn(id)))
@@ -174,7 +181,9 @@ export function observeView(
 }
 
 /**
- * The Raft readings in a view. For a guest, APIs are read separately, so only the last poll of the RPC ports counts.
+ * The Raft readings in a view, each with the row of the server that gave it. If the pool is observed over gossip
+ * (`shadow`), the servers' HTTP APIs are read elsewhere. Then only the last answers from their RPC ports count, and only
+ * if peer addresses are all that the case needs.
  */
 function raftIn(view: PoolView, runbookCase: RunbookCase, reporters: readonly Reporter[]) {
   const { info, raft = [], raftAnswers = [], atMs } = view;
@@ -189,7 +198,10 @@ function raftIn(view: PoolView, runbookCase: RunbookCase, reporters: readonly Re
     .map(({ member = "", peers }) => ({ row: findMember(view, member), readAtMs: atMs, peers }));
 }
 
-/** Whether it is enough to know who is listed. Once Raft has listed both sides, votes and leaders are needed. */
+/**
+ * Whether the addresses of the Raft peers are enough for this case. Once a Raft has listed servers of both sides, the
+ * runbook also needs to know who votes and who leads.
+ */
 export function areAddressesEnough({ kind, hasForeignPeers = false }: RunbookCase): boolean {
   return kind === "pools" && !hasForeignPeers;
 }
@@ -244,8 +256,8 @@ function observeAgents(
       agent: agentOf(pool.reporter === "" ? reporter : pool.reporter),
       isCounted: all.length === 1 && hasAllCounted(pool, evidence),
     }));
-    // Two lists of one agent are a table that was split. Each half would show the members of the other half
-    // as gone.
+    // If one text yields two lists of the same agent, a table was split. Ignore both: each half would show the members of
+    // the other half as gone.
     const isWhole = (agent: number | undefined): boolean =>
       pools.filter((pool) => pool.agent === agent).length === 1;
     return pools.map((pool) => ({ ...pool, agent: isWhole(pool.agent) ? pool.agent : undefined }));
@@ -275,7 +287,10 @@ function observeAgents(
   };
 }
 
-/** The peers of each complete configuration. To separate a shared Raft, it must also say who leads. */
+/**
+ * The peers of each pasted Raft configuration that was parsed completely. If the sides share Raft or list each other's
+ * servers, a configuration that doesn't name the leader is dropped too.
+ */
 function pastedPeers({ raft }: Evidence, runbookCase: RunbookCase): RaftMember[][] {
   return raft.flatMap((configuration) => {
     if (configuration.coverage.unread.length > 0) return [];
@@ -287,7 +302,10 @@ function pastedPeers({ raft }: Evidence, runbookCase: RunbookCase): RaftMember[]
   });
 }
 
-/** When LAN and WAN pools have merged, a table has the servers under both names, so its pool type is unclear. */
+/**
+ * Returns a test for whether a list has both LAN names (`srv-1`) and WAN names (`srv-1.dc1`) of the case. After LAN and
+ * WAN pools have merged, such a list belongs to the case, whichever pool type it was taken for.
+ */
 function hasLanAndWanNames(
   runbookCase: RunbookCase,
   caseIdOf: MemberIdLookup,
@@ -306,8 +324,10 @@ function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boole
 }
 
 /**
- * The list of one agent. With an unread row, or an unknown name at a member's address, a missing member
- * proves nothing. Such a list counts only if it shows a member of the other side as still active.
+ * Converts one agent's pasted list; the result has one reading or none.
+ *
+ * If a row couldn't be parsed, or an unknown name sits at a missing member's address, a missing member may not be gone.
+ * Such a list is kept only if it shows a member of the other side as still running, and missing members are `unknown`.
  */
 function toListReading(
   agent: number,
@@ -338,7 +358,8 @@ function toListReading(
   if (coverage.unread.length === 0 && !runbookCase.members.some(isHidden)) {
     if (isCounted || !mayHide({ members, product }))
       return [{ agent, atMs, stateOf: (id) => states.get(id) }];
-    // A token that can read a server's LAN name can read its WAN name too.
+    // ACLs may hide members, so a missing one is `unknown`. A missing WAN name does count as gone, because a token that
+    // can read a server's LAN name can read its WAN name too.
     const aliases = wanAliases(runbookCase);
     const read = (id: number): MemberState | undefined =>
       states.get(id) ?? (aliases.has(id) ? undefined : "unknown");
@@ -355,7 +376,10 @@ function toListReading(
   return isOtherSideActive ? [{ agent, atMs, stateOf: (id) => states.get(id) ?? "unknown" }] : [];
 }
 
-/** The member of the other side that an agent lists at a new address. Its own side may use the name too. */
+/**
+ * If `row` is a member of the other side that `agent` lists at a new address, returns that member's id. Undefined if the
+ * agent's own side has a member of that name too.
+ */
 function movedMemberId({ members }: RunbookCase, agent: number, row: Member): number | undefined {
   const own = members[agent];
   const named = members.filter(({ name }) => name === row.name);
@@ -379,6 +403,7 @@ export function memberIdLookup({ members }: RunbookCase): MemberIdLookup {
   return (name, ip) => exact.get(`${name}\n${ip}`) ?? (ip === "" ? names.get(name) : undefined);
 }
 
+/** Matches Raft peers with the servers of the case. */
 export function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]): RaftMember[] {
   // Peers are matched by address, because Raft names a server "(unknown)" until it has rejoined gossip.
   const aliases = wanAliases(runbookCase);

@@ -1,6 +1,10 @@
 /**
- * Member lists of rings and Alertmanagers, for their runbooks. Each restart gives a member another name, and
- * a pod another address too, so members are counted by side and not looked up one by one.
+ * Member lists for the runbooks of Loki, Tempo and Mimir (the rings) and of Alertmanager. `observation.ts` uses them in
+ * place of the lists of Consul, Nomad and Serf.
+ *
+ * These runbooks separate two merged pools by restarting every member. A restart gives a member a new name, and a pod a
+ * new address too, so members can't be looked up one by one in the runbook's case, its list of members. Instead, each
+ * listed member is only assigned to one of the two sides.
  */
 import { formatAddress } from "../../../base/address.ts";
 import { sideFinder, type MemberIdentity } from "../../../diagnose/census/sides.ts";
@@ -23,8 +27,9 @@ export interface RingList {
   readonly atMs: number;
   /** The running members. The side is undefined if nothing shows it. */
   readonly members: readonly (MemberIdentity & { readonly side: CaseMember["side"] | undefined })[];
-  /** Undefined unless the rings were read together with the list. */
+  /** Ring entries that belong to no running member. Undefined unless the rings were read together with the list. */
   readonly strays: readonly StrayInstance[] | undefined;
+  /** The Kafka partitions in the rings, with their owners. */
   readonly partitions?: readonly OwnedPartition[];
 }
 
@@ -33,7 +38,7 @@ export function addressCount(members: readonly MemberIdentity[]): number {
   return new Set(members.map((member) => (member.ip === "" ? member.name : formatAddress(member)))).size;
 }
 
-/** The lists of the reporters that answered. */
+/** The lists of the members that answered. `aheadMs` is how far the pool's clock is ahead of the system's. */
 export function ringListsOfView(
   view: PoolView,
   runbookCase: RunbookCase,
@@ -57,7 +62,7 @@ export function ringListsOfView(
     }));
 }
 
-/** Only whole lists count: any row that is missing may be of the other side. */
+/** The lists in pasted text. Incomplete lists are dropped, because any missing row may be a member of the other side. */
 export function ringListsOfText({ lists }: Evidence, runbookCase: RunbookCase, atMs: number): RingList[] {
   return lists
     .filter(

@@ -1,6 +1,15 @@
 /**
- * Reads what `cure.sh` prints on a server. A report names its server, so several can be pasted at once. The script's
- * output stays English.
+ * Parses the reports that `cure.sh save` and `cure.sh check` print on a server, and that the user pastes. `cure.sh` is
+ * the script of the short cure (`../shortCure`), which separates two clusters, the sides a and b, that share a Raft.
+ *
+ *     == save report prod_stage_3f2a/0 prod-1               the runbook's id, and the server's id and name
+ *     now 3-19105-1718000000000 marks=a servers=ab /PATH    a snapshot: term, index, time, and what it holds
+ *     log 8-17212                                           term and index of the last log entry
+ *     == lists                                              followed by the Raft peers and the members
+ *     == end
+ *
+ * A mark is a KV key or job that only one side had, so it shows whose data a snapshot holds. A report names its server,
+ * so several can be pasted at once. The script's output stays English.
  */
 import { chunks } from "../../../base/collections.ts";
 import { t } from "../../../base/message.ts";
@@ -15,7 +24,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, SIDES, type RunbookCase } from "./case.ts";
 import { memberIdLookup, raftMembers, type RaftMember } from "./observation.ts";
 
-/** An entry of Raft's log. Release 0.1.0 stored no term. */
+/** The position of an entry in Raft's log. Journals of release 0.1.0 have no term. */
 export interface LogPosition {
   readonly term?: number;
   readonly index: number;
@@ -34,19 +43,21 @@ export interface SavedFile extends LogPosition {
   readonly servers: readonly SideKey[];
 }
 
-/** `backup` is a file that the user has named. */
+/** Which file a side was restored from: its newest snapshot, one from before the merge, or a backup that the user named. */
 export const RESTORE_SOURCES = ["newest", "clean", "backup"] as const;
 
 export interface ServerReport {
   /** Id of the server. */
   readonly agent: number;
   readonly task: "save" | "check";
-  /** Whether the server refused its own side's token. It then shows its files, and nothing else. */
+  /**
+   * Whether the server refused its own side's ACL token. The report then has the snapshot files, but no peers or members.
+   */
   readonly isRefused: boolean;
   readonly files: readonly SavedFile[];
   /** The last entry of the server's log, just before its new snapshot. */
   readonly logEnd?: LogPosition;
-  /** Set if an earlier `save` on this server showed that it applied no writes. */
+  /** Set if an earlier `save` showed that this server was frozen (see `isPastLog`). */
   readonly wasFrozen?: true;
   readonly peers: readonly RaftMember[];
   /** Members that the server lists as running in its own pool. */
@@ -60,7 +71,7 @@ export interface ServerReport {
   readonly hasNewKey: boolean;
   readonly isRestored: boolean;
   readonly restoredFrom?: (typeof RESTORE_SOURCES)[number];
-  /** Whether the agent has run since before the restore, and so remembers the empty cluster. */
+  /** Whether the agent hasn't been restarted since the restore, and so still remembers the empty cluster. */
   readonly needsRestart?: boolean;
   /** Servers whose tags say that they never vote. */
   readonly replicas?: readonly number[];
@@ -86,11 +97,13 @@ export function leaderIn({ peers }: ServerReport): RaftMember | undefined {
 }
 
 /**
- * Whether a server is frozen. It never applies an index twice. Under a leader with a shorter log, it votes and
- * acknowledges writes, but applies none. In one log, a later term always has a higher index, so these two prove it:
+ * Whether a server's data is ahead of the Raft log, which means that the server is frozen. A server never applies an
+ * index twice. So under a leader with a shorter log, it votes and acknowledges writes, but applies none.
  *
- *     its data    term 3, index 19105
- *     the log     term 8, index 17212
+ * Within one log, a later term always has a higher index. A later term without a higher index proves two different logs:
+ *
+ *     data    term 3, index 19105
+ *     log     term 8, index 17212
  */
 export function isPastLog(data: LogPosition, log: LogPosition): boolean {
   return data.term !== undefined && log.term !== undefined && log.term > data.term && log.index <= data.index;
@@ -124,7 +137,7 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Serv
 
     const [body = "", after] = rest.split(END);
     const report = readBody(body, server.id, task === "save" ? "save" : "check", runbookCase);
-    // The script of an earlier release ends at the agent's error.
+    // The `cure.sh` of earlier releases stops at this error of the agent, without printing `== end`.
     if (after === undefined && task === "check" && body.includes("No cluster leader"))
       return fail(
         t`${lineText(server.name, 40)} has no leader. Start the servers that were stopped without \`cure.sh leave\`, and repeat step 4 there.`,
@@ -139,6 +152,7 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Serv
   return ok(reports);
 }
 
+/** Parses the text between a report's first line and `== end`. Undefined if a part is missing or unreadable. */
 function readBody(
   body: string,
   agent: number,
@@ -153,7 +167,7 @@ function readBody(
   const members = readMembers(lists, runbookCase);
   const hasPeers = raft.length === 1 || (task === "save" && lines.includes("no peers"));
   const listsExpected = task === "check" && hasWanPool(runbookCase.poolKind) ? 2 : 1;
-  // Every server lists itself. An empty answer must not pass for one without the other side.
+  // Every server lists itself. Requiring that keeps an empty member list from proving that the other side is gone.
   const listsItself = (task === "save" ? members.listed : members.alive).includes(agent);
   const isAllRead = [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
   const isWhole = hasPeers && lists.length === listsExpected && listsItself && isAllRead;
@@ -218,6 +232,7 @@ function readMembers(
     members
       .filter(({ state }) => state !== "left")
       .map(({ name, ip, state, agent }) => {
+        // Consul's WAN pool lists the servers again, as `prod-1.dc1`. Nomad's WAN pool is its only one.
         const isSecondPool = poolType === "wan" && !PRODUCTS[agent.product].onlyServersGossip;
         return {
           name,

@@ -1,4 +1,11 @@
-/** A step of a runbook: what it asks people to run, and how to see that it is done. */
+/**
+ * The types that all runbooks are built from. A runbook is a list of steps that separate two merged pools, the sides. A
+ * step has texts for the user, actions to offer, and a check that says whether it is done. An action is only data, such
+ * as `{ kind: "block", ports: "gossip" }`; `../commands/commands.ts` turns it into commands for the user to run.
+ *
+ * `../steps` and `../shortCure` define the steps, and `../runbook.ts` runs their checks. The journal is the runbook's
+ * saved state, an observation is what was read from the agents, and "the rules" are the firewall rules between the sides.
+ */
 import { msg, type Message } from "../../../base/message.ts";
 import type { RuleFile } from "../../firewall/format.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
@@ -9,12 +16,12 @@ import type { Window } from "../../waitTimes.ts";
 /** The rounds of restarts that separate rings. */
 export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
 
-/** What the short cure has the user run, in this order. */
+/** What the short cure, the runbook for a shared Raft that needs no firewall, has the user run, in this order. */
 export type CureTask =
   | "copy"
   | "copyStray"
   | "save"
-  /** Also on a stray server, which `save` leaves to the user. */
+  /** Like `save`, but also on a stray server (a side of one server), where `save` is optional. */
   | "saveAll"
   | "saveAgain"
   | "stop"
@@ -27,7 +34,7 @@ export type CureTask =
 
 /** What people are asked to run. The commands themselves are made in `../commands/commands.ts`. */
 export type Action =
-  /** Applies firewall rules. Those that leave the servers' RPC port open can't cost a quorum. */
+  /** Applies firewall rules. Rules for `gossip` leave the servers' RPC port open, so they can't cost a quorum. */
   | { readonly kind: "block"; readonly ports: "gossip" | "gossipAndRpc" }
   | {
       readonly kind: "forceLeave";
@@ -41,9 +48,9 @@ export type Action =
   | { readonly kind: "saveSnapshots" }
   /** The side pauses its applications, and saves what they wrote since its first snapshot. */
   | { readonly kind: "saveAgain"; readonly on: SideKey }
-  /** The side's servers refuse RPC connections from those of the other side, and still open their own. */
+  /** Makes the servers of side `on` drop RPC connections from the other side's servers. Outgoing connections still work. */
   | { readonly kind: "guardRpc"; readonly on: SideKey }
-  /** The server restarts without its Raft log, and gets that of its leader. */
+  /** Restarts the server without its Raft log, so that it gets the log of its leader. */
   | { readonly kind: "resetServer"; readonly member: number }
   | { readonly kind: "recoverPeers"; readonly on: SideKey }
   | { readonly kind: "restoreSnapshot"; readonly on: SideKey }
@@ -53,7 +60,9 @@ export type Action =
   | { readonly kind: "readSnapshots" }
   | { readonly kind: "stopAll" | "clean" | "startServers" | "startClients" }
   | { readonly kind: "restart"; readonly round: RestartRound }
+  /** Removes the other side's instances from the hash rings of side `on`. */
   | { readonly kind: "forget"; readonly on: SideKey; readonly instances: readonly string[] }
+  /** Removes the firewall rules at the end of the runbook. */
   | { readonly kind: "lift" }
   /** Undoes the rules because they do harm. */
   | { readonly kind: "rollBack" };
@@ -73,11 +82,11 @@ export interface ActionCommands {
    * Lines to run only after a person has checked something. Never shown or copied in one block with `lines`.
    */
   readonly afterwards?: { readonly check: string; readonly lines: readonly string[] };
-  /** What to know before, and what is not known from here; one sentence each. */
+  /** What the user should know first, including what Lanekeeper can't know about the hosts; one sentence each. */
   readonly notes: readonly Message[];
 }
 
-/** Everything that a step decides from. */
+/** The input of a step's check: the runbook's saved state, what was read from the agents, and the time. */
 export interface RunbookContext {
   readonly journal: Journal;
   readonly seen: Observation;
@@ -96,9 +105,9 @@ export interface StepCheck {
   readonly isManual?: boolean;
   /** Whether the readings forbid going on, and waiting won't help. */
   readonly isStopped?: boolean;
-  /** Offers the runbook with a firewall instead, for this reason. */
+  /** If set, the user may switch from the short cure to the runbook with firewall rules. The text says why. */
   readonly firewallReason?: Message;
-  /** Offers to remove a stray server, if the user answers that its data isn't wanted. */
+  /** If set, the user is asked whether a stray server's data is unwanted, in which case that server is simply removed. */
   readonly strayQuestion?: Message;
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
@@ -106,13 +115,17 @@ export interface StepCheck {
   readonly bySide?: readonly SideCount[];
 }
 
+/** A progress count: `good` of the side's `of` agents show what the step waits for. */
 export interface SideCount {
   readonly side: SideKey;
   readonly good: number;
   readonly of: number;
 }
 
-/** A problem that an observation proves. */
+/**
+ * A setback that an observation shows, such as a member of the other side that is alive again after the rules were
+ * applied.
+ */
 export interface Relapse {
   /**
    * The step to open again. If undefined, the current step stays, and only actions that fix the problem are
@@ -120,7 +133,7 @@ export interface Relapse {
    */
   readonly backTo: StepId | undefined;
   readonly reason: Message;
-  /** An election can look the same, so `backTo` waits for a second reading. */
+  /** Set if the problem may be temporary, like an election. The runbook then goes back only if a second reading shows it. */
   readonly mayPass?: boolean;
   /** Actions that fix the problem, besides undoing the rules. */
   readonly mend?: readonly Action[];
@@ -129,22 +142,25 @@ export interface Relapse {
 export interface RunbookStep {
   readonly id: StepId;
   readonly title: Message;
-  /** The step has nothing to do or to check in this case. */
+  /** Set if the step has nothing to do or to check for this merge. `../steps/index.ts` then leaves it out. */
   readonly isNeedless?: boolean;
   /** The one thing to do. */
   readonly instruction: Message | ((journal: Journal) => Message);
   /** The task of `cure.sh` whose output decides this step. */
   readonly report?: "save" | "check";
   /**
-   * Who loses service once the instruction is followed. It is shown before the commands, and never folded.
+   * A warning about who loses service once the instruction is followed. It is shown before the commands, and never
+   * collapsed.
    */
   readonly outage?: (journal: Journal) => Message | undefined;
   /** What to do while `actions` is empty, if that is more than to wait for the next reading. */
   readonly meanwhile?: RunbookStep["instruction"];
-  /** The reasons. Like the three texts below, they may be folded. */
+  /** Why the step is needed. Screens may collapse this and the three texts below. */
   readonly why: Message;
   readonly doneWhen: Message;
+  /** What to do if the step doesn't succeed. */
   readonly otherwise: Message;
+  /** How to undo the step. */
   readonly goBack: Message;
   /** How long it takes, where that can be computed. */
   readonly window?: (journal: Journal) => Window;
@@ -157,7 +173,7 @@ export interface RunbookStep {
 
 export interface Runbook {
   readonly steps: readonly RunbookStep[];
-  /** Called with each observation, before the check of the current step. */
+  /** Looks for a setback. Called with each observation, before the check of the current step. */
   readonly relapse: (context: RunbookContext) => Relapse | undefined;
   readonly remaining?: (journal: Journal) => Remaining | undefined;
 }
@@ -212,7 +228,7 @@ export function currentInstruction(step: RunbookStep, journal: Journal, actions:
   return instructionOf({ instruction }, journal);
 }
 
-/** Whether the step reads what this action prints, although it is done by a confirmation. */
+/** Whether the user may paste what this action prints, although a confirmation is enough to finish the step. */
 export function hasOptionalReport(action: Action): boolean {
   return action.kind === "cure" && action.task === "saveAgain";
 }

@@ -1,4 +1,11 @@
-/** What a separation leaves behind, for the last screen: foreign or missing data, known secrets, and a shared key. */
+/**
+ * Notes and commands for a runbook's last screen, about what separating two clusters (the sides) doesn't repair: foreign
+ * or missing data, secrets that the other side has seen, and a gossip key that both still share. For example: "The data
+ * of stage froze at the merge. Its later writes are only in prod."
+ *
+ * What each side holds comes from the journal's `data`, which `../shortCure/sideData.ts` has judged. A mark is a KV key
+ * or job that only one side had, and a clean snapshot is one from before the merge.
+ */
 import { joinMessages, msg, t, type Message } from "../../../base/message.ts";
 import { PRODUCTS, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
@@ -50,7 +57,7 @@ function cleanFileText(journal: Journal, side: SideKey): Message {
   return msg`Its clean snapshot is \`${quoteIfNeeded(file.path)}\` on ${host}. \`${restore}\` of that file loses all writes after ${dataTime(file)}.`;
 }
 
-/** Lists the data on one server of each side. `more` is run there too. */
+/** Commands that list the data on one server of each side, for the user to review. `more` are further lines to run there. */
 export function reviewCommands(journal: Journal, more: readonly string[]): ActionCommands {
   const servers = SIDES.flatMap((side) => serversOf({ journal }, side).slice(0, 1));
   const lines = [...onEach(servers), ...raftProductOf(journal.case.poolKind).raft.review, ...more];
