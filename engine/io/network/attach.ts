@@ -1,6 +1,16 @@
 /**
- * Attaches to a pool as the user asked: resolves the name, wraps the secrets, and tries each address in turn.
- * Each way in is loaded on demand, so that asking an API doesn't load the SWIM engine.
+ * Starts observing a live pool ("attaches" to it). The commands and the extension's pool worker pass in an
+ * `AttachRequest`. They get back a `PoolSource` that keeps a view of the pool up to date, or a problem to show the
+ * user.
+ *
+ * There are three ways to attach:
+ * - As a guest (`GuestPool`), for a gossip address such as 10.1.0.4:8301. A guest reads member lists and sends pings,
+ *   but never joins.
+ * - Through an API (`ApiPool`), for an address such as http://10.1.0.4:8500 or a Kubernetes namespace.
+ * - As a member (`MemberPool`), which really joins the pool. See `planMember` and `attachMember`.
+ *
+ * The seed is the address that the user gave. A ring is a pool of Loki, Tempo, Mimir or Alertmanager. The gossip code
+ * is imported on demand, so that reading an API doesn't load the SWIM engine.
  */
 import { formatAddress, parseIp, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
@@ -54,7 +64,10 @@ import {
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
-/** Attaches as the request says and resolves with the first answer; detaches again if nobody answers. */
+/**
+ * Attaches through an API if the request has one, and otherwise as a guest. Resolves once the pool has answered. On
+ * failure, the pool is detached again. `trace` gets a line for each packet and stream of a guest.
+ */
 export async function attachPool(
   request: AttachRequest,
   trace?: (line: string) => void,
@@ -70,13 +83,18 @@ export async function attachPool(
   return attached;
 }
 
-/** A tunnel or a proxy resolves a name by itself. */
+/**
+ * Whether this machine can know the seed's IP addresses. Behind a tunnel or a proxy, the far end resolves a host name.
+ */
 function isResolvedHere({ seed, via, api }: AttachRequest): boolean {
   const proxy = api !== undefined && "url" in api ? proxyFor(new URL(api.url)) : ok(undefined);
   return parseIp(seed.host).ok || (via === undefined && proxy.ok && proxy.value === undefined);
 }
 
-/** Reads the list at one address of the seed's name. A URL keeps that name, for its certificate and its login. */
+/**
+ * Reads the member list once at `ip`, one of the addresses that the seed's host name resolves to. An HTTP request
+ * connects to `ip` but keeps the host name in its URL, because the certificate and the login are for that name.
+ */
 async function readOnceAt(ip: string, given: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
   const { api, seed } = given;
   const request = {
@@ -100,7 +118,11 @@ async function readOnceAt(ip: string, given: AttachRequest): Promise<Result<Pool
   return ok(view);
 }
 
-/** If the seed is down, tries the remembered members. If all fail, a refused key says more than the seed's silence. */
+/**
+ * Attaches as a guest at the seed. If the seed is down, tries the members that are remembered from the last session,
+ * and accepts the first whose list still shows the same pool. If none does and one of them refused the gossip key, that
+ * problem is returned, since it helps the user more than the seed's silence.
+ */
 async function attachAtAnyMember(
   request: AttachRequest,
   trace?: (line: string) => void,
@@ -126,7 +148,7 @@ export async function attachGuest(
   given: AttachRequest,
   trace?: (line: string) => void,
 ): Promise<Result<GuestPool, PoolProblem>> {
-  // A watch attaches to further pools long after its start.
+  // Read the key file again: a long-running command may attach to another pool after the keys were rotated.
   const keys = (await readKeysAgain(given.keyFile)).map((key) => key.reveal());
   const request = keys.length === 0 ? given : { ...given, keys };
 
@@ -140,7 +162,10 @@ export async function attachGuest(
   });
 }
 
-/** Checks by ping that the seed is `seedMember`. A list doesn't name its sender, but only the named member acks. */
+/**
+ * Returns a problem if the seed isn't the member that the user named, as srv-1 in `srv-1=127.0.0.1:18301`. A member
+ * list doesn't say who sent it, so this sends a ping, which only the member with that name acknowledges.
+ */
 async function wrongMember(
   pool: GuestPool,
   { seed, seedMember: member }: AttachRequest,
@@ -216,11 +241,15 @@ async function attachHttp(
 
   const page = await ringAgentAt({ ...api, kind: "ringPage" }, tunnel);
   const ring = await startPolling({ ...request, kind: "ring" }, page);
+  // If both attempts failed, report the ring's error only at a port that is typical of a ring, such as Loki's 3100.
   if (ring.ok || raftProductsAt(withPort(host, port)).length === 0) return ring;
   return choice.ok ? agent : fail(tokenWithheld(api.url, agent.error));
 }
 
-/** If a secret was withheld, that is why the agent refuses. */
+/**
+ * Passes on why `chooseSecret` gave this address no secret, if it withheld one. If the agent refused us, that reason
+ * replaces the refusal. If attaching worked, the reason is stored on the pool.
+ */
 function withReasonOf(
   { withheld }: SecretChoice,
   attached: Result<ApiPool, PoolProblem>,
@@ -230,6 +259,7 @@ function withReasonOf(
   return attached;
 }
 
+/** Attaches to a Consul or Nomad agent. It is asked as Consul first, and again as Nomad if its answers show that. */
 async function attachAgent(
   request: AttachRequest,
   api: HttpAccess,
@@ -249,7 +279,7 @@ async function attachAgent(
 
   const agent = new ConsulAgent(http, request.poolType, serversBeside(http), request.otherClients);
   const consul = await startPolling(request, agent);
-  // A list that was refused doesn't show whose API this is.
+  // If the member list was refused, its format can't identify Nomad. Try /v1/regions, which only Nomad has.
   const isNomad =
     http.isNomad || (consul.ok && consul.value.snapshot().count === 0 && (await http.hasRegions()));
   if (!isNomad) return consul;
@@ -275,7 +305,8 @@ async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Re
   const problem = await pool.start();
   if (problem === undefined) return ok(pool);
 
-  // While there is a leader, a list that fails is the user's to mend, unless gossip gives one.
+  // There is no member list. Stay attached anyway if the Raft answers show an outage (no leader, or an unreachable
+  // one), or if a guest supplies the members. Otherwise the user has something to fix, such as the token, so fail.
   const { raftAnswers = [] } = pool.snapshot();
   const isUseful = raftAnswers.some(
     ({ leader, proof }) => leader === "" || proof?.outcome === "broken" || watch === "besideGossip",
@@ -292,6 +323,7 @@ async function unlessFailed<Pool extends PoolSource>(
   return fail(problem);
 }
 
+/** Calls `attach` with each IP address of the seed in turn. Returns the first success, or else the last failure. */
 async function firstThatAnswers<Pool extends PoolSource>(
   { seed, via }: AttachRequest,
   attach: (ip: string) => Promise<Result<Pool, PoolProblem>>,
@@ -307,6 +339,7 @@ async function firstThatAnswers<Pool extends PoolSource>(
   return last ?? fail({ kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
 }
 
+/** The label and the gossip keys with which packets are sent and opened. */
 export function guestSecurity({ keys, label }: Pick<AttachRequest, "keys" | "label">): PacketSecurity {
   if (keys.length === 0) return { label };
   const secrets = keys.map((key) => new Secret(key));
@@ -348,6 +381,7 @@ function secretOf(bytes: Uint8Array | undefined): Secret | undefined {
   return bytes === undefined ? undefined : new Secret(bytes);
 }
 
+/** Starts the guest. Resolves with undefined at the pool's first answer, or with the problem at the first failure. */
 async function firstAnswer(pool: GuestPool): Promise<PoolProblem | undefined> {
   const answered = new Promise<PoolProblem | undefined>((resolve) => (pool.onAnswer = resolve));
   // The system refuses to bind to an address that this machine does not have.
@@ -381,7 +415,9 @@ export function waitUntil(
   });
 }
 
-/** Summarizes the first answer of a pool, before observing begins. */
+/**
+ * Summarizes a pool's first answer, which the user sees before observing begins: product, datacenters, address ranges.
+ */
 export function preflightReport(view: PoolView): PreflightReport {
   const members = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   const counts = new Map<string, number>();
@@ -416,7 +452,7 @@ function isWanMember({ name, tags }: MemberRow): boolean {
 function detectPoolKind(members: readonly MemberRow[]): PoolKind {
   const product = RAFT_KINDS.find((kind) => members.some(({ tags }) => productOfRole(tags["role"]) === kind));
   if (product !== undefined) return product;
-  // The sixth version number is that of the protocol above memberlist.
+  // The sixth version number is the version of the protocol on top of memberlist. Serf sets it; plain memberlist has 0.
   return members.some(({ versions }) => (versions[5] ?? 0) > 0) ? "serf" : "memberlist";
 }
 
@@ -438,8 +474,8 @@ export interface MemberPlan {
 }
 
 /**
- * Reads the pool as a guest and detaches again. Returns the consequences of joining, or why it must not be
- * done.
+ * The first step of joining as a member: reads the pool as a guest, and detaches again. Returns a plan for the user to
+ * accept, or the reason why Lanekeeper must not join this pool.
  */
 export async function planMember(
   request: AttachRequest,

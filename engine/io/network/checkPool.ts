@@ -1,4 +1,12 @@
-/** Runs a pool's health check over real sockets. */
+/**
+ * Runs a pool's active health check on real sockets, for `lanekeeper check-pool` and the extension. The check reads
+ * member lists and pings members, without joining. Its logic is in the `PoolCheck` state machine. This file resolves
+ * the seeds (the addresses that the user gave), opens the `--via` tunnel if there is one, and runs the machine to its
+ * end.
+ *
+ * For example, the seed consul.example:8301 may resolve to three servers. The check starts from all three, and returns
+ * a `PingRun` with the results and the findings.
+ */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
@@ -38,10 +46,14 @@ export interface CheckRequest extends Pick<
   readonly onlyLinks?: CheckOptions["onlyLinks"];
   readonly readRaft?: CheckOptions["readRaft"];
   readonly onProgress?: CheckOptions["onProgress"];
+  /** Addresses by member name from earlier observing, for failed members that the pool no longer lists. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }
 
-/** Why a pool can't be checked this way, and what to run instead. Only a ring is checked without UDP. */
+/**
+ * Refuses a check through a `--via` tunnel, which carries no UDP, and gives the command to run on the far host instead.
+ * Pools of Loki, Tempo and Mimir gossip over TCP only, so they aren't refused.
+ */
 export function refusalToCheck(request: CheckRequest): PoolProblem | undefined {
   const { via, kind, seeds, confirmedCidrs } = request;
   if (via === undefined || PRODUCTS[kind].isTcpOnly) return undefined;
@@ -74,7 +86,7 @@ export async function checkPool(
     const ips = await addressesToDial(host, via);
     if (!ips.ok) return ips;
 
-    // A member with both IPv4 and IPv6 counts once.
+    // Keep the addresses of one family only, so that a member with both IPv4 and IPv6 isn't counted twice.
     const alike = ips.value.filter((ip) => ip.includes(":") === ips.value[0]?.includes(":"));
     for (const ip of alike.slice(0, Math.max(1, CHECKED_MAX - resolved.size)))
       resolved.set(formatAddress({ ip, port }), { ip, port, ...(alike.length > 1 && { oneOf: host }) });
@@ -104,7 +116,7 @@ export async function checkPool(
       driver.end();
       resolve(result);
     };
-    // If the tunnel is down, the report would blame the members.
+    // If the tunnel has failed, return that failure: the report would wrongly blame the members for not answering.
     const judge = (report: PingRun): void =>
       finish(
         tunnel.value?.failure === undefined ? ok(inTestCluster(report, request)) : fail(tunnel.value.failure),
@@ -118,6 +130,7 @@ export async function checkPool(
   });
 }
 
+/** If the pool is one of Lanekeeper's test clusters, rewrites the findings' advice for that cluster. */
 function inTestCluster(run: PingRun, { testCluster }: CheckRequest): PingRun {
   const findings = withTestSteps(run.examined.findings, testCluster);
   return testCluster === undefined ? run : { ...run, examined: { ...run.examined, findings, testCluster } };

@@ -1,12 +1,14 @@
 /**
- * Chooses the token, login or auth key that an address gets. Nothing else does.
+ * Decides which secret (ACL token, HTTP login or Serf auth key) is sent to an API address, so that one product's or
+ * cluster's secret doesn't leak to another. `attach.ts` calls it before it polls an agent. No other code decides this.
  *
- * | the address                                     | gets                                                         |
- * | ----------------------------------------------- | ------------------------------------------------------------ |
- * | is stored with its secret, or is in a variable  | that secret                                                  |
- * | was typed, with tokens in variables (`logins`)  | the token of the product that answers                        |
- * | was typed with a token file, or is a default    | the token, unless another program answers                    |
- * | may be one of several clusters' (`owners`)      | the secret of the cluster that its answer shows, or else none |
+ * - The address came with its secret, as CONSUL_HTTP_ADDR does with CONSUL_HTTP_TOKEN: it gets that secret.
+ * - The user typed the address, and the tokens are in variables (`api.logins`): the address is asked without a token
+ *   whether it is Consul or Nomad, and gets that product's token.
+ * - The user typed the address and gave a token file, or the address is a default (`api.askFirst`): it gets the token,
+ *   unless it answers like some other program.
+ * - The address may belong to one of several clusters, its possible "owners" (`api.askFirst.owners`): it gets fra's
+ *   secret if its IP address and Raft peers show that it belongs to fra, and none if they leave that open.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { ok, type Result } from "../../base/result.ts";
@@ -29,19 +31,19 @@ type Answer<Value> = Result<Value, PoolProblem>;
 /** How an address is reached. */
 export interface Route {
   readonly port: number;
-  /** What its host resolves to. None if only a tunnel or a proxy knows. */
+  /** The IP addresses of the host. Empty if only a tunnel or a proxy can resolve the name. */
   readonly ips: () => Promise<readonly string[]>;
   readonly tunnel: Tunnel | undefined;
 }
 
 export interface SecretChoice {
-  /** For Serf's RPC, its token is the auth key. */
+  /** The credentials to send. For Serf's RPC, `login.token` is the auth key. */
   readonly login: HttpLogin;
-  /** Why the address gets none of the owners' secrets. It is asked without one then. */
+  /** Set if the address gets no owner's secret, and says why. The caller then asks without one. */
   readonly withheld?: PoolProblem;
 }
 
-/** Fails if the address is another program's, or has to show whose it is and doesn't answer. */
+/** Fails if the address turns out to be some other program, or if it has to be identified and doesn't answer. */
 export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): Promise<Answer<SecretChoice>> {
   if (api.kind === "consulHttp" && api.logins !== undefined) return chooseByProduct(api, route);
 
@@ -59,7 +61,7 @@ export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): P
   return ok({ login: own, ...(own.token === undefined && { withheld: login.error }) });
 }
 
-/** Consul never gets Nomad's credentials, nor the reverse. */
+/** Detects the product without a token, so that Consul never gets Nomad's credentials, nor the reverse. */
 async function chooseByProduct(api: HttpAccess, route: Route): Promise<Answer<SecretChoice>> {
   const { logins, likelyProduct = "consul", basicAuth } = api;
   const hasAny = hasSecret({ ...logins?.consul, ...logins?.nomad });
@@ -69,7 +71,10 @@ async function chooseByProduct(api: HttpAccess, route: Route): Promise<Answer<Se
   return ok({ login: { ...logins?.[product.value ?? likelyProduct], ...(basicAuth && { basicAuth }) } });
 }
 
-/** Consul and Nomad name their Raft peers to anybody. */
+/**
+ * Asks the address for its Raft peers, which Consul and Nomad give without a token, and which identify the cluster.
+ * Succeeds with no peers if the address answers, and may be an agent, but doesn't name them.
+ */
 function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDestination, "ips">>> {
   const { owners, mayBeGateway = false } = api.askFirst ?? {};
 
@@ -78,7 +83,8 @@ function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDesti
     const status = await http.status(owners === undefined ? ASIDE_TIMEOUT_MS : undefined);
     if (status.ok) return shown(status.value.peers);
 
-    // A proxy may pass on only some routes, or none without a token.
+    // The status route is missing. An agent may still be there, behind a proxy that passes on only some routes, or
+    // behind a gateway that answers 404 to every request without a token.
     if (status.error.kind === "notAgent") {
       const product = await http.product();
       if (product.ok) return shown();
@@ -86,7 +92,7 @@ function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDesti
       return isHidden ? shown() : product;
     }
 
-    // A proxy has turned us away, or the agent reaches no server.
+    // These errors still count as an answer: a proxy has turned us away, or the agent is up but reaches no server.
     const { kind } = status.error;
     const hasAnswered =
       ["forbidden", "refused", "stalled"].includes(kind) ||
@@ -95,7 +101,7 @@ function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDesti
   });
 }
 
-/** Without its key, a Serf agent shows only that it wants one. */
+/** Asks a Serf agent without an auth key. All that this can show is whether the agent needs one. */
 async function askRpc({
   ips,
   port,
@@ -119,7 +125,10 @@ async function isRing(api: HttpAccess, { tunnel }: Route): Promise<boolean> {
   return reading.ok;
 }
 
-/** The login of the address itself is sent, since a proxy may want it. */
+/**
+ * Runs `ask` on a temporary client that has no token. Basic authentication given for this address is still sent, since
+ * a proxy in front of the agent may need it.
+ */
 async function withoutToken<Value>(
   { url, tls, basicAuth }: HttpAccess,
   { tunnel }: Route,

@@ -1,4 +1,13 @@
-/** Follows the addresses of the host that the user has named, and asks those that no listed member has. */
+/**
+ * Keeps resolving the host name that the user gave for a pool, to find peers that should be in the pool but aren't.
+ * `FedPool.watchName` starts it for products without Raft, and passes the results on to the pool's findings.
+ *
+ * For example, alertmanager.example resolves to 10.1.0.4, 10.1.0.5 and 10.1.0.6, but the pool lists only the first two.
+ * Then 10.1.0.6 is asked for its own member list, with one of three results:
+ * - `asPeer`: it lists itself, so it is a peer that runs apart from this pool.
+ * - `forOthers`: it lists only other addresses, as a load balancer would.
+ * - `none`: it gives no list.
+ */
 import { parseIp } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
 import { runningPeers } from "../../view/members/namedPeers.ts";
@@ -26,14 +35,17 @@ export class NameWatch {
     private readonly onLook: (named: NamedHost) => void,
   ) {}
 
-  /** Resolves after one round, and starts the next ones. If DNS fails, the last addresses stand. */
+  /**
+   * Resolves the name, asks the addresses that the pool doesn't list, and calls `onLook`. Unless the host is an IP
+   * address, it then schedules the next round. If DNS fails, the previous addresses are used.
+   */
   async look(): Promise<void> {
     clearTimeout(this.timer);
     const { host, port } = this.access;
     const resolved = await this.access.resolve();
     if (resolved.ok) this.ips = resolved.value;
 
-    // A peer with both IPv4 and IPv6 advertises only one of them.
+    // A peer with both IPv4 and IPv6 advertises only one of them, so ignore an address family that no member uses.
     const listed = this.listIps();
     const ips = this.ips.filter((ip) => listed.some((each) => each.includes(":") === ip.includes(":")));
     const asked = ips.length > 1 ? ips.filter((ip) => !listed.includes(ip)).slice(0, ASKED_MAX) : [];

@@ -1,6 +1,9 @@
 /**
- * Serves a pool's readers from its `ViewBuilder`: a snapshot, then deltas, and a notification when there are
- * changes.
+ * The base class of `GuestPool` and `ApiPool`. A subclass passes what it hears from the network to an `Observer`, which
+ * builds the view (the pool as plain data). This class hands that view to a consumer, such as the pool worker.
+ *
+ * The consumer takes one `snapshot()`, and then calls `takeDelta()` for the changes whenever its `onChange` listener
+ * fires.
  */
 import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
@@ -12,7 +15,7 @@ import type { Vitals } from "../../view/pool/vitals.ts";
 import { now, wallMs } from "../clock.ts";
 import { NameWatch, type NameAccess } from "./nameWatch.ts";
 
-/** The minimum time between two updates of the vitals, ms. */
+/** The minimum time between two updates of the vitals (message counts and round-trip times), ms. */
 const VITALS_MS = 1_000;
 
 /** The reading half of a `PoolSource`, which is the same for every kind of live pool. */
@@ -33,7 +36,10 @@ export abstract class FedPool {
   /** Absent for a pool that counts no messages. */
   protected vitals?(): Vitals;
 
-  /** Takes the addresses of the user's host for expected members, unless Raft says who should be there. */
+  /**
+   * Starts a `NameWatch`, so that the IP addresses behind the user's host name count as the members to expect. Does
+   * nothing for Consul and Nomad, where Raft's peer list says which servers to expect.
+   */
   async watchName(access: NameAccess): Promise<void> {
     const { findings, viewBuilder } = this.observer;
     if (
@@ -67,6 +73,7 @@ export abstract class FedPool {
     return this.observer.viewBuilder.takeDelta(this.clock.wallMs());
   }
 
+  /** Copies the traffic counters into the view, and the vitals too if they are due. */
   private count(): void {
     this.observer.viewBuilder.set("traffic", this.traffic());
     if (this.vitals === undefined || this.clock.now() - this.vitalsAt < VITALS_MS) return;

@@ -1,4 +1,11 @@
-/** Reads the member lists and Raft configurations that a runbook needs from live agents. Joins nothing. */
+/**
+ * Reads member lists and Raft configurations from live agents, so that `lanekeeper unmix` can check the progress of a
+ * runbook. It attaches as a guest or through an API, and never joins.
+ *
+ * A runbook is the step-by-step procedure that separates two merged clusters, called its sides. Its journal is the
+ * saved state, and `journal.case` describes the members and their sides. For example, after the step in which fra's
+ * agents remove ams's members, the readings show whether any agent of fra still lists one.
+ */
 import { formatAddress } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
 import { sideFinder } from "../../diagnose/census/sides.ts";
@@ -16,7 +23,7 @@ import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import { ApiPool } from "./api/apiPool.ts";
 import { attachPool, waitUntil } from "./attach.ts";
 
-/** A `source` is the `poolId` of its request. */
+/** What was read, and what failed. In both lists, `source` is the `poolId` of the request. */
 export interface AgentReadings {
   readonly readings: readonly SourceReading[];
   readonly problems: readonly { readonly source: string; readonly problem: PoolProblem }[];
@@ -39,7 +46,10 @@ export async function readAgents(
   return { ...own, readings: [...own.readings, ...wan] };
 }
 
-/** Reads the servers' WAN lists in the same ways, if the runbook covers that pool. */
+/**
+ * If the runbook also covers Consul's WAN pool, reads that pool too. An API is asked for its WAN list. A gossip address
+ * is replaced by the WAN address of a server that is on the same side and within the confirmed ranges.
+ */
 async function readWanPool(
   journal: Journal,
   requests: readonly AttachRequest[],
@@ -84,6 +94,7 @@ async function readPool(
     }));
 
   try {
+    // Waiting helps only if a guest can go on to other members: it needs confirmed ranges and a route to them.
     const mayReadMore = ({ request, pool }: (typeof answered)[number]): boolean =>
       request.api === undefined &&
       request.confirmedCidrs.length > 0 &&
@@ -94,7 +105,7 @@ async function readPool(
       ...results.flatMap(({ request, attached }) =>
         attached.ok ? [] : [{ source: request.poolId, problem: attached.error }],
       ),
-      // An API may show the members and refuse Raft.
+      // An API that answered may still have been denied a token, or may have refused the Raft configuration.
       ...answered.flatMap(({ request, pool }) => {
         if (pool instanceof ApiPool && pool.withheld)
           return { source: request.poolId, problem: pool.withheld };
@@ -144,8 +155,10 @@ async function attach(journal: Journal, request: AttachRequest): Promise<Result<
 }
 
 /**
- * The labels that the seed may have by now, since a ring's runbook changes them. The likeliest comes first, because
- * each wrong label leaves an error in the member's log.
+ * The gossip labels to try at the seed. The runbook for Loki, Tempo or Mimir gives each side a new label, so the seed
+ * may have the old label or a new one. The likeliest comes first, because each wrong label leaves an error in the
+ * member's log: the old one until the last round of restarts has been shown to the user, and then that of the seed's
+ * side.
  */
 function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
   if (!isLabelRunbook(journal.case)) return [label];

@@ -1,6 +1,13 @@
 /**
- * Works out how to reach an agent's API, from flags and from the environment variables of the agents' own
- * command lines. A flag takes precedence over its variable.
+ * Works out how to reach an agent's API: its address, token, login and TLS files. The input is Lanekeeper's flags, and
+ * the environment variables that the `consul`, `nomad` and `serf` commands read. A flag takes precedence over its
+ * variable. `clusterAccess.ts` puts the result into an attach request.
+ *
+ * For example, a bare `--http` with CONSUL_HTTP_ADDR=https://consul.example:8501 gives that URL, the token in
+ * CONSUL_HTTP_TOKEN, and the CA in CONSUL_CACERT.
+ *
+ * The "owner" of an address is the product whose variable names it: Consul for CONSUL_HTTP_ADDR, Nomad for NOMAD_ADDR.
+ * A "ring" is a pool of Loki, Tempo, Mimir or Alertmanager.
  */
 import { withoutPort } from "../../../base/hostPort.ts";
 import { reasonOf } from "../../files/fileReason.ts";
@@ -21,7 +28,7 @@ import type {
 import { readTokenFile } from "../../files/secretFiles.ts";
 
 export interface ApiFlags {
-  /** The address; `true` takes it from the environment. */
+  /** The address of an HTTP API, or `true` for a bare `--http`, which takes it from the environment. `rpc` is alike. */
   readonly http?: string | true;
   readonly rpc?: string | true;
   /** `NAMESPACE[/SELECTOR]`. */
@@ -35,7 +42,10 @@ export interface ApiFlags {
   readonly clientCertFile?: string;
   readonly clientKeyFile?: string;
   readonly tlsServerName?: string;
-  /** `http` is one of several URLs, or our own guess, so the user hasn't paired it with `tokenFile`. */
+  /**
+   * Set if the user hasn't said that `tokenFile` is for this very URL, because `http` is one of several URLs or our own
+   * guess. A URL that answers 404 without a token then isn't taken for a gateway, and doesn't get the token.
+   */
   readonly isUnpaired?: boolean;
 }
 
@@ -44,7 +54,10 @@ export type RepeatedApis = Partial<
   Record<"http" | "rpc", true | string | readonly (string | true)[] | undefined>
 >;
 
-/** One set of flags for each address. Both kinds at once stay in one set, which `resolveApiTarget` refuses. */
+/**
+ * Splits repeated `--http` or `--rpc` flags into one set of flags per address. If both flags were given, they stay
+ * together in one set, so that `resolveApiTarget` reports the mistake.
+ */
 export function apiFlagsOf({ http = [], rpc = [] }: RepeatedApis): Pick<ApiFlags, "http" | "rpc">[] {
   const urls = [http].flat();
   const ports = [rpc].flat();
@@ -52,7 +65,10 @@ export function apiFlagsOf({ http = [], rpc = [] }: RepeatedApis): Pick<ApiFlags
   return [...urls.map((url) => ({ http: url })), ...ports.map((port) => ({ rpc: port }))];
 }
 
-/** A pool is named by a URL, by `rpc://HOST:PORT`, or by a gossip address, for which this is undefined. */
+/**
+ * Turns an address argument into the flag that it stands for: `http://10.1.0.4:8500` into `http`, and
+ * `rpc://10.1.0.4:7373` into `rpc`. Undefined for a gossip address such as `10.1.0.4:8301`.
+ */
 export function apiOf(pool = ""): { readonly http?: string; readonly rpc?: string } | undefined {
   const [scheme] = /^[a-z]+:\/\//i.exec(pool) ?? [];
   if (scheme === undefined) return undefined;
@@ -76,7 +92,7 @@ export interface ApiTarget {
 const WHICH_ADDRESS =
   'both CONSUL_HTTP_ADDR and NOMAD_ADDR are set; write --http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"';
 const RING_PAGE = /(?<!\/)\/(?:memberlist|(?:ingester\/)?ring|api\/v2\/status)\/?$/;
-/** Both products use the web's default ports for an address in the environment that has none. */
+/** The ports that Consul and Nomad use if the address in their variable has none. */
 const WEB_PORTS = { http: 80, https: 443 };
 
 /** The API to ask, with the files that flags and variables name; undefined without `--http` and `--rpc`. */
@@ -93,7 +109,10 @@ export async function resolveApiTarget(
   return ok(undefined);
 }
 
-/** Source of the variables' names and meaning: consul api/api.go; nomad api/api.go. */
+/**
+ * The target for an HTTP API of Consul or Nomad. Its kind is "consul" for both, because the product is detected when
+ * attaching. Source of the variables' names and meaning: consul api/api.go; nomad api/api.go.
+ */
 async function consulTarget(
   flags: ApiFlags,
   given: string | true,
@@ -123,7 +142,8 @@ async function consulTarget(
   const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : exactOwner);
   if (!login.ok) return login;
 
-  // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
+  // A `name:password@` in a URL is for that address only, and overrides CONSUL_HTTP_AUTH or NOMAD_HTTP_AUTH. Source:
+  // nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
   const ownLogin = asked.value.login || ofOwner;
   const askFirst = { mayBeGateway: given !== true && flags.isUnpaired !== true };
@@ -147,7 +167,10 @@ async function consulTarget(
   });
 }
 
-/** The variables of Consul and Nomad don't count, so that their tokens never go to a ring. */
+/**
+ * The target for a ring member's web page. It ignores Consul's and Nomad's variables, so that a ring never gets their
+ * tokens.
+ */
 async function ringTarget(flags: ApiFlags, given: string | true): Promise<Result<ApiTarget, string>> {
   if (given === true || flags.tokenFile !== undefined)
     return fail("with --ring, give --http a member's URL, such as http://loki-0:3100, and no token");
@@ -166,13 +189,16 @@ async function ringTarget(flags: ApiFlags, given: string | true): Promise<Result
 interface HttpTarget {
   readonly url: string;
   readonly seed: AttachRequest["seed"];
-  /** The product whose variable names the origin; undefined if none does, or both. */
+  /** The product whose variable has the same scheme, host and port. Undefined if neither has, or both. */
   readonly owner: RaftKind | undefined;
-  /** The same with the path, since a gateway may have another product at another path. */
+  /** Like `owner`, but the path must match too, since one gateway may serve Consul at /consul and Nomad at /nomad. */
   readonly exactOwner: RaftKind | undefined;
 }
 
-/** Parses an address by the rules of the product whose variable has the same text or origin. */
+/**
+ * Parses an address as the products' own commands would, and finds its owner. For example, CONSUL_HTTP_SSL=true turns
+ * `consul.example:8501` into an https URL, but doesn't apply to the address in NOMAD_ADDR.
+ */
 function httpTarget(text: string, environment: Environment): Result<HttpTarget, string> {
   const { CONSUL_HTTP_ADDR: consul = "", NOMAD_ADDR: nomad = "", CONSUL_HTTP_SSL: ssl = "" } = environment;
   const isSsl = isTlsForced(environment);
@@ -192,7 +218,7 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   const defaultPorts = text === consul || text === nomad ? WEB_PORTS : undefined;
   const asWritten = parseApiUrl(text, false, defaultPorts);
   const isNomadPort = asWritten.ok && asWritten.value.port === NOMAD.api.ports.http && /^http:/i.test(text);
-  // A port that a variable names with https:// can't also speak plain HTTP.
+  // If a variable names this host and port with https://, use TLS: the same port can't also speak plain HTTP.
   const isNamedWithTls = [consul, nomad].some((named) => {
     const other = /^https:/i.test(named) ? parseApiUrl(named, true, WEB_PORTS) : undefined;
     return (
@@ -231,8 +257,9 @@ function ownerOf(isConsul: boolean, isNomad: boolean): RaftKind | undefined {
 }
 
 /**
- * The credentials to send. A token file is for any product. Credentials in the environment are for one
- * product, so without an `owner`, both sets are returned until the product is detected.
+ * Reads the credentials. `--token-file` is for either product, but each variable is for one. So if the address has no
+ * `owner`, the result may be `logins`, with one set per product. `chooseSecret.ts` picks one after detecting the
+ * product.
  */
 async function readLogin(
   { tokenFile }: ApiFlags,
@@ -272,7 +299,10 @@ async function readLogin(
   return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
 }
 
-/** Removes tokens and logins, which another cluster must never get. A client certificate gives away no secret. */
+/**
+ * The environment without its tokens and logins, for asking a cluster that must not get them. The TLS variables stay,
+ * because presenting a client certificate gives away no secret.
+ */
 export function withoutCredentials(environment: Environment): Environment {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$/.test(name)));
 }
@@ -285,12 +315,16 @@ export async function loginInFile(
   if (file === undefined) return ok({});
   const text = await readTokenFile(file, what);
   if (!text.ok) return text;
-  // Serf's key may be any text.
+  // A Serf auth key may be any text, so skip the check of a token's characters.
   return what === "auth" && text.value !== ""
     ? ok({ token: bytesOf(text.value) })
     : login(text.value, "", file);
 }
 
+/**
+ * Builds credentials from text, leaving out the empty parts. Fails if the token has anything but visible ASCII
+ * characters.
+ */
 export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {
   const text = token.trim();
   if (/[^\x21-\x7e]/.test(text)) return fail("the token has characters that no token has");
@@ -355,7 +389,9 @@ async function certificatesIn(folder: string): Promise<Result<string, string>> {
   }
 }
 
-/** Source: serf cmd/serf/command, RPCAddrFlag and RPCAuthFlag. */
+/**
+ * The target for a Serf agent's RPC port. Source of the variables: serf cmd/serf/command, RPCAddrFlag and RPCAuthFlag.
+ */
 async function serfTarget(
   { authFile }: ApiFlags,
   given: string | true,

@@ -1,4 +1,11 @@
-/** How to reach a cluster, and the one parser that works it out from a command's words, flags and variables. */
+/**
+ * Parses a command's addresses, flags and environment variables into a `ClusterAccess`, which says how to reach one
+ * cluster. `requestsOf` turns that into the requests for `attach.ts`. The commands share this one parser.
+ *
+ * A "way" is one address of the cluster with its secrets. For example, `10.1.0.4:8301 http://10.1.0.4:8500` has two
+ * ways: a gossip address and an API. If the user gave only gossip addresses, the API in CONSUL_HTTP_ADDR or NOMAD_ADDR
+ * is a "spare API": nobody asked for it, but it may tell us the Raft leader.
+ */
 import { parseHostPort } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
 import { gossipPortOf, RAFT_KINDS, raftProductOf, type RaftKind } from "../../../base/products.ts";
@@ -29,9 +36,10 @@ export const NO_VIA = "none";
 export const NAME_A_POOL =
   "give the gossip address of one member (HOST:8301), the URL of an API (http://127.0.0.1:8500), or rpc://HOST:PORT; or set CONSUL_HTTP_ADDR or NOMAD_ADDR";
 
-/** For an API that isn't shown to be of the pool. */
+/** The advice when nothing shows that a spare API belongs to the observed cluster. */
 export const NAME_THE_API = msg`If you are sure that it is of this cluster, give its URL beside the gossip address.`;
 
+/** The parsed flags that say how to reach a pool. */
 export interface PoolAccess extends ApiFlags {
   readonly via?: string | undefined;
   readonly keyFile?: string;
@@ -42,14 +50,14 @@ export interface PoolAccess extends ApiFlags {
   readonly cidr: readonly string[];
   readonly askServers?: boolean;
   readonly environment?: PoolInfo["environment"];
-  /** The URLs to take the leader from, in place of those in the variables. */
+  /** The URLs of the spare APIs, in place of those in the variables. The MCP server sets this. */
   readonly spareUrls?: readonly string[];
 }
 
 export interface ClusterAccess {
   /** In the order in which the user gave them. */
   readonly ways: readonly Way[];
-  /** If all ways are by gossip: the APIs that may say who leads, once they prove to be of this cluster. */
+  /** APIs that may be asked for the leader, once they prove to belong to this cluster. Empty if any way is an API. */
   readonly spareApis: readonly SpareApi[];
   /** Besides the ways, only addresses in these ranges are contacted. */
   readonly ranges: readonly string[];
@@ -71,18 +79,24 @@ interface GossipAddress extends Pick<
 }
 
 interface SpareApi {
-  /** Undefined if it may be either's. */
+  /** The product whose variable names this API. Undefined for one of `spareUrls`, which may be Consul or Nomad. */
   readonly product: RaftKind | undefined;
-  /** Its address is from a variable, which may name another cluster than the one that `--token-file` is for. */
+  /**
+   * Whether the API gets the token only after showing that it belongs to this cluster. That is so if the address is
+   * from a variable and the token from `--token-file`, since the two may be for different clusters.
+   */
   readonly needsProof: boolean;
-  /** Its token and certificates are read only when it is needed. */
+  /** Reads the API's token and certificates. This is deferred, because the API may never be needed. */
   readonly resolve: () => Promise<Result<Way, string>>;
 }
 
 /** HOST:PORT, a URL or `rpc://`; or the flags that name an API. */
 export type AgentLocation = string | ApiFlags;
 
-/** Without `places`, a flag of `options` must name an API. Errors suggest a correction. */
+/**
+ * `places` are the addresses that the user gave. If there are none, `options` must have `--http`, `--rpc` or `--kube`.
+ * The error is a message for the user that suggests a correction.
+ */
 export async function parseClusterAccess(
   places: readonly AgentLocation[],
   options: PoolAccess,
@@ -105,7 +119,8 @@ export async function parseClusterAccess(
   if (via.value !== undefined && ways.some(({ address }) => address.startsWith("unix:")))
     return fail("--via reaches TCP ports only, not a unix socket");
 
-  // Behind a tunnel, a variable's address would mean another machine, which must not get the token.
+  // Use no spare API with `--via`: at the tunnel's far end, an address such as 127.0.0.1:8500 in a variable would mean
+  // another machine, which must not get the token.
   const mayUseSpare =
     ways.every(({ api, testCluster }) => !api && !testCluster) && !via.value && options.askServers !== false;
   return ok({
@@ -124,6 +139,7 @@ export function requestsOf(access: ClusterAccess): AttachRequest[] {
   return access.ways.map((way) => requestOf(access, way));
 }
 
+/** The request for a spare API. If it `needsProof`, its token is restricted to agents of `pool`, the view from gossip. */
 export async function spareRequest(
   access: ClusterAccess,
   spare: SpareApi,
@@ -154,7 +170,10 @@ export async function attachRequest(
     : fail("give an address, or --http, --rpc or --kube: one pool at a time");
 }
 
-/** A test cluster is asked with its own gossip key, and without the credentials in the user's variables. */
+/**
+ * Parses one address. If the address belongs to a test cluster that Lanekeeper runs on this machine, the way gets that
+ * cluster's gossip key, and none of the credentials in the user's variables.
+ */
 async function parseWay(
   place: AgentLocation,
   options: PoolAccess,
@@ -231,7 +250,8 @@ function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
 
 function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachRequest {
   const { poolType, environment, asksServers, ranges, via } = access;
-  // Servers whose API needs TLS refuse a plain call to their RPC port, and log it.
+  // A guest normally asks the servers' RPC ports who leads. Skip that if one of the cluster's APIs uses HTTPS: such
+  // servers refuse a call without TLS, and log it.
   const isInVain = way.api === undefined && access.ways.some((each) => each.address.startsWith("https:"));
   return {
     poolId: address,

@@ -1,4 +1,8 @@
-/** The APIs that the products' own commands would ask: those in variables such as `CONSUL_HTTP_ADDR`, and the local agents. */
+/**
+ * Finds an API to ask when the user gave no address, by looking where the `consul`, `nomad` and `serf` commands would:
+ * in variables such as CONSUL_HTTP_ADDR, and at the default ports of this machine (127.0.0.1:8500 and 127.0.0.1:4646).
+ * Both the command line and the extension use it.
+ */
 import { once } from "node:events";
 import { connect } from "node:net";
 import { CONSUL, NOMAD } from "../../../base/products.ts";
@@ -6,10 +10,11 @@ import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import type { ApiFlags, Environment } from "./apiAccess.ts";
 
 interface FoundApi {
-  /** The variable that names it, or the product of a local agent. */
+  /** Where it was found: a variable such as "NOMAD_ADDR", or for a local agent, the product's name. */
   readonly origin: string;
-  /** Without a login, so that it can be shown. */
+  /** The address without any `name:password@`, so that it can be shown. */
   readonly address: string;
+  /** The flags that select this API. */
   readonly flags: Pick<ApiFlags, "http" | "rpc" | "isUnpaired">;
 }
 
@@ -18,7 +23,7 @@ const LOCAL_AGENTS = [
   { product: NOMAD, http: `http://127.0.0.1:${NOMAD.api.ports.http}` },
 ] as const;
 
-/** Two if there is both a Consul and a Nomad. */
+/** The APIs in CONSUL_HTTP_ADDR and NOMAD_ADDR. If neither is set, the one in SERF_RPC_ADDR, if any. */
 export function namedApis(variables: Environment = process.env): FoundApi[] {
   const valueOf = (variable: string): string => variables[variable] ?? "";
   const apiIn = (origin: string, flags: FoundApi["flags"]): FoundApi => ({
@@ -27,13 +32,13 @@ export function namedApis(variables: Environment = process.env): FoundApi[] {
     flags,
   });
 
-  // A bare flag reads the variable, and keeps printed commands short.
+  // If only one variable is set, use a bare `--http` (`true`), which reads it and keeps printed commands short.
   const set = [CONSUL, NOMAD].map(({ api }) => api.addressVariable).filter(valueOf);
   if (set.length > 0) return set.map((each) => apiIn(each, { http: set.length === 1 || valueOf(each) }));
   return valueOf("SERF_RPC_ADDR") ? [apiIn("SERF_RPC_ADDR", { rpc: true })] : [];
 }
 
-/** Opens a connection to each default port, and sends nothing. */
+/** The agents on this machine. It opens a connection to each default port to see who listens, and sends nothing. */
 export async function localApis(variables: Environment = process.env): Promise<FoundApi[]> {
   // Our tests set this variable, so that they never ask a contributor's own agent.
   if (variables["LANEKEEPER_NO_LOCAL_AGENT"]) return [];

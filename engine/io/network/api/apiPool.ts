@@ -1,4 +1,12 @@
-/** A pool that is observed through one agent's API. It polls the agent, and an `Observer` builds the view. */
+/**
+ * Observes a live pool by polling one agent's API, without any gossip. `attach.ts` creates it with an `ApiAgent`, which
+ * knows the product's requests. This file decides when to poll, and passes each result to an `Observer`, which builds
+ * the view (the pool as plain data).
+ *
+ * A "round" is one poll, and a "reading" is its result. For example, with an interval of 5 s, a pool of 50 members has
+ * its member list read in every round. With 500 members only every fourth round reads the list, and the others ask only
+ * about Raft. While requests fail, the pauses grow.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
@@ -18,14 +26,17 @@ import type { AgentMetrics, AgentMetricsAnswer } from "../../../view/pool/vitals
 import { now, wallMs } from "../../clock.ts";
 import { FedPool } from "../poolFeed.ts";
 
-/** The API of a Consul, Nomad or Serf agent. */
+/** What `ApiPool` polls: a Consul, Nomad or Serf agent, the web page of a member of Loki or its like, or Kubernetes. */
 export interface ApiAgent {
   /** The agent's address, as users see it. */
   readonly reporter: string;
   readonly traffic: { readonly requests: number; readonly bytesOut: number; readonly bytesIn: number };
   /** One round of requests. Never rejects. */
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
-  /** Only the small requests about Raft, for the rounds between a large pool's lists. Undefined if a list is needed. */
+  /**
+   * Sends only the small requests about Raft, in a round that skips the member list. Resolves with undefined if a full
+   * `read` is needed instead, for example because the leader has changed.
+   */
   readRaft?(now: Instant): Promise<readonly RaftReport[] | undefined>;
   /** The agent's own gossip counters; absent where they are not read. Never rejects. */
   readonly metrics?: ((now: Instant) => Promise<Result<AgentMetrics, PoolProblem>>) | undefined;
@@ -43,14 +54,19 @@ export interface ApiPoolOptions {
   /** Between two rounds of requests, ms. A large pool's member list isn't read in every round. */
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
-  /** Whether health is judged from the first look, which must then tell a passing failure from a lasting one. */
+  /**
+   * Set if the caller judges the cluster's health as soon as `start` resolves. `start` then polls again while a reading
+   * `isUndecided`, to tell a brief failure from a lasting one.
+   */
   readonly isJudged?: boolean;
 }
 
 /** The minimum time between two rounds, and the maximum while the agent doesn't answer, ms. */
 const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
-/** How often the first look may ask again. The pauses grow, and add up to more than `SETTLED_MS`. */
+/**
+ * The most extra rounds in `start`. The pauses of 1 to 6 s add up to more than `SETTLED_MS`, the time for an election.
+ */
 const REPEATS_MAX = 6;
 
 export class ApiPool extends FedPool implements PoolSource {
@@ -59,10 +75,13 @@ export class ApiPool extends FedPool implements PoolSource {
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private answers = 0;
+  /** The number of members in the last list. */
   private size = 0;
   private roundsUntilList = 0;
+  /** Whether the last reading had facts about Raft, but no member list. */
   private isRaftOnly = false;
   private isStopped = false;
+  /** Whether the last reading needs another round to show if a failure lasts. */
   private isUndecided = false;
 
   constructor(
@@ -107,7 +126,10 @@ export class ApiPool extends FedPool implements PoolSource {
     return this.agent.hasRaftData?.() ?? Promise.resolve(undefined);
   }
 
-  /** A client passes most requests on to a server, so only this shows whether the agent itself is one. */
+  /**
+   * Whether the asked agent is itself a server. Its other answers don't show that, since a client forwards most
+   * requests.
+   */
   isServer(): Promise<Result<boolean, PoolProblem>> {
     return this.agent.isServer?.() ?? Promise.resolve(ok(false));
   }
@@ -130,7 +152,8 @@ export class ApiPool extends FedPool implements PoolSource {
     const reading = await this.agent.read(now()).catch(brokenAgent);
     if (this.isStopped) return undefined;
     this.isUndecided = reading.ok && reading.value.isUndecided === true;
-    // An agent that is down logs nothing, and a long pause would make its restart look like an outage.
+    // Don't back off if nobody listens at the port. Such attempts fill no log, and a long pause would make the agent's
+    // restart look like an outage.
     this.failures = reading.ok || reading.error.kind === "noListener" ? 0 : this.failures + 1;
 
     const problem = reading.ok ? reading.value.whyNoList : reading.error;
@@ -144,12 +167,12 @@ export class ApiPool extends FedPool implements PoolSource {
     this.answers += 1;
     this.isRaftOnly = false;
     this.size = reading.members?.length ?? this.size;
-    // A pool of servers is never large enough to be worth a delay.
+    // If only servers gossip, as in Nomad, the list is always small, so read it in every round.
     this.roundsUntilList = PRODUCTS[this.options.info.kind].onlyServersGossip ? 1 : readScale(this.size);
     this.observer.handleReading(wallMs(), reading);
   }
 
-  /** `raft` is what servers have said nonetheless. */
+  /** Records that the member list couldn't be read. `raft` has what was learned about Raft anyway, if anything. */
   private handleFailure(problem: PoolProblem, raft: AgentReading | undefined): void {
     const { observer, agent } = this;
     this.roundsUntilList = 0;
@@ -160,14 +183,14 @@ export class ApiPool extends FedPool implements PoolSource {
     if (raft !== undefined) observer.raft.handleWithoutList(wallMs(), [raft, ...(raft.otherReports ?? [])]);
   }
 
-  /** `spentMs` is how long the last round took. */
+  /** Schedules the next round. `spentMs` is how long the last round took. */
   private askLater(spentMs = 0): void {
     if (this.isStopped) return;
     const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs);
     const listMs = intervalMs * readScale(this.size);
     const backoffMs = Math.min(listMs * 2 ** Math.min(8, this.failures), Math.max(BACKOFF_MS_MAX, listMs));
 
-    // A slow agent still gets a pause.
+    // The last round's time counts towards the interval, but even a slow agent gets a pause of half an interval.
     const waitMs = this.failures > 0 ? backoffMs : Math.max(intervalMs / 2, intervalMs - spentMs);
     this.timer = setTimeout(() => void this.nextRound(), waitMs);
   }
@@ -186,7 +209,7 @@ export class ApiPool extends FedPool implements PoolSource {
     this.askLater(now() - startedAt);
   }
 
-  /** If this breaks, the whole round that follows shows why. */
+  /** An exception becomes undefined, which makes the caller do a full read. That read reports the error if it recurs. */
   private readRaft(): Promise<readonly RaftReport[] | undefined> {
     return this.agent.readRaft?.(now()).catch(() => undefined) ?? Promise.resolve([]);
   }
@@ -197,7 +220,7 @@ export class ApiPool extends FedPool implements PoolSource {
   }
 }
 
-/** A bug of ours must not end the thread: it is shown like any other problem. */
+/** Turns an exception from an `ApiAgent` into a problem for the user, so that a bug of ours doesn't end the thread. */
 function brokenAgent(cause: unknown): Result<never, PoolProblem> {
   const message = t`Reading the agent failed: ${cause instanceof Error ? cause.message : String(cause)}.`;
   return fail({ kind: "internal", message, advice: t`Report this; the log has the details.` });

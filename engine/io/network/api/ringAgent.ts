@@ -1,4 +1,10 @@
-/** Polls the page on which a member of Loki, Tempo, Mimir or Alertmanager lists its pool, and the rings that it serves. */
+/**
+ * Reads a member of Loki, Tempo, Mimir or Alertmanager through its web pages. `ApiPool` calls `read` for each poll.
+ *
+ * It first reads the page that lists the gossip members, such as http://loki-0:3100/memberlist, or Alertmanager's
+ * /api/v2/status. Then it reads the pages of the hash rings, in which the instances of one role (ingester, compactor
+ * and so on) register, such as /compactor/ring. It reads /metrics for the replication factor, and for Alertmanager.
+ */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { membersPath } from "../../../diagnose/evidence/pods.ts";
 import type { AgentReading } from "../../../observe/client/members/answer.ts";
@@ -20,19 +26,25 @@ import type { ApiAgent } from "./apiPool.ts";
 import { HTTP_LIMITS, HttpClient, type AgentClient } from "../http/agentClient.ts";
 import type { Tunnel } from "../transport/tunnel.ts";
 
-/** A member that starts, or is restarted in another role, serves a ring's page only later. */
+/**
+ * After this many reads, ring pages that gave 404 are tried again. The member may have been starting, or may have been
+ * restarted in another role.
+ */
 const RETRY_EVERY_READS = 12;
 
 export class RingAgent implements ApiAgent {
-  /** The pages of rings that this member didn't have lately. */
+  /** The paths of ring pages that recently gave 404, and are skipped for now. */
   private readonly absent = new Set<string>();
-  /** The roles of the rings that it has shown. */
+  /** The roles, such as "compactor", whose ring page has been read at least once. */
   private readonly shown = new Set<string>();
   private reads = 0;
-  /** Undefined until its metrics were read. Only a distributor's have `replicas`. */
+  /**
+   * The replication factor. Undefined until /metrics was read; `replicas` stays undefined unless the member is a
+   * distributor.
+   */
   private factor: { readonly replicas: number | undefined } | undefined;
 
-  /** An agent for a URL whose product is unknown: it tries the ring's page, then Alertmanager's. */
+  /** An agent for a URL whose product is unknown: it tries /memberlist, and then Alertmanager's status page. */
   static at(
     { url, tls, basicAuth }: Extract<ApiAccess, { kind: "ringPage" }>,
     tunnel?: Tunnel,
@@ -43,13 +55,19 @@ export class RingAgent implements ApiAgent {
     return new RingAgent(url, client, ["loki", ALERTMANAGER].map(membersPath), login, true);
   }
 
-  /** `paths` are tried in turn, until one has answered. */
+  /**
+   * `reporter` is the member's address as users see it. `paths` are the possible member pages; the first that works is
+   * kept.
+   */
   constructor(
     readonly reporter: string,
     private readonly client: AgentClient,
     private paths: readonly string[],
     private readonly headers: Readonly<Record<string, string>> = {},
-    /** False in Kubernetes, which reads the rings from any pod, and where the pods show each member's address. */
+    /**
+     * Whether to read the ring pages and metrics too. False in Kubernetes, where other code reads the rings from any
+     * pod, and where the pods show each member's address.
+     */
     private readonly readsMore = false,
   ) {}
 
@@ -79,7 +97,7 @@ export class RingAgent implements ApiAgent {
     return { ...reading, problems: problemsInMetrics(reading, await this.readMetrics()) };
   }
 
-  /** Some components serve no ring. The report then says that none was read. */
+  /** Adds the hash rings to a reading. Some components serve no ring page; the report then says that no ring was read. */
   private async readRings(reading: AgentReading): Promise<AgentReading> {
     const { stores = [], members = [], problems } = reading;
     const keys = stores.flatMap((store) => store.keys);
@@ -98,7 +116,8 @@ export class RingAgent implements ApiAgent {
         pages.push(page.value);
         this.shown.add(role);
       }
-      // Where other rings aren't in use, their pages say so in words.
+      // The page of an unused ring has a notice in place of a ring. So report a failure only if the page has worked
+      // before.
       else if (this.shown.has(role)) failures.push(page.error);
     }
 
@@ -106,13 +125,14 @@ export class RingAgent implements ApiAgent {
     const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
     if (ingesters === undefined) return withRings(read, pages, undefined);
 
+    // /metrics is long, so read it again only if there are few ingesters, or some are down.
     const isInDoubt = needsReplicas(ingesters, ({ ip }) => members.some((each) => each.ip === ip));
     if (isInDoubt || this.factor === undefined)
       this.factor = { replicas: readReplicas(await this.readMetrics()) ?? this.factor?.replicas };
     return withRings(read, pages, this.factor.replicas);
   }
 
-  /** Undefined if it has none of these pages. */
+  /** Reads one role's ring from the first of `paths` that exists. Undefined if the member has none of them. */
   private async readRing(
     role: string,
     paths: readonly string[],
@@ -131,7 +151,7 @@ export class RingAgent implements ApiAgent {
       return page === undefined ? fail(ringFailed(url)) : ok(page);
     }
 
-    // A member that is starting may not serve the ingesters' ring yet.
+    // A member that is starting may not serve the ingesters' ring yet, so try those pages again in the next read.
     if (role === "ingester") for (const path of paths) this.absent.delete(path);
     return undefined;
   }

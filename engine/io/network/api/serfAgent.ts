@@ -1,4 +1,8 @@
-/** One round of requests to a Serf agent's RPC port: its members, its own name, and a few coordinates. */
+/**
+ * Reads a standalone Serf agent through its RPC port, such as 127.0.0.1:7373. `ApiPool` calls `read` for each poll (a
+ * "round"). A round sends `members` for the member list, `stats` for the agent's name and clock, and `get-coordinate`
+ * for a few members' network coordinates. The connection is kept between rounds, and reopened if it breaks.
+ */
 import { formatAddress, type Address } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { Secret } from "../../../base/secret.ts";

@@ -1,4 +1,10 @@
-/** A client for a Serf agent's RPC port. `protocol/serf/rpcReplies.ts` decodes what arrives. */
+/**
+ * A client for a Serf agent's RPC port, which speaks MessagePack over TCP. `SerfAgent` opens an `RpcConnection`, calls
+ * `greet`, and then sends requests such as `call({ command: "members" })`.
+ *
+ * This file has the socket, the limits, and the matching of replies to requests by their sequence numbers.
+ * `protocol/serf/rpcReplies.ts` decodes what arrives.
+ */
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
 import { formatAddress, type Address } from "../../../base/address.ts";
@@ -132,6 +138,7 @@ export class RpcConnection {
     waiting.resolve(refusal === undefined ? ok(reply) : fail(refusal));
   }
 
+  /** Closes the connection and fails all waiting calls. Only the first failure is kept. */
   private break(failure: PoolProblem): void {
     this.failure ??= failure;
     this.ended.abort();

@@ -1,6 +1,9 @@
 /**
- * AES-GCM by Node, with random nonces. Key objects are cached: creating one costs more than encrypting a
- * packet.
+ * Encrypts and decrypts gossip with Node's AES-GCM. It implements `Aead`, through which the pure code in
+ * `protocol/wire/encryption.ts` gets its cipher. A sealed message is a random 12-byte nonce, the ciphertext, and a
+ * 16-byte tag.
+ *
+ * Key objects are cached, because creating one costs more than encrypting a packet.
  */
 import {
   createCipheriv,

@@ -1,7 +1,15 @@
 /**
- * Runs a protocol state machine on real sockets and one timer, without knowing its protocol. A machine has
- * one UDP socket per address family, and if it listens, a TCP server at the same address and port. Stream
- * errors become inputs. Through a tunnel, it has only the streams that it dials.
+ * Runs a protocol state machine on real sockets and one timer. The machines (the guest, a Serf member, the health
+ * check) do no I/O themselves; `base/machine.ts` has their contract. The driver turns datagrams, TCP events and
+ * timeouts into their inputs, and carries out their `send`, `dial`, `write` and `close` calls. It knows nothing of the
+ * protocol.
+ *
+ * For example, a machine calls `dial` for 10.1.0.4:8301, and gets a stream id (a stream is a TCP connection). Later it
+ * is stepped with `streamOpened`, or with `streamClosed` and the reason "refused". Socket errors on streams are never
+ * thrown.
+ *
+ * A machine has one UDP socket per address family, and if it listens, a TCP server at the same address and port.
+ * Through a tunnel it has no UDP, only the streams that it dials.
  */
 import { createSocket, type RemoteInfo, type Socket, type SocketType } from "node:dgram";
 import { createConnection, createServer, isIP, type Server, type Socket as TcpSocket } from "node:net";
@@ -72,7 +80,7 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.step({ kind: "deadline" });
   }
 
-  /** Starts a machine that only dials, from `from` if given. */
+  /** Starts a machine that only opens TCP connections, and needs no UDP socket. `from` is the local address to use. */
   startDialing(from?: string): void {
     this.from = from;
     this.wake();
@@ -123,8 +131,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
   }
 
   /**
-   * A pool may have IPv4 and IPv6 members. Unless we send from a fixed address, the other family gets its own
-   * socket.
+   * The UDP socket for the address family of `ip`. A pool may have both IPv4 and IPv6 members, so a second socket is
+   * opened on demand. Undefined if that isn't possible, because we are bound to one address or use a tunnel.
    */
   private socketTo(ip: string): Socket | undefined {
     const type = typeOf(ip);
@@ -136,8 +144,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
     const id = this.nextStream;
     this.nextStream += 1;
 
-    // A tunnel checks addresses at its far end. The failure comes later, as a real one does: the machine needs the id
-    // first.
+    // Fail an invalid address, unless there is a tunnel, whose far end also accepts host names. The failure is reported
+    // asynchronously, like a real one, because the machine must have the stream's id first.
     if (this.isClosed || (this.tunnel === undefined && !isReachable(ip, port))) {
       setImmediate(() => this.step({ kind: "streamClosed", stream: id, reason: "unreachable" }));
       return id;

@@ -1,6 +1,12 @@
 /**
- * A live pool that is observed as a guest: a `Guest` machine runs on sockets, and an `Observer` builds the
- * view.
+ * Observes a live pool as a guest, that is, through its gossip port but without joining. A guest reads members' lists
+ * with push/pulls (memberlist's exchange of full state over TCP) and pings members. `attach.ts` creates it.
+ *
+ * This file only connects the parts. The `Guest` state machine decides what to send, within a budget (a limit on its
+ * traffic). A `Driver` runs it on sockets. Its events go to an `Observer`, which builds the view. For example, srv-1's
+ * answer to a push/pull becomes a `stateRead` event, from which the observer updates the states of the members.
+ *
+ * The seed is the member address that the user gave.
  */
 import { isLoopback, type Address, type Cidr } from "../../../base/address.ts";
 import { EMPTY_BYTES } from "../../../base/bytes.ts";
@@ -37,19 +43,23 @@ export interface GuestPoolOptions {
   /** The host name that `seed` was resolved from. */
   readonly seedName?: string;
   readonly security: PacketSecurity;
+  /** The file that the gossip keys came from. It is read again when no key fits. */
   readonly keyFile?: string | undefined;
-  /** Ranges that the user confirmed. */
+  /** The address ranges that the user has allowed. Outside them, only the seed is contacted. */
   readonly confirmed: readonly Cidr[];
   /** The minimum time between two push/pulls, ms. */
   readonly intervalMs: number;
   /** The address of this machine that we send from; if absent, the system chooses. */
   readonly bindIp?: string;
   readonly membersMax?: number | undefined;
+  /** What was known of the pool when it was last observed. */
   readonly memory?: PoolMemory | undefined;
   /** Where Lanekeeper listens, if it has joined the pool. */
   readonly ownMember?: Address;
   readonly tunnel?: Tunnel | undefined;
-  /** The user said that `seed` is a tunnel. */
+  /**
+   * The user said that `seed` is a port forwarded to a member, as with `ssh -L`. Unlike `tunnel`, it leads only there.
+   */
   readonly isSeedTunnel?: boolean;
   /** Called with a line for each packet and each stream. */
   readonly trace?: (line: string) => void;
@@ -73,16 +83,22 @@ export class GuestPool extends FedPool implements PoolSource {
   private readonly transport: GuestTransport;
   private readonly budget: GuestBudget;
   protected readonly tap: WireTap;
+  /** How many packets arrived that answer no request of ours. */
   private packetsUnasked = 0;
   private readonly seedName: SeedName | undefined;
   private readonly probes = new Map<number, (answer: ProbeAnswer) => void>();
   private nextProbeId = 1;
-  /** The raw user state of the last answer, which belongs to the program above memberlist. */
+  /**
+   * The undecoded "user state" of the last push/pull: the data that the program on top of memberlist, such as Serf,
+   * adds.
+   */
   userState: Uint8Array = EMPTY_BYTES;
   /**
-   * Called for every answer and every failure. The command line and the preflight wait for the first call.
+   * Called with undefined for each member list that was read, and with the problem for each failure. `attach.ts` waits
+   * for the first call.
    */
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
+  /** Called when the `WireTap` starts or stops capturing. */
   protected onTap: (isOn: boolean) => void = () => undefined;
 
   constructor(private readonly options: GuestPoolOptions) {
@@ -144,10 +160,13 @@ export class GuestPool extends FedPool implements PoolSource {
     await this.driver.start(this.options.seed, this.options.bindIp);
   }
 
-  /** Begins to ask the servers who leads, and resolves after the first round. */
+  /**
+   * Begins to ask the Consul or Nomad servers, on their RPC ports, who the Raft leader is. Resolves after the first
+   * round.
+   */
   askServers(): Promise<void> {
     const { observer, options } = this;
-    // Behind the user's own tunnel, an address on loopback isn't the one on this machine.
+    // If the seed is a forwarded port, ask no server: one that advertises 127.0.0.1 would be sought on this machine.
     const isTunnel = (): boolean =>
       options.isSeedTunnel === true ||
       observer.viewBuilder.get("problems").some(({ kind }) => kind === "tunnel" || kind === "tunnelOnly");
@@ -180,6 +199,7 @@ export class GuestPool extends FedPool implements PoolSource {
     return this.tap.answer(request);
   }
 
+  /** Takes what the APIs of the same cluster have reported about Raft and rings. */
   setRaft(raft: SharedRaft): void {
     this.observer.findings.handleSharedRings(wallMs(), raft.rings);
     this.observer.raft.handleShared(wallMs(), raft);
@@ -205,6 +225,7 @@ export class GuestPool extends FedPool implements PoolSource {
     return isSilent ? { ...event, problem: silenceThrough(tunnel, event.address) } : event;
   }
 
+  /** Applies an event to the view. */
   protected show(event: GuestEvent): void {
     handleGuestEvent(this.observer, wallMs(), event);
   }

@@ -1,4 +1,9 @@
-/** A member of a live Serf or Consul pool: a `SerfNode` on real sockets. */
+/**
+ * A real member of a Serf or Consul pool: it runs the `SerfNode` state machine on sockets, and offers joining and
+ * leaving as promises. `MemberPool` uses it when the user has agreed that Lanekeeper joins a pool.
+ *
+ * The order of calls is `start()`, `join([{ ip: "10.1.0.4", port: 8301 }])`, and at the end `leave()` and `end()`.
+ */
 import type { Address } from "../../../base/address.ts";
 import type { SerfCommand, SerfEvent } from "../../../protocol/serf/events.ts";
 import { SerfNode, type SerfOptions } from "../../../protocol/serf/node.ts";
@@ -52,7 +57,10 @@ export class LiveMember {
     this.driver.command(command);
   }
 
-  /** Joins through every address. Resolves even if none could be reached; the outcome then says why. */
+  /**
+   * Joins through every address. Resolves even if none could be reached; the outcome then says why. `ignoreOld` drops
+   * the user events from before the join.
+   */
   async join(addresses: readonly Address[], ignoreOld = false): Promise<JoinOutcome> {
     this.joins += 1;
     const join = this.joins;

@@ -1,6 +1,12 @@
 /**
- * A live pool that is also observed from inside, by a member with an observer's tags. Its own table is read like one more
- * answer to the guest. If another pool merges with this one, the member leaves, and the guest goes on.
+ * Observes a live pool from inside: Lanekeeper joins as a real Serf member, tagged `role=observer`. `attachMember`
+ * creates this pool after the user has agreed.
+ *
+ * It extends `GuestPool`, so the guest, which reads other members' lists from outside, keeps running. Our member's own
+ * member table goes into the view as one more such list. The member also contributes suspicions and user events.
+ *
+ * Our member must never help two pools to merge. If, say, members of ams appear in the pool of fra, it withdraws (stops
+ * forwarding gossip, and leaves), and only the guest goes on.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address } from "../../../base/address.ts";
@@ -43,13 +49,16 @@ const READ_WITHIN_MS = 100;
 
 export class MemberPool extends GuestPool {
   readonly member: LiveMember;
+  /** The `ip:port` of the seed and of each known member. Replies to Serf queries may go only to these. */
   private readonly addresses: Set<string>;
   private readonly identity: JoinIdentity;
   private readonly seed: Address;
+  /** Notices when our member is "away": it hears nothing from the pool, as when this machine is offline or asleep. */
   private readonly contact: MemberContact;
   private ticking: NodeJS.Timeout | undefined;
   private reading: NodeJS.Timeout | undefined;
   private hasWithdrawn = false;
+  /** Resolves, by `goneNow`, when our member is no longer in the pool. */
   private readonly gone: Promise<void>;
   private goneNow: () => void = () => undefined;
   private isDetached = false;
@@ -57,7 +66,7 @@ export class MemberPool extends GuestPool {
   constructor({ identity, seen, ...options }: MemberPoolOptions) {
     super({ ...options, bindIp: identity.address.ip, ownMember: identity.address });
     const { info, seed, confirmed } = options;
-    // With one keyring for both, the guest follows a key rotation too.
+    // The member and the guest share one keyring, so the guest also follows a key rotation that the member receives.
     const { keyring, label } = options.security;
     this.identity = identity;
     this.seed = seed;
@@ -75,7 +84,7 @@ export class MemberPool extends GuestPool {
         info.kind === "consul"
           ? consulLan({ swim: STRICT, timeoutOverride: reconnectTimeoutMs })
           : serfAgent({ swim: STRICT }),
-      // The pool lists us too, and our own address need not be in its ranges.
+      // Exempt our own member from the merge guard: the pool lists it too, and its address may be outside the ranges.
       guard: (candidates) =>
         guard(candidates.filter(({ name, ip }) => name !== identity.name || ip !== identity.address.ip)),
       mayReach: (to) => this.addresses.has(formatAddress(to)),
@@ -128,7 +137,10 @@ export class MemberPool extends GuestPool {
     this.notify();
   }
 
-  /** An answer to the guest would end the silence too early, while the member's own table still accuses everybody. */
+  /**
+   * Drops the guest's events while our member is away. They would mark the pool as reachable again too early, while our
+   * member's table still has all the others as failed.
+   */
   protected override show(event: GuestEvent): void {
     if (this.hasWithdrawn || event.kind === "poolProblems" || !this.contact.isAway(wallMs()))
       super.show(event);
@@ -179,6 +191,7 @@ export class MemberPool extends GuestPool {
 
     const incarnation = this.member.node.swim.member(event.name)?.incarnation ?? 0;
     const count = (): void => this.showSuspicion(event, incarnation);
+    // Show another member's suspicion at once. Hold back our own until it is clear that our network wasn't at fault.
     if (event.from !== this.identity.name) return count();
     this.observer.contact.missed({ member: event.name, isRead: false, count });
   }

@@ -1,6 +1,10 @@
 /**
- * Captures a pool's messages for display and for tracing. It captures only while a reader keeps asking,
- * decodes only what it returns, and drops everything a few seconds after the last request.
+ * Captures the gossip messages that Lanekeeper, or a test cluster's members, send and receive, for the dashboard's list
+ * of messages. The reader polls `answer`: for example, `{ after: 40, only: "10.1.0.4:8301" }` returns the messages to
+ * or from that member, from number 41 on, decoded and shortened.
+ *
+ * To stay cheap, it captures only while a reader keeps asking, and decodes only the messages that it returns. Once a
+ * reader has been silent for a few seconds, its messages are dropped.
  */
 import { formatAddress, parseHostPort, type Address } from "../../../base/address.ts";
 import type { Json, JsonObject } from "../../../base/json.ts";
@@ -40,6 +44,10 @@ export interface WireTapOptions {
   readonly onSwitch: (isOn: boolean) => void;
 }
 
+/**
+ * A captured packet or stream message, not yet decoded. `from` or `to` is undefined if that end is Lanekeeper as a
+ * guest.
+ */
 interface Kept {
   readonly at: Instant;
   readonly from: Address | undefined;
@@ -64,6 +72,7 @@ export class WireTap {
     }
   }
 
+  /** The messages after number `after`. The first request for a value of `only` starts capturing, and returns none. */
   answer({ after, only = "" }: WireRequest): WireAnswer {
     const subscription = this.subscriptions.get(only) ?? this.begin(only);
     subscription.askedAtMs = this.options.clock();
@@ -135,7 +144,7 @@ const NOTHING = { framing: [], parts: [] } as const;
 
 /** A ring buffer of the last messages, for one reader. */
 class Subscription {
-  /** Messages so far. */
+  /** How many messages were ever added, which is also the number of the latest one. */
   count = 0;
   askedAtMs = 0;
   private heldBytes = 0;

@@ -1,4 +1,10 @@
-/** The trace of a pool's packets and streams, for users who asked for it. */
+/**
+ * Writes a log line for each packet and TCP stream that Lanekeeper sends to a pool or receives from it as a guest.
+ * `GuestPool` uses it if the user has turned tracing on. For example:
+ *
+ *     -> 10.1.0.4:8301 udp 95 B: ping
+ *     <- 10.1.0.4:8301 tcp 70 B
+ */
 import { formatAddress } from "../../../base/address.ts";
 import { t } from "../../../base/message.ts";
 import { decodeToJson } from "../../../protocol/wire/describe.ts";
@@ -20,7 +26,7 @@ export class WireTrace {
   constructor(
     private readonly security: PacketSecurity,
     private readonly notify: (line: string) => void,
-    /** ms. */
+    /** The current time, ms. */
     private readonly clock: () => number,
   ) {}
 

@@ -1,6 +1,10 @@
 /**
- * Reads one HTTP or HTTPS address with Node's own client. Connections are reused; time and size are limited.
- * Certificates are always verified. A failure is returned as a `HostError`, never thrown.
+ * `HttpClient` sends GET requests to one base URL, with Node's own HTTP client. `ConsulHttp`, `RingAgent` and the
+ * Kubernetes code read through it. It reuses connections, limits each answer's time and size, always verifies
+ * certificates, and goes through a tunnel or a proxy if there is one.
+ *
+ * A failure is returned as a `HostError`, never thrown. For example, ECONNREFUSED becomes the kind "refused", which
+ * `explainFailure` turns into a message with advice. An answer with a status such as 403 is not a failure here.
  */
 import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
 import {
@@ -36,7 +40,7 @@ export interface HostError {
   readonly message: Message;
   /** Set if a tunnel or a proxy has failed, and not the server. */
   readonly problem?: PoolProblem;
-  /** Of a certificate for another name, such as `DNS:server.dc1.consul, IP Address:127.0.0.1`. */
+  /** If the certificate is for another name: the names it has, such as `DNS:server.dc1.consul, IP Address:127.0.0.1`. */
   readonly altNames?: string | undefined;
 }
 
@@ -44,7 +48,7 @@ export interface HttpAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
-  /** The same object for all answers on one connection. */
+  /** Identifies the connection: all answers that came on one connection have the same object here. */
   readonly connection?: object | undefined;
 }
 
@@ -54,13 +58,15 @@ export interface HttpLimits {
   readonly bodyBytesMax: number;
 }
 
-/** Enough for about 250,000 members. */
+/** The size limit is enough for a list of about 250,000 members. */
 export const HTTP_LIMITS: HttpLimits = { timeoutMs: 10_000, bodyBytesMax: 64 * 1_048_576 };
 
-/** Requests that are sent to one agent together, and connections that are kept. */
+/** How many requests callers send to one agent in a batch, and how many idle connections are kept open. */
 export const SOCKETS_MAX = 4;
 
-/** What is needed to ask an agent. In Kubernetes, `kubectl` stands in for the `HttpClient`. */
+/**
+ * The part of `HttpClient` that the readers of an agent need. In Kubernetes, a client based on `kubectl` implements it.
+ */
 export interface AgentClient extends Pick<HttpClient, "traffic" | "explainFailure" | "withProxy" | "end"> {
   /** How the agent is named in messages, if not by its URL. */
   readonly name?: string;
@@ -70,12 +76,12 @@ export interface AgentClient extends Pick<HttpClient, "traffic" | "explainFailur
 export class HttpClient {
   /** For the view's traffic line. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
   readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
-  /** The error says what is wrong with the variable that names the proxy. */
+  /** Node's pool of connections, or an error message if HTTP_PROXY or HTTPS_PROXY is malformed. */
   private readonly agent: Result<Promise<Agent>, string>;
   /** HOST:PORT of the proxy that the environment names for this address. */
   private readonly proxy: string | undefined;
   private readonly isTls: boolean;
-  /** Also ends connections that a proxy or a tunnel is still opening. */
+  /** Aborted by `end`. That also cancels connections that a proxy or a tunnel is still opening. */
   private readonly ended = new AbortController();
 
   /**
@@ -83,15 +89,15 @@ export class HttpClient {
    */
   constructor(
     private readonly base: URL,
-    /** Each request uses the current one. */
+    /** May be replaced when certificates are renewed. Each request uses the current value. */
     public tls: TlsIdentity,
     private readonly limits: HttpLimits = HTTP_LIMITS,
     private readonly tunnel?: Tunnel,
-    /** The one address of the host to connect to. By default any. */
+    /** Connects to this IP address instead of resolving the host name. */
     ip?: string,
   ) {
     this.isTls = base.protocol === "https:";
-    // No request waits for a connection: behind others that hang, it would time out too.
+    // There is no `maxSockets`, because a request that is queued behind hanging ones would time out too.
     const kept = { keepAlive: true, maxFreeSockets: SOCKETS_MAX, signal: this.ended.signal };
     this.agent =
       tunnel === undefined
@@ -103,7 +109,8 @@ export class HttpClient {
 
   /** What to tell the user about a request to `url` that got no answer. */
   explainFailure(url: string, { kind, message, problem, altNames }: HostError): PoolProblem {
-    // Node checks the name only after it has verified the chain.
+    // Node checks the name only after it has verified the chain. So if the CA is private, the names in the certificate
+    // can be trusted, and are returned as `verifiedNames`.
     if (altNames !== undefined && isOwnCa(this.tls.ca))
       return this.withProxy({ ...apiFailure(url, kind, message), verifiedNames: hostNamesIn(altNames) });
 
@@ -155,7 +162,7 @@ export class HttpClient {
         if (proxy !== undefined && (error.syscall === "connect" || error.syscall === "getaddrinfo"))
           return end(fail({ ...hostFailure, problem: proxyDown(proxy, error.message) }));
 
-        // Retry if the agent had closed a reused connection, for example while we slept. Node reports the
+        // Retry if the server had closed a reused connection, for example while this machine slept. Node reports the
         // same error if we ended the request ourselves, and then nobody is waiting for an answer.
         const isOurs = isOver || this.ended.signal.aborted;
         const isStale = !isOurs && request.reusedSocket && hostFailure.kind === "closed";
@@ -301,20 +308,28 @@ function hostError(error: NodeJS.ErrnoException & { cert?: PeerCertificate }, is
   return { kind: "failed", message: code === "" ? message : code };
 }
 
-/** A public CA signs for anybody's name, so a file with one of them vouches for no more than the system's roots. */
+/**
+ * Whether the CA file has only private CAs. A public CA signs for anybody who owns a domain, so its signature doesn't
+ * show that a server belongs to the user's cluster.
+ */
 function isOwnCa(ca = ""): boolean {
   const bare = (pem: string): string => pem.replace(/\s/g, "");
   const file = bare(ca);
   return file !== "" && !rootCertificates.some((root) => file.includes(bare(root)));
 }
 
-/** Every agent's certificate has `localhost`, so that name counts only if there is no other. */
+/**
+ * The DNS names among `altNames`. Every agent's certificate has `localhost`, so it is dropped if there is another name.
+ */
 function hostNamesIn(altNames: string): string[] {
   const names = altNames.split(", ").flatMap((entry) => /^DNS:([\w.-]+)$/.exec(entry)?.[1] ?? []);
   return names.length > 1 ? names.filter((name) => name !== "localhost") : names;
 }
 
-/** Finds what is wrong with the files for an HTTPS address before anything is sent. */
+/**
+ * Checks the CA, client certificate and key before anything is sent: for example, a key that doesn't fit its
+ * certificate.
+ */
 export function tlsProblem(tls: TlsIdentity, nowMs: number): PoolProblem | undefined {
   if (tls.ca !== undefined && certificateIn(tls.ca) === undefined)
     return {

@@ -1,6 +1,9 @@
 /**
- * The CAs that are trusted if the user names none: Node's own, and those that a Go program such as `consul` finds on
- * this machine. Source: Go crypto/x509, root_unix.go, root_linux.go and root_bsd.go.
+ * Loads the certificate authorities that HTTPS requests trust if the user gave no CA file: Node's built-in ones, plus
+ * those installed on this machine. So a company CA in /etc/ssl/certs works for Lanekeeper as it does for `consul`.
+ *
+ * The places are those that Go searches, including SSL_CERT_FILE and SSL_CERT_DIR. Source: Go crypto/x509,
+ * root_unix.go, root_linux.go and root_bsd.go.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
@@ -19,14 +22,20 @@ const BUNDLES = [
 const FOLDERS = ["/etc/ssl/certs", "/etc/pki/tls/certs"];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** Like Go, we trust every certificate of a list, an intermediate one too. Since Node 20.18. */
+/** Like Go, trust every certificate in a CA list, even an intermediate one. Node has this option since 20.18. */
 export const TRUST_INTERMEDIATES = { allowPartialTrustChain: true };
 
-/** By all that went into them. Making one takes 50 ms, which is too much for each connection. */
+/**
+ * Cached TLS contexts, keyed by the CA variables and the client certificate. Creating one takes 50 ms, which is too
+ * slow for each connection.
+ */
 const contexts = new Map<string, tls.SecureContext | undefined>();
 const CONTEXTS_MAX = 16;
 
-/** The TLS options that trust the machine's CAs. A client's certificate has to be in the same context. */
+/**
+ * The TLS options that trust the machine's CAs. Pass the client certificate, if any: it must be part of the same
+ * context.
+ */
 export function machineTrust(client: { cert?: string; key?: string } = {}): {
   secureContext?: tls.SecureContext;
 } {
@@ -45,9 +54,9 @@ export function machineTrust(client: { cert?: string; key?: string } = {}): {
   return secureContext === undefined ? {} : { secureContext };
 }
 
-/** Empty if the machine adds nothing to what Node trusts by itself. */
+/** All CAs to trust, as PEM. Empty if none was found on this machine, in which case Node's defaults apply. */
 function load(namedBundle: string, namedFolders: string, extraFile: string): string[] {
-  // On Windows, any user may create a folder \etc. macOS keeps its CAs in the keychain.
+  // Skip the Unix paths on Windows, where any user may create a folder \etc, and on macOS, which uses the keychain.
   const hasStore = process.platform === "win32" || process.platform === "darwin";
   const usual = hasStore ? { bundles: [], folders: [] } : { bundles: BUNDLES, folders: FOLDERS };
   const bundles = namedBundle === "" ? usual.bundles : [namedBundle];
@@ -60,7 +69,8 @@ function load(namedBundle: string, namedFolders: string, extraFile: string): str
   ];
   if (found.length === 0) return [];
 
-  // A list of CAs replaces Node's own. Most are in several files, with different line breaks.
+  // Passing a list replaces Node's built-in CAs, so include them. Then drop duplicates, which may differ in line
+  // breaks.
   const all = [...tls.rootCertificates, ...certificatesIn(extraFile), ...found];
   return [...new Map(all.map((pem) => [pem.replace(/\s/g, ""), pem])).values()];
 }

@@ -1,11 +1,14 @@
-/** Serves one text at `/metrics` for Prometheus and similar tools. Any other request is refused. */
+/**
+ * The HTTP server from which Prometheus scrapes `lanekeeper observe`. It answers GET and HEAD at `/metrics`, as in
+ * http://127.0.0.1:PORT/metrics, and refuses any other request. `poolMetrics.ts` supplies the text.
+ */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { addressRange, formatAddress } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { CONTENT_TYPES, formatFor, type MetricsFormat } from "../../../observe/metrics/exposition.ts";
 import { closeServer, listen } from "../transport/listen.ts";
 
-/** A scrape is one short request. */
+/** The limits are tight, since a scrape is one short request. */
 const REQUEST_MS_MAX = 10_000;
 const CONNECTIONS_MAX = 32;
 const HEADER_BYTES_MAX = 8_192;
@@ -18,7 +21,7 @@ export interface MetricsServer {
   end(): Promise<void>;
 }
 
-/** Called for each request. */
+/** Renders the metrics. It is called for each scrape. */
 export type MetricsPage = (format: MetricsFormat) => string;
 
 /** Starts the server; the error says why that failed. */
@@ -53,7 +56,8 @@ function answer(
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cache-control", "no-store");
 
-  // Browsers always send this header. Scrapers don't, and are exempt because a proxy may give them any Host.
+  // On loopback, guard against DNS rebinding: refuse a browser that uses a host name that a website could own. Browsers
+  // always send Accept-Language. Scrapers don't, and are exempt because a proxy may give them any Host.
   const isBrowser = request.headers["accept-language"] !== undefined;
   if (isLocal && isBrowser && !LOCAL_HOST.test(request.headers.host ?? "")) {
     response.writeHead(403, { "content-type": "text/plain; charset=utf-8" });

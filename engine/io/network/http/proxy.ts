@@ -1,6 +1,9 @@
 /**
- * Chooses the proxy for a URL from HTTP_PROXY, HTTPS_PROXY and NO_PROXY. The rules are Go's, so that a
- * request takes the same way as one of `consul` or `nomad`. Source: golang.org/x/net, httpproxy.
+ * Chooses the proxy for a URL from HTTP_PROXY, HTTPS_PROXY and NO_PROXY, for `HttpClient` and webhooks. The rules are
+ * Go's, so that a request takes the same route as one from `consul` or `nomad`. Source: golang.org/x/net, httpproxy.
+ *
+ * For example, with HTTPS_PROXY=proxy.example:3128 and NO_PROXY=10.0.0.0/8, a request to https://consul.example uses
+ * the proxy, and one to https://10.1.0.4:8501 doesn't. Loopback addresses never use it.
  */
 import { Agent, type AgentOptions } from "node:http";
 import { Agent as TlsAgent } from "node:https";
@@ -13,12 +16,15 @@ import type { Environment } from "../access/apiAccess.ts";
 import { machineTrust } from "./machineCas.ts";
 import { agentThrough, SocksTunnel } from "../transport/tunnel.ts";
 
-/** For every TLS connection. Node's default follows NODE_TLS_REJECT_UNAUTHORIZED, which any other extension can set. */
+/**
+ * Forces certificate verification; pass it to every TLS connection. Node's default follows
+ * NODE_TLS_REJECT_UNAUTHORIZED, which any other VS Code extension in the same process can set.
+ */
 export const VERIFIED = { rejectUnauthorized: true } as const;
 
 /**
- * The agent for requests to `url`. TLS options belong to the request, because the agent would apply them to
- * the proxy. The error is a sentence that names the wrong variable.
+ * The Node HTTP agent for requests to `url`, direct or through the proxy. Put the server's TLS options on each request,
+ * not in `options`, where they would apply to the proxy. The error is a sentence that names the malformed variable.
  */
 export function agentFor(
   url: URL,
@@ -45,7 +51,10 @@ async function newAgent(proxy: URL | undefined, isTls: boolean, options: AgentOp
   });
 }
 
-/** Undefined if `url` is asked directly. The result may have a password: show only its `host`. */
+/**
+ * The proxy's URL, or undefined if `url` is reached directly. The proxy's URL may contain a password: show only its
+ * `host`.
+ */
 export function proxyFor(url: URL, environment: Environment = process.env): Result<URL | undefined, string> {
   const read = (name: string): string => environment[name] || (environment[name.toLowerCase()] ?? "");
   const name = url.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
@@ -66,7 +75,10 @@ function socksOf({ hostname, port, username, password }: URL): SocksTunnel {
   );
 }
 
-/** An entry of NO_PROXY is `*`, a range, or a host with an optional port. A name covers its subdomains. */
+/**
+ * Whether one entry of NO_PROXY matches `url`. An entry is `*`, a range, or a host with an optional port. A host name
+ * also matches its subdomains.
+ */
 function covers(entry: string, url: URL): boolean {
   if (entry === "*") return true;
   const ip = parseIp(url.hostname);

@@ -1,4 +1,10 @@
-/** Exchanges JSON with a URL that the user gave. Any part of the URL may be a secret, so no error quotes it. */
+/**
+ * The HTTP client for `lanekeeper observe --webhook URL`. `alarmReceiver.ts` uses it to post alarms as JSON, and to
+ * fetch the alerts that an Alertmanager already has.
+ *
+ * Any part of the URL may be a secret, as the path of a Slack webhook is. So no error quotes it: a failure only says,
+ * for example, "it answered with status 429".
+ */
 import { request as plainRequest, type Agent, type IncomingMessage } from "node:http";
 import { request as tlsRequest } from "node:https";
 import { unescape } from "node:querystring";
@@ -20,9 +26,9 @@ export interface Webhook {
 
 export interface WebhookFailure {
   readonly reason: string;
-  /** What to do, if the reason shows that. */
+  /** What the user can do about it. Only an untrusted certificate has advice. */
   readonly advice?: string;
-  /** How long the receiver asks to be left alone, ms; 0 if it doesn't say. */
+  /** How long to wait before trying again, from the `Retry-After` header, ms; 0 if there is none. */
   readonly retryAfterMs: number;
 }
 
@@ -55,7 +61,7 @@ async function ask<Value>(
   body: string | undefined,
   read: (answer: IncomingMessage) => Promise<Value>,
 ): Promise<Result<Value, WebhookFailure>> {
-  // Node would decode the login itself, and throw at a lone `%`.
+  // Build the header here: if the login stayed in the URL, Node would decode it, and throw at a lone `%`.
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
   const hasLogin = url.username !== "" || url.password !== "";
   const headers = {

@@ -1,4 +1,7 @@
-/** Resolves host names, and finds this machine's own address and a free port. */
+/**
+ * Address helpers for the code that opens sockets. They resolve host names, notice when the seed (the host that the
+ * user gave for a pool) moves to another IP address, and find this machine's own addresses and a free port.
+ */
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { createServer, isIP, type LookupFunction } from "node:net";
@@ -34,7 +37,7 @@ export async function resolveHost(
   return ordered.length > 0 ? ok([...new Set(ordered)]) : fail(unresolved(host));
 }
 
-/** Like `resolveHost`, but a name behind a tunnel is left to its far end. */
+/** Like `resolveHost`, but with a tunnel a host name is returned as it is, for the tunnel's far end to resolve. */
 export function addressesToDial(host: string, via: Via | undefined): ReturnType<typeof resolveHost> {
   return via === undefined || parseIp(host).ok ? resolveHost(host) : Promise.resolve(ok([host]));
 }
@@ -50,8 +53,8 @@ export function lookupAs(address: string): LookupFunction {
 const FAILURES_MAX = 3;
 
 /**
- * Re-resolves the host name that the user gave for a pool, which gets a new address when a machine is
- * replaced.
+ * Resolves the seed's host name again when its address stops answering. For example, if the machine behind
+ * consul.example is replaced and moves from 10.1.0.4 to 10.1.0.9, `onMoved` is called with the new address.
  */
 export class SeedName {
   private failures = 0;

@@ -1,4 +1,4 @@
-/** Starts and stops Node's servers. */
+/** Promise wrappers that start and stop Node's TCP and HTTP servers. A port that is in use is returned as an error. */
 import type { Server as HttpServer } from "node:http";
 import { createServer, type ListenOptions, type Server } from "node:net";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -21,7 +21,7 @@ export function closeServer(server: HttpServer): Promise<void> {
   });
 }
 
-/** Holds a TCP port by listening on it. Fails with the system's error code. */
+/** Reserves a TCP port for a test cluster by listening on it. Fails with the system's error code, such as EADDRINUSE. */
 export async function occupy(host: string, port: number): Promise<Result<Server, string>> {
   const server = createServer((socket) => socket.destroy()).unref();
   const bound = await listen(server, { host, port });

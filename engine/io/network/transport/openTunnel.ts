@@ -1,4 +1,7 @@
-/** Opens the tunnel for a request. A thread's requests share one ssh login per host, until the thread ends. */
+/**
+ * Opens the tunnel that a request's `--via` names, such as `ssh://bastion.example` or `socks5://127.0.0.1:1080`, before
+ * a pool is attached or checked. A thread's requests share one ssh login per host, until the thread ends.
+ */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
 import { formatVia } from "../../../base/via.ts";
@@ -9,6 +12,7 @@ import { SocksTunnel, type Tunnel } from "./tunnel.ts";
 
 type Opened = Result<Tunnel, PoolProblem>;
 
+/** The ssh tunnels of this thread, by their `--via` text. */
 const shared = new Map<string, Promise<Opened>>();
 
 /** Undefined for a request without `via`. */
@@ -21,11 +25,12 @@ export async function openTunnel({
   const opening = shared.get(name) ?? logIn(via, sshSocket);
   shared.set(name, opening);
   const opened = await opening;
-  // A refused login is never repeated, but a host that was down may be back.
+  // Forget a failure, so that the next request tries again: the host may be back. A refused login is never retried.
   if (!opened.ok && opened.error.kind !== "login") shared.delete(name);
   return opened;
 }
 
+/** `lent` is the control socket of a login that another thread keeps open. In a terminal, ssh may prompt the user. */
 async function logIn(via: SshVia, lent: string | undefined): Promise<Opened> {
   const [{ SshLogin }, { SshTunnel }] = await Promise.all([import("./sshLogin.ts"), import("./ssh.ts")]);
   const login = new SshLogin(via, lent);

@@ -1,6 +1,9 @@
 /**
- * A tunnel through the user's own `ssh`. Each connection is an `ssh -W` that shares one login, so no port is opened.
- * OpenSSH for Windows can't share a login, so there each connection logs in by itself.
+ * The `Tunnel` for `--via ssh://HOST`, which runs the user's own `ssh`. Each connection is one process, such as
+ * `ssh -W 10.1.0.4:8301 bastion.example`, whose standard input and output act as the socket. No local port is opened.
+ *
+ * The processes share one login (`sshLogin.ts`). OpenSSH for Windows can't share a login, so there each logs in by
+ * itself.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { Duplex } from "node:stream";
@@ -46,6 +49,7 @@ export class SshTunnel implements Tunnel {
     );
   }
 
+  /** Records a failure and returns the error for it. `problem` is undefined if ssh works, but can't reach `address`. */
   private failed(address: string, problem: PoolProblem | undefined): TunnelError {
     this.failure = problem;
     if (problem?.kind === "login") this.refusedUntil = now() + REFUSED_MS;

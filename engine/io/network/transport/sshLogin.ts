@@ -1,7 +1,10 @@
 /**
- * The ssh login that all connections to one host share. Reuses the user's ControlMaster if one is running, and never
- * stops it. Otherwise starts its own `ssh -M`, which stays in the foreground because `ControlPersist` makes ssh discard
- * the messages of a jump host or proxy command. Source: OpenSSH's sshconnect.c.
+ * The ssh login that all of `SshTunnel`'s connections through one host share, so that the user authenticates only once.
+ * The extension also keeps logins open, and lends their control sockets to its worker threads.
+ *
+ * If the user's own ControlMaster is running, it is reused and never stopped. Otherwise this starts an `ssh -M`. That
+ * process stays in the foreground, because with `ControlPersist` ssh discards the messages of a jump host or proxy
+ * command. Source: OpenSSH's sshconnect.c.
  */
 import { existsSync } from "node:fs";
 import path from "node:path";
@@ -15,7 +18,7 @@ import { collectStderr, runProgram, startWithTerminal, type Invocation } from ".
 export type SshVia = Extract<Via, { kind: "ssh" }>;
 type Options = Invocation["options"];
 
-/** Whatever the user's config says: no forwarded ports or agent, and a dead connection is noticed. */
+/** Options that override the user's ssh config: no ports or agent are forwarded, and a dead connection is noticed. */
 const ALWAYS: Options = [
   ["-o", "ClearAllForwardings=yes"],
   ["-o", "ForwardAgent=no"],
@@ -48,7 +51,7 @@ export class SshLogin {
     private readonly lent?: string,
   ) {}
 
-  /** Undefined unless a login of ours is open. */
+  /** The path of the control socket, lent or our own. Undefined if neither login is open. */
   get socket(): string | undefined {
     return [this.lent, this.own?.path].find((socket) => socket !== undefined && existsSync(socket));
   }
@@ -59,11 +62,12 @@ export class SshLogin {
     return this.invocation(this.own.path, [["-M"], ["-N"], ...more]);
   }
 
+  /** The `ssh -W` command for one connection to `address`, such as `10.1.0.4:8301`. It never prompts. */
   connection(address: string): Invocation {
     return this.invocation(this.socket, [...NO_QUESTIONS, ["-o", "ControlMaster=no"], ["-W", address]]);
   }
 
-  /** Whether a connection needs no new login. */
+  /** Whether a login is open that connections can share: ours, a lent one, or the user's ControlMaster. */
   async isShared(): Promise<boolean> {
     if (!HAS_SOCKETS) return false;
     if (this.socket !== undefined) return true;

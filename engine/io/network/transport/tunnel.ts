@@ -1,4 +1,10 @@
-/** Opens TCP connections through `ssh` or a SOCKS proxy. Members are still dialed by their real addresses. */
+/**
+ * The `Tunnel` interface, and its implementation for SOCKS5 proxies. The one for ssh is in `ssh.ts`. A tunnel opens TCP
+ * connections to a pool that this machine can't reach directly (`--via`). It carries no UDP.
+ *
+ * Callers still use the members' real addresses: `connect({ ip: "10.1.0.4", port: 8301 })` returns a stream to that
+ * member. A tunnel tells its own failure from that of the target, so that a member isn't blamed for a dead proxy.
+ */
 import { once } from "node:events";
 import { Agent, type AgentOptions, type ClientRequestArgs } from "node:http";
 import { Agent as TlsAgent } from "node:https";
@@ -30,7 +36,9 @@ export class TunnelError extends Error {
   }
 }
 
-/** Why `address` gave no answer: the tunnel is down, or doesn't lead there. */
+/**
+ * The problem to report when `address` gave no answer: either the tunnel is down, or its far end can't reach `address`.
+ */
 export function silenceThrough({ via, failure }: Tunnel, address: string): PoolProblem {
   return failure ?? notReachedVia(via, address);
 }
@@ -75,7 +83,7 @@ export class SocksTunnel implements Tunnel {
   }
 }
 
-/** An agent whose connections go through the tunnel. */
+/** A Node HTTP agent (a pool of connections) whose connections go through the tunnel. */
 export function agentThrough(
   tunnel: Tunnel,
   isTls: boolean,

@@ -1,6 +1,10 @@
 /**
- * A load balancer passes each request, or each connection, to another agent. While they all name one leader, any of
- * them will do. Otherwise their answers must not be taken for one agent's view, so this asks again to find out.
+ * Detects that the user's URL is a load balancer in front of Consul or Nomad agents that disagree about the leader.
+ * `RaftReader` passes each status (leader and peers) through `confirm`, which repeats the request if there is doubt.
+ *
+ * For example, srv-3 is cut off and knows no leader, while srv-1 and srv-2 are fine. Through a balancer, the cluster
+ * would seem to keep losing and regaining its leader. This check reports instead that the URL answers as several
+ * agents. A balancer whose agents all name the same leader is as good as one agent, and isn't reported.
  */
 import { ipOf } from "../../../../base/hostPort.ts";
 import type { RaftKind } from "../../../../base/products.ts";
@@ -10,7 +14,10 @@ import type { PoolProblem } from "../../../../view/pool/poolView.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
 import { SOCKETS_MAX } from "../../http/agentClient.ts";
 
-/** A balancer that picks by chance skips one of three agents in fewer than 1 of 100 such series. */
+/**
+ * How often a request is repeated. The chance that a random balancer never picks a given one of three agents is below
+ * 1%.
+ */
 const REPEATS = 12;
 
 export class BalancerCheck {
@@ -29,6 +36,10 @@ export class BalancerCheck {
     return { ...status, leader: this.lastLeader };
   }
 
+  /**
+   * Whether to ask again: a disagreement is already known, the leader has just gone missing, or this is the first
+   * status and the URL's host isn't one of the Raft peers.
+   */
   private isInDoubt({ leader, peers }: RaftStatus): boolean {
     if (this.problem !== undefined) return true;
     if (leader === "") return this.lastLeader !== "";
@@ -43,7 +54,8 @@ export class BalancerCheck {
     const leader = [...leaders].filter(Boolean).at(-1) ?? "";
     const isAgreed = leaders.size === 1;
 
-    // One agent also changes its answer during an election, but it keeps its name.
+    // A single agent also changes its answer during an election, so compare the names of the agents that answer. If the
+    // leaders differ and some names can't be read, assume several agents.
     const names = isAgreed && leader !== "" ? [] : await repeat(() => http.nameAnew(kind));
     const areSeveral = new Set(names).size > 1 || (!isAgreed && names.length < REPEATS);
     this.problem = areSeveral ? severalAgents(http.url, leader) : undefined;
@@ -51,7 +63,10 @@ export class BalancerCheck {
   }
 }
 
-/** The answers that came. It gives up early on a request that only fails, because agents log each refusal. */
+/**
+ * Sends a request `REPEATS` times, in batches, and returns the answers. Stops if the whole first batch fails, because
+ * agents log each refusal.
+ */
 async function repeat(ask: () => Promise<string | undefined>): Promise<string[]> {
   const answers: string[] = [];
   for (let asked = 0; asked < REPEATS; asked += SOCKETS_MAX) {

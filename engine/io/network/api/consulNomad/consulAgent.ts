@@ -1,5 +1,11 @@
 /**
- * One round of requests to a Consul agent: its member list, whether that list is complete, Raft's peers, and the mesh.
+ * Reads one Consul agent for `ApiPool`, which calls `read` for each poll (a "round"). A round reads the member list and
+ * the agent's description of itself (`self`). `RaftReader`, `MeshReader` and `CatalogReader` add the rest.
+ *
+ * It also works out whether the list is complete, since ACLs hide members silently. For example, if the list has 3
+ * members and the agent's own statistics count 40, the reading's `partial` says so.
+ *
+ * A "watch" is an attachment that judges the cluster's health (`AttachRequest.watch`), and reads more than a plain one.
  */
 import { groupBy } from "../../../../base/collections.ts";
 import { fail, ok, type Result } from "../../../../base/result.ts";
@@ -34,7 +40,7 @@ import { RaftReader, type RaftFacts } from "./raftReader.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
-/** Source: consul telemetry.go, the interval of the in-memory sink. */
+/** How often the agent updates its metrics. Source: consul telemetry.go, the interval of the in-memory sink. */
 const METRICS_EVERY_MS = 10_000;
 
 export class ConsulAgent implements ApiAgent {
@@ -47,11 +53,14 @@ export class ConsulAgent implements ApiAgent {
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: readonly ListedMember[] | undefined;
-  /** The datacenters that its servers knew when they last said so. */
+  /** The last answer from /v1/catalog/datacenters. */
   private datacenters: readonly string[] | undefined;
   private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
 
-  /** A watch gives the servers that it may turn to as its `scope`. */
+  /**
+   * For a watch, `scope` is the `OtherServers` to ask when this agent can't answer. "listOnly" skips Raft and the
+   * service mesh. With `otherClients`, the servers and failed clients of other datacenters are read too.
+   */
   constructor(
     private readonly http: ConsulHttp,
     private readonly poolType: PoolType,
@@ -108,7 +117,7 @@ export class ConsulAgent implements ApiAgent {
       hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
       catalog,
       partial,
-      // The clock counts the joins of one segment only.
+      // Serf's Lamport clock is only useful beside a complete list. With network segments, it covers just one segment.
       clock:
         self.ok && partial === undefined && !this.http.hasSegments
           ? this.stats(self.value)?.clock
@@ -179,15 +188,18 @@ export class ConsulAgent implements ApiAgent {
     return members.length === 0 ? fail(allHidden(this.http.url)) : ok({ ...list.value, members });
   }
 
-  /** Empty if the agent is a client. */
+  /** The members of the WAN pool. Empty if the agent is a client, or if the request fails. */
   private async wanList(now: Instant): Promise<readonly ListedMember[]> {
     const list = await this.failed.ask("wan", now, () => this.http.members(true));
     return (list.ok ? list.value.members : undefined) ?? [];
   }
 
   /**
-   * Which servers have left by themselves since the last round. A crashed one can go from alive to left between two
-   * rounds too, but the WAN pool takes over 30 s to miss it. One that shuts down leaves the WAN pool first.
+   * The names of the servers that have shut down gracefully since the last round.
+   *
+   * The LAN list can't show that: a crashed server can also go from alive to left between two rounds. So a server
+   * counts only if the WAN list has it as left too. One that shuts down leaves the WAN pool first, whereas that pool
+   * takes over 30 s to notice a crash. If the last round is too long ago for this reasoning, the result is empty.
    */
   private async leftGracefully(now: Instant, members: readonly ListedMember[]): Promise<string[]> {
     const before = leftServers(this.lastList ?? []).map(({ name }) => name);
@@ -200,6 +212,7 @@ export class ConsulAgent implements ApiAgent {
       .map(({ name }) => name);
   }
 
+  /** The datacenters that are in the WAN list, but have no alive server there. */
   private async lostDatacenters(now: Instant): Promise<string[]> {
     const datacenters = groupBy(await this.wanList(now), ({ tags }) => tagValue(tags, "dc") ?? "");
     return [...datacenters].flatMap(([name, servers]) =>
@@ -207,6 +220,7 @@ export class ConsulAgent implements ApiAgent {
     );
   }
 
+  /** The names of the federated datacenters, without the agent's own. */
   private async otherDatacenters(
     now: Instant,
     self: Result<ConsulSelf, PoolProblem>,
@@ -222,7 +236,10 @@ export class ConsulAgent implements ApiAgent {
     return ok(all.value.filter((name) => name !== own).sort());
   }
 
-  /** A secondary that has never reached its primary, or has forgotten it, lists no other datacenter at all. */
+  /**
+   * Returns a problem if this is a secondary datacenter whose servers don't know the primary. Nothing else would show
+   * that: a secondary that has never reached its primary, or has forgotten it, lists no other datacenter at all.
+   */
   private aboutPrimary(self: Result<ConsulSelf, PoolProblem>): PoolProblem[] {
     const { datacenter = "", primaryDatacenter: primary = "" } = self.ok ? self.value : {};
     const isMissing = !["", datacenter].includes(primary) && this.datacenters?.includes(primary) === false;
@@ -230,8 +247,8 @@ export class ConsulAgent implements ApiAgent {
   }
 
   /**
-   * Why the list may lack members: the agent's header says so, its own count is higher, or neither can be
-   * read.
+   * Why the list may lack members: a response header says that ACLs filtered it, it covers only one admin partition,
+   * the agent counts more members than it lists, or neither header nor count is available. Undefined if it is complete.
    */
   private partial(
     { members, isFiltered }: ConsulMemberList & { members: readonly ListedMember[] },
@@ -250,6 +267,9 @@ export class ConsulAgent implements ApiAgent {
     return self.ok || isFiltered === false ? undefined : wholenessUnknown(url, members.length, self.error);
   }
 
+  /**
+   * The pool's size by the agent's own statistics. Undefined if they weren't read, or if the list covers one partition.
+   */
   private counted(self: Result<ConsulSelf, PoolProblem>): number | undefined {
     return self.ok && this.partition(self) === "" ? this.stats(self.value)?.members : undefined;
   }
@@ -282,6 +302,7 @@ function leftServers(members: readonly ListedMember[]): ListedMember[] {
   return members.filter(({ status, tags }) => status === "left" && tagValue(tags, "role") === "consul");
 }
 
+/** The Raft peers in the agent's own statistics, with their node names looked up in the member list. */
 function namedPeers({ printedPeers }: ConsulSelf, members: readonly ListedMember[]): RaftPeer[] {
   return readPrintedPeers(printedPeers).map((peer) => {
     const server = members.find(({ tags }) => tagValue(tags, "id") === peer.id);

@@ -1,8 +1,11 @@
 /**
- * Reads another datacenter through a Consul agent: who leads, its servers, and its failed clients.
+ * Reads another, federated Consul datacenter through the agent that the user named: its leader, its servers, and its
+ * failed clients. For example, an agent in fra forwards requests with `?dc=ams` to a server of ams. `RaftReader` keeps
+ * one instance per datacenter, runs its `probe` in each poll, and then takes its `facts`.
  *
- * Invariant: the agent would pass the token on, and anybody can join a WAN pool. So a request has the token only if that
- * datacenter has just shown, without it, the ID of our own service mesh.
+ * Invariant: the agent would forward the ACL token too, and anybody can join a WAN pool. So the servers and clients are
+ * requested with the token only if ams has just shown, without the token, the same service mesh ID as fra. A datacenter
+ * with another ID is a "stranger".
  */
 import type { Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
@@ -23,7 +26,7 @@ export interface Home {
   hasAcls(): boolean;
 }
 
-/** Thousands of leftovers make the catalog's answer large, and it crosses the WAN. */
+/** How often the failed clients are read. The answer may list thousands of dead nodes, and it crosses the WAN. */
 const CATALOG_EVERY_MS = 30_000;
 
 export class ConsulDatacenter {
@@ -32,8 +35,10 @@ export class ConsulDatacenter {
     (now) => this.askLeader(now),
   );
   private readonly known = new FederatedServers();
+  /** Why the servers couldn't be read in the last attempt; undefined if they were read. */
   private unread: WhyUnread | undefined = "failed";
   private hasOtherMesh = false;
+  /** How many more servers may fail without losing the quorum, according to Autopilot. */
   private mayFail: number | undefined;
   private catalog: FailedNodes | undefined;
   private catalogDueAt: Instant = -Infinity;
@@ -72,6 +77,10 @@ export class ConsulDatacenter {
     return proof;
   }
 
+  /**
+   * Reads the servers from Autopilot, and the failed clients from the catalog. Returns why not, or undefined on
+   * success.
+   */
   private async readMembers(now: Instant, home: Home): Promise<WhyUnread | undefined> {
     const { http, name } = this;
     const owner = await this.findOwner(now, home);
@@ -84,7 +93,7 @@ export class ConsulDatacenter {
     if (!autopilot.ok && isFailure(autopilot.error)) return "failed";
     if (!autopilot.ok) return withToken || !http.hasToken ? "refused" : "unproved";
 
-    // A new leader has no figures yet.
+    // Just after an election, Autopilot lists no servers yet.
     if (autopilot.value.servers.length === 0) return "failed";
     this.known.update(now, autopilot.value.servers);
     this.mayFail = autopilot.value.mayFail;
@@ -96,8 +105,12 @@ export class ConsulDatacenter {
     return undefined;
   }
 
+  /**
+   * Compares the datacenter's mesh ID with ours. "unproved" means that one of the two has no ID, or refuses to show it.
+   */
   private async findOwner(now: Instant, home: Home): Promise<"ours" | "stranger" | "unproved" | "failed"> {
-    // A stranger may share the name with one of our datacenters, and answer only now and then.
+    // Once a stranger, always a stranger. It may have the same name as one of our datacenters, so that a matching ID
+    // wouldn't show which of the two gets the next request.
     if (this.hasOtherMesh) return "stranger";
 
     const ours = await home.meshId(now);

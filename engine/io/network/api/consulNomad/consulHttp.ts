@@ -1,7 +1,13 @@
 /**
- * Reads Consul's HTTP API: an agent's members, its own count of them, Raft's configuration, coordinates,
- * metrics. Nomad's API has the same paths for members, Raft and leader. A body with the same bytes as before
- * is not parsed again.
+ * The HTTP API of one Consul or Nomad agent, with a method for each request that Lanekeeper sends. Despite its name, it
+ * serves both products, which share the paths for members, Raft and the leader. The other files of this folder decide
+ * when to ask. This one adds the credentials, parses the answers, and turns errors into problems with advice.
+ *
+ * For example, `status()` reads /v1/status/leader and /v1/status/peers, and returns
+ * `{ leader: "10.1.0.4:8300", peers: [...] }`. A body with the same bytes as last time isn't parsed again.
+ *
+ * Methods such as `statusIn` ask about another datacenter or region. The agent forwards such a request along with its
+ * token, and the receiver may be somebody else's cluster, so these methods leave the token out where they can.
  */
 import { hideSecrets, hideValues } from "../../../../base/hideSecrets.ts";
 import { asRecord, field, parseJson } from "../../../../base/foreignJson.ts";
@@ -52,10 +58,16 @@ import {
 import type { Tunnel } from "../../transport/tunnel.ts";
 import type { HttpLogin, TlsFiles, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
 
-/** `true` or absent, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers. */
+/**
+ * Says that ACLs hid some results. It is `true` or absent, and only sent for requests with a token. Source: consul
+ * agent_endpoint.go, AgentMembers.
+ */
 const FILTERED_HEADER = "x-consul-results-filtered-by-acls";
 const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
-/** Such agents send it with every answer, so it shows that no proxy drops their headers. */
+/**
+ * Agents that know `FILTERED_HEADER` send this one with every answer. If it arrives, no proxy is dropping their
+ * headers.
+ */
 const POLICY_HEADER = "x-consul-default-acl-policy";
 
 export interface ConsulMemberList {
@@ -66,27 +78,40 @@ export interface ConsulMemberList {
   readonly members: readonly ListedMember[] | null;
   /** Whether ACLs hid members, as the agent says; undefined if it does not say. */
   readonly isFiltered: boolean | undefined;
-  /** Whether it came on a connection that was open at the previous list. A restart of the agent closes them all. */
+  /**
+   * True if the agent can't have restarted since the previous list, because this one came on a connection that was
+   * already open then. Undefined if the client doesn't identify its connections.
+   */
   readonly hasAgentRun: boolean | undefined;
 }
 
-/** The nodes whose agents the leader's gossip has lost. */
+/** The nodes whose `serfHealth` check is critical in the catalog, because the leader's gossip has them as failed. */
 export interface FailedNodes {
   readonly names: readonly string[];
-  /** Whether the answer shows that ACLs hid none. To a request without a token, it never does. */
+  /** Whether the answer's headers show that ACLs hid no node. Always false for a request without a token. */
   readonly isWhole: boolean;
 }
 
-/** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
+/**
+ * The timeout for side requests, which must not delay the member list. Without a leader, Consul takes 7 s to answer
+ * them.
+ */
 export const ASIDE_TIMEOUT_MS = 2_500;
-/** For requests that the agent passes on. During an election, Consul holds them for 7 s before it says so. */
+/**
+ * The timeout for requests that the agent forwards. During an election, Consul holds them for 7 s before it gives an
+ * error.
+ */
 const FORWARDED_TIMEOUT_MS = 9_000;
 /**
- * Only the leader answers these, and needs no token. Consul's confirms its quorum first. Nomad has no such read, but
- * passes on whatever isn't `stale`.
+ * Requests that prove that the leader is reachable: only the leader answers them, and they need no token. Consul's is a
+ * consistent read of a node named "none", for which the leader first confirms its quorum. Nomad has no such read, but
+ * forwards every request without `stale` to the leader.
  */
 const LEADER_PATHS = { consul: "/v1/catalog/node/none?consistent&", nomad: "/v1/status/leader?" };
-/** Answers with 429 while a server is unhealthy. So does a rate limit, but without the servers. */
+/**
+ * Autopilot's health report. Its status is 429 while a server is unhealthy. A rate limit gives 429 too, but no
+ * "Servers".
+ */
 const HEALTH_PATH = "/v1/operator/autopilot/health";
 const FAILED_NODES_PATH = "/v1/health/state/critical?stale&filter=CheckID%3D%3DserfHealth&";
 const ROOTS_PATH = "/v1/connect/ca/roots?stale";
@@ -104,6 +129,7 @@ export interface MoreAccess {
   readonly tokenFile?: string | undefined;
   readonly tlsFiles?: TlsFiles | undefined;
   readonly tunnel?: Tunnel | undefined;
+  /** Replaces the default `HttpClient`, as in Kubernetes. */
   readonly client?: AgentClient;
 }
 
@@ -119,14 +145,18 @@ export class ConsulHttp {
   /** Whether the servers have network segments (Consul Enterprise). If so, we request the members of all segments. */
   hasSegments = false;
   private readonly client: AgentClient;
+  /** The last body of each path, with its parsed value. */
   private readonly kept = new Map<string, Kept>();
   /** Whether a request has failed with the present token and certificates. */
   private wasRefused = false;
+  /** Set once a proxy in front of the agent has turned out to demand the token even for the status routes. */
   private statusNeedsToken = false;
+  /** Set once `askLeader` was refused without the token, and worked with it. */
   private leaderNeedsToken = false;
   /** For each connection, how many member lists had been read before its first answer. */
   private readonly connections = new WeakMap<object, number>();
   private lists = 0;
+  /** Whether all alive members are new enough to send `FILTERED_HEADER`, so that its absence means "nothing hidden". */
   private tellsOfFilters = false;
 
   constructor(
@@ -159,7 +189,7 @@ export class ConsulHttp {
     return this.client.traffic;
   }
 
-  /** The API at another `ip:port`. It gets the same certificates, but no token and no login. */
+  /** A client for the agent at another `ip:port`. It gets the same certificates and tunnel, but no token and no login. */
   withoutLoginAt(address: string, serverName: string | undefined): ConsulHttp {
     const { serverName: _own, ...files } = this.tls;
     const tls = serverName === undefined ? files : { ...files, serverName };
@@ -191,12 +221,16 @@ export class ConsulHttp {
     return list.error.kind === "notAgent" ? list : ok(undefined);
   }
 
-  /** With ACLs, even the member list waits for a server. This route of Consul 1.16 and later doesn't. */
+  /**
+   * Whether the agent itself is up, even if it reaches no server. With ACLs, even the member list waits for a server,
+   * but /v1/agent/version (Consul 1.16 and later) doesn't.
+   */
   async answersForItself(): Promise<boolean> {
     const version = await this.read("/v1/agent/version", parseJson, ASIDE_TIMEOUT_MS, this.proxyHeaders());
     return version.ok && field(asRecord(version.value), "HumanVersion") !== undefined;
   }
 
+  /** Whether /v1/regions answers, which identifies Nomad. */
   async hasRegions(): Promise<boolean> {
     return (await this.read("/v1/regions", readClusterNames, ASIDE_TIMEOUT_MS)).ok;
   }
@@ -255,9 +289,10 @@ export class ConsulHttp {
     return this.read(this.inRegion("/v1/operator/raft/configuration?stale&"), readRaft, ASIDE_TIMEOUT_MS);
   }
 
+  /** Whether the agent is a server that has ever had a leader; undefined if it doesn't say. */
   async hasRaftData(): Promise<Result<boolean | undefined, PoolProblem>> {
     const answer = await this.ask("/v1/agent/self", ASIDE_TIMEOUT_MS);
-    // Kept under a name of its own, because `self` reads the same body into another value.
+    // Cache under another key than the path, because `self()` parses the same body into a different value.
     return answer.ok ? this.parse("hasRaftData", answer.value, readHasRaftData) : answer;
   }
 
@@ -271,7 +306,10 @@ export class ConsulHttp {
     return this.readStatus(this.inRegion("?stale&"), timeoutMs);
   }
 
-  /** The same of another datacenter or region. The agent would forward a token there, and it may be a stranger's. */
+  /**
+   * The leader and peers of another datacenter or region. The token is left out, since the agent would forward it to
+   * what may be somebody else's cluster, unless a proxy in front of our own agent demands it.
+   */
   async statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
     const query = `?stale&${clusterQuery(product, cluster)}`;
     if (!this.statusNeedsToken) {
@@ -283,7 +321,10 @@ export class ConsulHttp {
     return this.readStatus(query, FORWARDED_TIMEOUT_MS);
   }
 
-  /** A request that must reach the agent's own leader. */
+  /**
+   * Sends a request that only the leader of the agent's cluster can answer. It adds the token only if refused without
+   * it.
+   */
   async askLeader(product: RaftKind): Promise<Result<unknown, PoolProblem>> {
     const path = this.inRegion(LEADER_PATHS[product]);
     if (!this.leaderNeedsToken) {
@@ -296,7 +337,7 @@ export class ConsulHttp {
     return answer;
   }
 
-  /** The same for another datacenter or region. It has the token only if `statusIn` needed it. */
+  /** Like `askLeader`, for another datacenter or region. It sends the token only if `statusIn` needed it. */
   askLeaderIn(product: RaftKind, cluster: string): Promise<Result<unknown, PoolProblem>> {
     const path = LEADER_PATHS[product] + clusterQuery(product, cluster);
     const login = this.statusNeedsToken ? this.loginHeaders() : this.proxyHeaders();
@@ -308,7 +349,7 @@ export class ConsulHttp {
     return this.read(this.inRegion(`${HEALTH_PATH}?`), readClusterHealth, ASIDE_TIMEOUT_MS);
   }
 
-  /** The same for another datacenter or region. The agent forwards the token there. */
+  /** Like `autopilot`, for another datacenter or region. With `withToken`, the agent forwards the token there. */
   autopilotIn(
     product: RaftKind,
     cluster: string,
@@ -325,11 +366,12 @@ export class ConsulHttp {
     return this.read(this.inPartition(path), readPeerings, ASIDE_TIMEOUT_MS);
   }
 
+  /** The ID of Consul's service mesh, from its CA roots. Federated datacenters share it. */
   clusterId(): Promise<Result<string, PoolProblem>> {
     return this.read(ROOTS_PATH, readClusterId, ASIDE_TIMEOUT_MS);
   }
 
-  /** The same of another datacenter, without the token. */
+  /** The mesh ID of another datacenter. It is requested without the token. */
   clusterIdIn(datacenter: string): Promise<Result<string, PoolProblem>> {
     const path = `${ROOTS_PATH}&${clusterQuery("consul", datacenter)}`;
     return this.read(path, readClusterId, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
@@ -369,11 +411,15 @@ export class ConsulHttp {
     return { kind: "unknown", reason: hideSecrets(textOf(answer.error.message)) };
   }
 
+  /**
+   * The leader's address, for `BalancerCheck`. Closes its connection, so that repeated calls can reach different
+   * agents.
+   */
   leaderAnew(): Promise<string | undefined> {
     return this.readAndClose(this.inRegion("/v1/status/leader?stale&"), readLeader);
   }
 
-  /** The name of the agent that answers. */
+  /** The name of the agent that answers. Like `leaderAnew`, it closes its connection. */
   async nameAnew(product: RaftKind): Promise<string | undefined> {
     return product === "nomad"
       ? (await this.readAndClose("/v1/agent/members", readNomadMembers))?.self
@@ -384,7 +430,9 @@ export class ConsulHttp {
     this.client.end();
   }
 
-  /** Closes the connection afterwards, so that a balancer of TCP chooses again. Undefined on any failure. */
+  /**
+   * Reads `path` and closes the connection, so that a TCP load balancer picks an agent again. Undefined on any failure.
+   */
   private async readAndClose<T>(
     path: string,
     reader: (text: string) => Result<T, string>,
@@ -416,6 +464,9 @@ export class ConsulHttp {
     return ok({ names: names.value, isWhole: wouldTell && headers[FILTERED_HEADER] !== "true" });
   }
 
+  /**
+   * Whether ACLs hid members of this list. Undefined if the header is missing, but might be missing for another reason.
+   */
   private isFiltered({ headers }: HttpAnswer, members: readonly ListedMember[]): boolean | undefined {
     if (headers[FILTERED_HEADER] === "true") return true;
     if (!("x-consul-token" in this.loginHeaders()) || headers[POLICY_HEADER] === undefined) return undefined;
@@ -426,7 +477,10 @@ export class ConsulHttp {
     return this.tellsOfFilters ? false : undefined;
   }
 
-  /** Whether a proxy demands the token. Only a request that isn't forwarded shows it: a stranger can refuse any other. */
+  /**
+   * Whether a proxy in front of the agent demands the token for the status routes. This asks about the agent's own
+   * cluster, because a foreign datacenter could refuse forwarded requests just to make us send the token.
+   */
   private async ownStatusNeedsToken(): Promise<boolean> {
     if (this.token === undefined) return false;
 
@@ -463,7 +517,8 @@ export class ConsulHttp {
       const pem = await readAgain(file);
       if (pem !== undefined && pem !== tls[part as keyof TlsFiles]) tls = { ...tls, [part]: pem };
     }
-    // A certificate and its key aren't replaced at the same moment.
+    // A certificate and its key aren't replaced at the same moment, so keep the old pair until the new files fit
+    // together.
     if (tls === this.tls || tlsProblem(tls, wallMs()) !== undefined) return false;
 
     this.tls = tls;
@@ -511,7 +566,7 @@ export class ConsulHttp {
     return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;
   }
 
-  /** Like `inPartition`. */
+  /** Appends Nomad's region, if one was given, to `path`, which must end in `?` or `&`. */
   private inRegion(path: string): string {
     const { region } = this;
     return region === undefined ? path.slice(0, -1) : `${path}region=${encodeURIComponent(region)}`;
@@ -528,7 +583,10 @@ export class ConsulHttp {
     };
   }
 
-  /** The login for a proxy in front of the agent, which doesn't forward it. */
+  /**
+   * The headers for a request without the token: only the basic authentication for a proxy in front of the agent. The
+   * agent doesn't forward that to other datacenters.
+   */
   private proxyHeaders(): Record<string, string> {
     const login = this.more.basicAuth?.reveal();
     return login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };

@@ -1,4 +1,10 @@
-/** Keeps a watch from repeating what an agent refuses, because each refusal leaves an error in that agent's log. */
+/**
+ * Keeps the polling of a Consul or Nomad agent from repeating requests that the agent refuses, because each refusal
+ * leaves an error in its log. The readers of one agent share an instance, and wrap their requests in `ask`.
+ *
+ * For example, if the token may not read Raft's configuration, `ask("raft", ...)` gets a 403. For the next minute, it
+ * returns the same problem without sending anything. Other failures, such as timeouts, cause no pause.
+ */
 import { fail, type Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
 import { isRefusal } from "../../../../observe/client/connection/apiProblems.ts";
@@ -6,17 +12,25 @@ import type { PoolProblem } from "../../../../view/pool/poolView.ts";
 
 /** A refused request isn't repeated for this long. */
 const AGAIN_MS = 60_000;
-/** The same for a route that is turned off. It takes a restart to turn it on. */
+/**
+ * The pause for a route that the agent's config has turned off. It is long, since only a restart can turn the route on.
+ */
 const DISABLED_MS = 3_600_000;
-/** A starting server refuses a good token. So a request that has worked is repeated for longer than a page waits. */
+/**
+ * A server that is starting refuses even a good token. So a request that has worked before is paused only after it has
+ * been refused for this long. Otherwise a refusal of a few seconds would seem to last a minute, and raise an alarm.
+ */
 const PATIENCE_MS = 40_000;
 
 export class FailedRequests {
   private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
-  /** The requests that have worked, with the time of the first refusal since. */
+  /** The requests that have ever worked. The value is the time of the first refusal since the last success, if any. */
   private readonly worked = new Map<string, Instant | undefined>();
 
-  /** Sends the request, unless `what` is paused after a refusal, or is turned off. Then it returns the same problem. */
+  /**
+   * Sends the request and returns its answer. `what` names the request; while that name is paused, its last problem is
+   * returned.
+   */
   async ask<T>(
     what: string,
     now: Instant,

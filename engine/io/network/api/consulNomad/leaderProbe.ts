@@ -1,4 +1,12 @@
-/** Sends a request through the agent to one leader, once in each round. One that hangs goes on beside later rounds. */
+/**
+ * Tests whether the asked agent can reach one Raft leader, by sending a request that only the leader can answer.
+ * `RaftReader` has one probe for the agent's own cluster, and one for each other datacenter or region. It calls `send`
+ * in each poll (a "round"). `LeaderPath` turns the series of attempts into a result, called the proof.
+ *
+ * For example, an agent in fra names the leader of ams, but the request to that leader times out: the proof is
+ * "failed". After a second timeout it is "broken". An attempt that hangs continues in the background, so it doesn't
+ * stall the polling.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { msg } from "../../../../base/message.ts";
 import type { Result } from "../../../../base/result.ts";
@@ -10,10 +18,10 @@ import type { PoolProblem } from "../../../../view/pool/poolView.ts";
 
 type Status = Result<RaftStatus, PoolProblem>;
 
-/** How long a round of a watch waits. */
+/** How long a round waits for an attempt before it goes on with the previous result, ms. */
 const PATIENCE_MS = 1_000;
 
-/** Waits for the work, but only for a moment. */
+/** Resolves when `work` is done, or after `PATIENCE_MS` if that is sooner. The work isn't cancelled. */
 export function briefly(work: Promise<void>): Promise<void> {
   return Promise.race([work, sleep(PATIENCE_MS, undefined, { ref: false })]);
 }
@@ -23,7 +31,7 @@ export class LeaderProbe {
   /** The latest answer to who leads. */
   status: Status | undefined;
   private pending: Promise<void> | undefined;
-  /** Whether there has ever been a result to show. */
+  /** Whether the attempts have ever led to a conclusion. A single timeout isn't one. */
   hasDecided = false;
 
   constructor(
@@ -31,7 +39,9 @@ export class LeaderProbe {
     private readonly askLeader: (now: Instant) => Promise<Result<unknown, PoolProblem>>,
   ) {}
 
-  /** Begins an attempt, unless one is under way, and waits a moment for it. `known` saves asking who leads. */
+  /**
+   * Begins an attempt, unless one is under way, and waits briefly for it. Pass `known` if the status was already read.
+   */
   async send(now: Instant, known?: Status): Promise<void> {
     this.pending ??= this.run(now, known).finally(() => (this.pending = undefined));
     await briefly(this.pending);
@@ -48,7 +58,10 @@ export class LeaderProbe {
     this.hasDecided = true;
   }
 
-  /** A leader that is named after an election hasn't been reached until an attempt says so. */
+  /**
+   * The proof to report. It is "unchecked" without a leader. A newly elected leader counts as "failed" until an attempt
+   * has reached it.
+   */
   proofFor(status: Status | undefined): LeaderProof {
     if (status?.ok && status.value.leader === "") return { outcome: "unchecked" };
     return this.path.proof ?? { outcome: "failed", reason: msg`An election may be under way.` };
@@ -68,7 +81,7 @@ export class LeaderProbe {
     const answer = await this.askLeader(now);
     if (answer.ok) return { leader };
 
-    // The leader may have died, which is no fault of the path.
+    // After a timeout, ask again who leads. If the leader has died meanwhile, that is an election, not a network fault.
     const after = answer.error.kind === "timeout" ? await this.askWhoLeads(now) : status;
     if (after.ok) this.status = after;
     return { leader: after.ok ? after.value.leader : leader, problem: answer.error };

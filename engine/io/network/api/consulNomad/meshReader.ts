@@ -1,4 +1,10 @@
-/** Reads the ID and the peerings of Consul's service mesh. It avoids the requests that a server would log. */
+/**
+ * Reads two facts about Consul's service mesh, which `ConsulAgent` adds to each poll (a "round"):
+ * - The mesh's ID. Federated datacenters share it, so `ConsulDatacenter` uses it to recognize the user's own.
+ * - The peerings, which are connections to other Consul clusters without gossip: for example, "billing" is "failing".
+ *
+ * Requests that would leave a line in a server's log are skipped, or sent rarely.
+ */
 import { ok, type Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
 import { isFailure, peeringsUnknown } from "../../../../observe/client/connection/apiProblems.ts";
@@ -21,9 +27,11 @@ const PEERING_SINCE = [1, 13, 0] as const;
 const PEERINGS_EVERY_MS = 10_000;
 /** For the requests that may leave a line in a server's log. */
 const RARELY_MS = 300_000;
+/** With more peerings than this, the whole list is requested instead of each by name. */
 const BY_NAME_MAX = 20;
 
 export class MeshReader implements Home {
+  /** The features that the cluster may have turned on. "connect" is Consul's name for the service mesh. */
   private has = { connect: false, peering: false, acls: true };
   private readonly dueAt = { id: -Infinity, peerings: -Infinity, list: -Infinity };
   private clusterId: string | undefined;
@@ -54,6 +62,7 @@ export class MeshReader implements Home {
     return this.has.acls;
   }
 
+  /** The mesh's ID, or undefined if there is none or it can't be read. Once known, it isn't requested again. */
   async meshId(now: Instant): Promise<string | undefined> {
     if (this.has.connect && this.clusterId === undefined && now >= this.dueAt.id) {
       this.dueAt.id = now + RARELY_MS;
@@ -70,7 +79,8 @@ export class MeshReader implements Home {
     const withId = { ...round, clusterId: this.clusterId };
     if (!this.has.peering) return { ...withId, peerings: [] };
 
-    // Peerings need the same permission as Raft's configuration.
+    // Only the leader lists peerings, and they need the same permission as Raft's configuration. Without both, don't
+    // ask.
     if (!isLeaderReached || round.raft === undefined) return withId;
     await this.readPeerings(now);
 
@@ -79,11 +89,13 @@ export class MeshReader implements Home {
       return { ...withId, peerings, isUndecided: round.isUndecided || this.dials.isUndecided };
     if (failure.cause === "disabled") return { ...withId, peerings: [] };
 
-    // This request takes the leader's RPC port even from the leader itself, which no other does.
+    // Unlike other requests, this one goes through the leader's RPC port even if the asked agent is the leader. So a
+    // timeout here overrides the proof that the leader is reachable, which crossed no network.
     if (round.proof?.isOwn && failure.kind === "timeout")
       return { ...withId, proof: { outcome: "failed", reason: failure.message, isOwn: true } };
 
-    // A proxy or a token that has never shown any peering is only a limit of this source.
+    // Report a failed request, or a refusal after peerings were seen. A token or proxy that has never shown any is no
+    // problem.
     const isLoss = isFailure(failure) || peerings.length > 0;
     return isLoss ? { ...withId, problems: [...round.problems, peeringsUnknown(failure)] } : withId;
   }
@@ -112,8 +124,9 @@ export class MeshReader implements Home {
   }
 
   /**
-   * The leader logs a warning whenever it lists an unused peering, so beside one we ask for the others by name. Undefined
-   * if it takes the whole list. Source: consul rpc/peering/service.go, reconcilePeering.
+   * The leader logs a warning whenever it lists an unused (pending or ended) peering. So if there is one, this requests
+   * the other peerings one by one, by name. Undefined if the whole list should be read instead. Source: consul
+   * rpc/peering/service.go, reconcilePeering.
    */
   private async askByName(now: Instant): Promise<Answer | undefined> {
     const unused = this.peerings.filter(({ state }) => state === "pending" || state === "ended");

@@ -1,5 +1,7 @@
 /**
- * One round of requests to a Nomad server: the servers of all regions, and what they say about Raft.
+ * Reads one Nomad server for `ApiPool`, which calls `read` for each poll. Only Nomad's servers gossip, and those of all
+ * regions share one pool, so the member list has names such as srv-1.eu and srv-4.us. `RaftReader` adds the leaders and
+ * peers. The requests go through `ConsulHttp`, which serves both products.
  */
 import { ok, type Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
@@ -46,7 +48,8 @@ export class NomadAgent implements ApiAgent {
       this.raft.read({ now, status, members, self, federated }),
     ]);
 
-    // Nomad's gossip takes over 30 s to miss a server, so one that has crashed stopped answering the leader long ago.
+    // A server that is listed as left has shut down gracefully if it answered its leader just before. Gossip takes over
+    // 30 s to notice a crash, so a crashed server would have been silent for longer.
     const leftGracefully = members
       .filter(({ status }) => status === "left")
       .filter(({ tags }) => this.raft.wasJustHeard(now, tagValue(tags, "id") ?? ""))
@@ -64,9 +67,9 @@ export class NomadAgent implements ApiAgent {
       clock: stats.ok ? stats.value.clock : undefined,
       isEncrypted: stats.ok ? stats.value.isEncrypted : undefined,
       ...raft,
-      // Raft's answers are then those of another server.
+      // If NOMAD_REGION names another region, the Raft answers were forwarded, and aren't this server's own.
       ...(region !== list.value.region && { self: undefined, apiHost: "" }),
-      // Without peers, nothing else shows which region they are about.
+      // If those answers have no peers to identify the region by, name it explicitly.
       ...(region !== list.value.region && !raft.status?.peers.length && { forwardedTo: region }),
       coordinates: [],
     });

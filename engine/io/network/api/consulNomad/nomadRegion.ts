@@ -1,6 +1,9 @@
 /**
- * Reads the Raft of another region through a Nomad agent. The agent passes each request to a random server there, so
- * one that is dead or has lost its leader must not speak for all.
+ * Reads the leader and the servers' health of another Nomad region, through the agent that the user named. `RaftReader`
+ * keeps one instance per region, runs its `probe` in each poll (a "round"), and then takes its `facts`.
+ *
+ * For example, an agent in eu forwards each request with `?region=us` to a random server of us. If that server is dead
+ * or has lost its leader, the region may still be fine. So a request is repeated until a server gives a good answer.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Result } from "../../../../base/result.ts";
@@ -17,7 +20,7 @@ import { LeaderProbe } from "./leaderProbe.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
 
-/** With one of three servers cut off, all tries reach that one in one of 6,561 rounds. */
+/** If one of three servers is cut off, the chance that all tries go to that server is 1 in 6,561. */
 const TRIES_MAX = 8;
 /** A server without a leader holds a request for seconds, so the next try doesn't wait longer than this. */
 const NEXT_TRY_MS = 500;
@@ -34,7 +37,7 @@ export class NomadRegion {
     private readonly http: Pick<ConsulHttp, "statusIn" | "askLeaderIn" | "autopilotIn">,
     private readonly failed: FailedRequests,
     private readonly name: string,
-    /** False for a region that has joined during the watch, because it may be a stranger's. */
+    /** False for a region that has appeared since observing began, because it may be somebody else's. */
     private readonly mayGetToken: boolean,
   ) {}
 
@@ -86,7 +89,10 @@ export class NomadRegion {
   }
 }
 
-/** Repeats a request until one try is refused or gets a good answer. Otherwise, any answer says more than a failure. */
+/**
+ * Repeats a request, with overlapping tries, until one gets a good answer or a refusal. If none does, returns any
+ * answer (such as "no leader") in preference to an error.
+ */
 async function fromAnyServer<Value>(
   ask: () => Promise<Answer<Value>>,
   isGood: (value: Value) => boolean = () => true,

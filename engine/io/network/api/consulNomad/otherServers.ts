@@ -1,8 +1,13 @@
 /**
- * Asks a cluster's servers what the agent that the user named can't say: who leads, or whether they reach that agent.
+ * Asks the HTTP APIs of a cluster's other servers what the agent that the user named can't tell us. `RaftReader` uses
+ * it in two cases, for example with the URL http://srv-1:8500:
+ * - srv-1 is down or knows no leader. `ask` finds out whether srv-2 and srv-3 have one.
+ * - srv-1 is the leader, so its own answers don't test the network. `askLeader` has srv-2 or srv-3 relay a request to
+ *   it.
  *
- * Invariants: only servers in the allowed ranges are asked, on the named agent's port and against its CA. They get only
- * the status routes and one empty read, and never a token or a login.
+ * Invariants: only Raft peers in the address ranges that the user allowed are asked, on the named agent's port, and
+ * verified against its CA. They get only the status requests and the empty read of `askLeader`, and never a token or a
+ * login.
  */
 import { ipOf } from "../../../../base/hostPort.ts";
 import { formatAddress } from "../../../../base/address.ts";
@@ -35,7 +40,10 @@ export class OtherServers {
   private peerIps: readonly string[];
   private members: readonly ListedMember[] = [];
   private readonly open = new Set<ConsulHttp>();
-  /** The name that has verified a server's certificate. Each wrong try leaves a line in that server's log. */
+  /**
+   * Set once a server has answered, with the TLS server name that worked. Only that name is used afterwards, because
+   * each wrong try leaves a line in a server's log.
+   */
   private provenName: { readonly serverName: string | undefined } | undefined;
 
   /** The server that has last reached the leader for us. */
@@ -49,21 +57,26 @@ export class OtherServers {
     this.peerIps = request.memory?.peerIps ?? [];
   }
 
+  /** Remembers the latest members and Raft peers. An empty list doesn't replace what is known. */
   learn(members: readonly ListedMember[], status: RaftStatus | undefined): void {
     if (members.length > 0) this.members = members;
     if (status !== undefined && status.peers.length > 0) this.peerIps = status.peers.map(ipOf);
   }
 
+  /** Asks each allowed server for its leader and peers. Servers that don't answer are left out. */
   async ask(): Promise<RaftReport[]> {
     const answers = await Promise.all(this.allowedIps().map((ip) => this.askServer(ip)));
     const reports = answers.filter((report) => report !== undefined);
 
-    // Servers may be replaced while the named agent is away.
+    // Update the peers from these answers, since servers may be replaced while the named agent is down.
     this.learn([], reports.find(({ status }) => status?.leader)?.status);
     return reports;
   }
 
-  /** It has failed only if no follower gets through. Undefined if none could be asked. */
+  /**
+   * Has followers send a request to `leader`. Returns a success if any gets through, else a failure, or undefined if no
+   * follower could be asked. While the follower that succeeded last keeps working, only that one is used.
+   */
   async askLeader(now: Instant, kind: RaftKind, leader: string): Promise<Relayed | undefined> {
     if (now < this.relayDueAt) return undefined;
 
@@ -92,7 +105,10 @@ export class OtherServers {
     return ips.slice(0, SERVERS_MAX);
   }
 
-  /** A server that names another leader, or that refuses the request, says nothing about the path. */
+  /**
+   * Has the server at `ip` send a request to the leader. Empty if that server doesn't name the same leader, or refuses
+   * the request, since that says nothing about the network between the two.
+   */
   private async relay(ip: string, kind: RaftKind, leader: string): Promise<Relayed[]> {
     if ((await this.askServer(ip))?.status?.leader !== leader) return [];
 
@@ -128,7 +144,10 @@ export class OtherServers {
     return undefined;
   }
 
-  /** The user's name; the one that servers usually have, if the user's own CA vouches for it; or none, for the address. */
+  /**
+   * The TLS server names to try, in order: the one that the user gave; `usualName`, if the user gave a CA; and
+   * undefined, which verifies the certificate against the IP address.
+   */
   private certificateNames(): (string | undefined)[] {
     if (this.provenName !== undefined) return [this.provenName.serverName];
 
@@ -137,7 +156,7 @@ export class OtherServers {
     return [...new Set([serverName ?? usual, usual, undefined])];
   }
 
-  /** `server.dc1.consul`, or `server.global.nomad`. */
+  /** The name that servers' certificates usually have, such as `server.dc1.consul` or `server.global.nomad`. */
   private usualName(): string | undefined {
     const server = this.members
       .filter(({ ip }) => this.peerIps.includes(ip))
@@ -146,7 +165,10 @@ export class OtherServers {
     return server && `server.${clusterName(server)}.${server.agent.product}`;
   }
 
-  /** A server of another cluster may have taken over the address. It shares no other peer with this one. */
+  /**
+   * Whether the server at `ip` still belongs to this cluster. Another cluster's server may have taken over the address;
+   * it would have no other peer in common with ours. True if there are no peers to compare.
+   */
   private isOfThisCluster(ip: string, { peers }: RaftStatus): boolean {
     const others = this.peerIps.filter((each) => each !== ip);
     return others.length === 0 || peers.length === 0 || peers.some((peer) => others.includes(ipOf(peer)));

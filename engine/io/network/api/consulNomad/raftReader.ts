@@ -1,6 +1,15 @@
 /**
- * Reads what the API of a Consul or Nomad agent says about Raft. Each fact has a request of its own, so a refusal costs
- * only that fact. Leader and peers need no token.
+ * Reads what the API of a Consul or Nomad agent says about Raft. `ConsulAgent` and `NomadAgent` call `begin` at the
+ * start of each poll (a "round"), and then `read`, or `readWithoutList` if the member list failed.
+ *
+ * A round gathers these facts, each with a request of its own, so that a refusal costs only that fact:
+ * - The status: the addresses of the leader and the peers. It needs no token.
+ * - The proof: whether a request really gets through to the leader. An agent can name a leader that it can't reach.
+ * - The voters, from Raft's configuration, and their health, from Autopilot.
+ * - In a watch (an attachment that judges the cluster's health): the leaders of the other datacenters or regions.
+ *
+ * For example, with a token that may not read Raft's configuration, a round still shows that srv-1 leads and is
+ * reachable, and adds a problem that says the voters are unknown.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { chunks } from "../../../../base/collections.ts";
@@ -43,7 +52,7 @@ export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
     readonly datacenters?: readonly FederatedDatacenter[] | undefined;
   };
 
-/** What the rest of a round has shown. */
+/** What the caller has already read in this round, and functions that read more on demand. */
 export interface PollRound {
   readonly now: Instant;
   readonly status: Answer<RaftStatus>;
@@ -52,9 +61,9 @@ export interface PollRound {
   readonly self: string | undefined;
   /** The peers in the agent's own statistics, which it gives without a leader too. */
   readonly ownPeers?: readonly RaftPeer[];
-  /** The other datacenters or regions. */
+  /** Lists the other datacenters or regions. */
   readonly federated: () => Promise<Answer<readonly string[]>>;
-  /** Those of them that have no living server in the WAN list. */
+  /** Lists the datacenters that have no alive server in the WAN list. */
   readonly lost?: () => Promise<readonly string[]>;
 }
 
@@ -62,31 +71,35 @@ export class RaftReader {
   private readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
   private readonly ownLeader: LeaderProbe;
-  /** By datacenter or region, as they were last listed. */
+  /** A probe for the leader of each other datacenter or region in the latest list, by name. */
   private otherLeaders = new Map<string, LeaderProbe>();
   /** Nomad's other regions, whose Autopilot is read too. */
   private readonly regions = new Map<string, NomadRegion>();
-  /** Consul's other datacenters, also those that a restarted server has forgotten. They may return without a server. */
+  /**
+   * Consul's other datacenters. An entry stays even if a restarted server no longer lists that datacenter, so that we
+   * notice if it comes back with a server missing.
+   */
   private readonly datacenters = new Map<string, ConsulDatacenter>();
-  /** The regions in the first member list, also those that were down. */
+  /** The Nomad regions in the first member list, even those that were down. Only these are trusted with the token. */
   private firstRegions: ReadonlySet<string | undefined> | undefined;
-  /** What Autopilot last found wrong. It stands until Autopilot is read again. */
+  /** The servers that were unhealthy in Autopilot's last answer. They are reported until Autopilot can be read again. */
   private unhealthy: readonly PeerHealth[] | undefined;
-  /** The requests to other datacenters. If there are many, they go on beside later rounds. */
+  /** The probing of the other datacenters, while it is under way. With many datacenters, it may outlast a round. */
   private sweep: Promise<void> | undefined;
-  /** The last round, unless Raft has changed in it: its member list may be outdated then. */
+  /** The last round, for `readAgain`. Undefined if Raft changed in that round, since its member list may be outdated. */
   private steadyRound: PollRound | undefined;
+  /** The last round's leader, peers and failed peers as one string, to detect a change. */
   private lastGist: string | undefined;
   private rounds = 0;
   private hadLeader = true;
   /** The leader's address, while that is the asked agent itself. */
   private selfAsLeader: string | undefined;
-  /** Which way the last request to the leader took. */
+  /** How the last request reached the leader: the asked agent is the leader (`isOwn`), or another server relayed it. */
   private path: Pick<LeaderProof, "isOwn" | "through"> = {};
 
   /**
-   * Without `otherServers`, this reads only the agent's own Raft, and a round never pauses. With `home`, it reads the
-   * members of Consul's other datacenters too.
+   * Only a watch passes `otherServers`. Without it, this reads only the Raft of the agent's own cluster, and never
+   * waits for a second reading of Autopilot. With `home`, it reads the members of Consul's other datacenters too.
    */
   constructor(
     private readonly http: ConsulHttp,
@@ -102,7 +115,7 @@ export class RaftReader {
     );
   }
 
-  /** Begins a round: asks who leads, and beside that for the member list. */
+  /** Begins a round: requests the status and the member list in parallel. */
   async begin<List>(
     now: Instant,
     askForList: () => Promise<Answer<List>>,
@@ -114,7 +127,7 @@ export class RaftReader {
     const [first, list] = await Promise.all([this.http.status(), readList()]);
     const status = await this.confirmed(first);
 
-    // Without a leader, servers may refuse a good token.
+    // Without a leader, servers may refuse a good token. So when a leader returns, retry refused requests at once.
     const hasLeader = status.ok && status.value.leader !== "";
     const hasLeaderReturned = hasLeader && !this.hadLeader;
     this.hadLeader = hasLeader;
@@ -140,7 +153,7 @@ export class RaftReader {
       apiHost: this.http.host,
       health: this.unhealthy,
       ...voters,
-      // The broken path is why the other requests failed.
+      // If the leader is unreachable, that explains why other requests failed, so don't report them separately.
       ...(proof.outcome === "broken" && {
         problems: voters.problems.filter(({ kind }) => kind !== "partial"),
       }),
@@ -154,6 +167,7 @@ export class RaftReader {
     if (this.otherServers === undefined)
       return { ...own, isUndecided: this.isUndecided(hasFailed) || this.followers.isUndecided };
 
+    // `several` is set if the URL is a load balancer whose agents disagree. Then, or without a leader, ask the servers.
     const several = this.balancer.problem;
     const [ofServers, federated] = await Promise.all([
       status?.leader && !several ? [] : this.otherServers.ask(),
@@ -169,7 +183,10 @@ export class RaftReader {
     };
   }
 
-  /** A whole round with the member list of the last one. Undefined if it takes a new list. */
+  /**
+   * Runs a round that reuses the last member list. Undefined if a new list is needed: Raft has changed, or the status
+   * failed.
+   */
   async readAgain(now: Instant): Promise<RaftFacts | undefined> {
     const round = this.steadyRound;
     if (round === undefined) return undefined;
@@ -178,7 +195,10 @@ export class RaftReader {
     return status.ok ? this.read({ ...round, now, status }) : undefined;
   }
 
-  /** Ends a round whose member list failed. A watch goes on for as long as any server says who leads. */
+  /**
+   * Ends a round whose member list failed. A watch still gets a reading with the facts about Raft, as long as the agent
+   * is up or another server answers. Otherwise this returns the failure.
+   */
   async readWithoutList(
     now: Instant,
     answer: Answer<RaftStatus>,
@@ -219,21 +239,27 @@ export class RaftReader {
     this.otherServers?.end();
   }
 
+  /** In a watch, double-checks a doubtful status, in case the URL is a load balancer. */
   private async confirmed(status: Answer<RaftStatus>): Promise<Answer<RaftStatus>> {
     return status.ok && this.otherServers ? ok(await this.balancer.confirm(status.value)) : status;
   }
 
+  /** Whether the agent itself is up, so that the failure lies between it and its servers. */
   private async isBeyondAgent({ kind, cause }: PoolProblem): Promise<boolean> {
     return cause === "rpc" || (kind === "timeout" && (await this.http.answersForItself()));
   }
 
+  /** Tests whether a request gets through to the leader of the agent's own cluster. */
   private async prove(now: Instant, status: Answer<RaftStatus>): Promise<LeaderProof> {
     await this.ownLeader.send(now, status);
     await this.ownLeader.firstResult();
     return { ...this.ownLeader.proofFor(status), ...this.path };
   }
 
-  /** A leader answers itself without the network, so another server has to try too. */
+  /**
+   * Sends a request to the leader. If the asked agent is the leader, its answer says nothing about the network, so
+   * another server is asked to send the request too.
+   */
   private async askOwnLeader(now: Instant): Promise<Answer<unknown>> {
     const { http, failed, kind, selfAsLeader } = this;
     const own = await failed.ask("proof", now, () => http.askLeader(kind));
@@ -244,6 +270,7 @@ export class RaftReader {
     return relayed?.answer ?? own;
   }
 
+  /** Whether the Raft address `address` is that of the asked agent. */
   private isSelf(address: string, { members, self }: PollRound): boolean {
     const agent = members.find(({ name }) => name === self);
     if (agent === undefined) return address !== "" && ipOf(address) === this.http.host;
@@ -252,6 +279,10 @@ export class RaftReader {
     return isServer(facts) && rpcAddressOf(facts) === address;
   }
 
+  /**
+   * Whether more rounds are needed to tell a brief failure from a lasting one. `hasFailed` is about this round's
+   * requests.
+   */
   private isUndecided(hasFailed: boolean): boolean {
     const probes = [this.ownLeader, ...this.otherLeaders.values()];
     if (this.ownLeader.path.proof?.outcome === "broken") return false;
@@ -260,7 +291,10 @@ export class RaftReader {
     return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
   }
 
-  /** An agent that reaches no leader can't look up tokens, so it refuses good ones or makes them wait. */
+  /**
+   * The real reason why the member list was refused or timed out. An agent that reaches no leader can't look up tokens,
+   * so it refuses good ones or makes them wait. In that case the outage is reported, not the token.
+   */
   private causeOf(failure: PoolProblem, status: Answer<RaftStatus>): PoolProblem {
     if (failure.kind !== "forbidden" && failure.kind !== "timeout") return failure;
     if (!status.ok) return status.error.kind === "stalled" ? status.error : failure;
@@ -269,6 +303,7 @@ export class RaftReader {
     return leader === "" ? refusedWithoutLeader(this.http.url, failure, peers) : failure;
   }
 
+  /** Reads Raft's configuration, and each server's health from Autopilot. */
   private async readVoters(round: PollRound, status: RaftStatus | undefined): Promise<RaftFacts> {
     const { http, failed, kind } = this;
     const { now, ownPeers = [] } = round;
@@ -279,14 +314,14 @@ export class RaftReader {
     // Consul refuses even a stale read until it has heard from a leader since its start.
     if (!raft.ok && status?.leader === "" && ownPeers.length > 0) return { raft: ownPeers, problems: [] };
 
-    // Consul needs one permission for both, and logs each refusal.
+    // If Consul refused the configuration, skip Autopilot: it needs the same permission, and Consul logs each refusal.
     const mayAskAutopilot = Boolean(status?.leader) && (raft.ok || kind === "nomad");
     const autopilot = mayAskAutopilot ? await this.readAutopilot(now) : undefined;
     const facts = autopilot?.ok ? this.factsOf(autopilot.value, status) : failureOf(autopilot ?? raft);
     if (raft.ok) return { raft: raft.value, ...facts, problems: [] };
     if (!round.status.ok) return { problems: [leaderUnknown("", round.status.error)] };
 
-    // Nomad shows its configuration to management tokens only.
+    // Nomad shows its configuration to management tokens only, so fall back on Autopilot's list of servers.
     const peers = autopilot?.ok ? autopilot.value.servers.map(({ peer }) => peer) : [];
     if (haveSameAddresses(peers, round.status.value)) return { raft: peers, ...facts, problems: [] };
     return { ...facts, problems: [votersUnknown(raft.error, round.status.value.leader)] };
@@ -298,6 +333,7 @@ export class RaftReader {
 
     this.followers.update(now, answer.value.servers);
     this.unhealthy = this.followers.health.filter(({ isHealthy }) => !isHealthy);
+    // If a follower is behind in the very first reading, a watch reads again shortly, to see whether it is catching up.
     if (this.otherServers === undefined || !this.followers.needsSecondReading) return answer;
 
     await sleep(SECOND_READING_MS);
@@ -310,7 +346,10 @@ export class RaftReader {
     return { health, autopilot: { mayFail, confirmed }, term: isSameLeader ? term : undefined };
   }
 
-  /** The agent forwards each question to a server of that datacenter or region, through one of its own. */
+  /**
+   * Probes the leader of each other datacenter or region. The agent forwards the requests, through one of its own
+   * servers. The round waits until each probe has had a first result; after that, a slow probe's last result is used.
+   */
   private async readFederated({ now, status: own, members, federated, lost }: PollRound) {
     this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
     const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
@@ -321,6 +360,7 @@ export class RaftReader {
     this.sweep ??= sendAll(probes, now).finally(() => (this.sweep = undefined));
     await (probes.every(({ hasDecided }) => hasDecided) ? briefly(this.sweep) : this.sweep);
 
+    // Don't wait for more timeouts from a datacenter whose servers the WAN pool already lists as gone.
     const undecided = probes.filter(({ hasDecided }) => !hasDecided);
     for (const name of undecided.length > 0 && lost ? await lost() : []) {
       const probe = this.otherLeaders.get(name);
@@ -387,7 +427,10 @@ const NO_LIST = {
   coordinates: [],
 };
 
-/** Autopilot speaks for the leader, so its list stands for this server's own only if they agree. */
+/**
+ * Whether Autopilot's servers match the peers in the status. Autopilot gives the leader's view, so its list may stand
+ * in for the asked server's configuration only if the two agree.
+ */
 function haveSameAddresses(peers: readonly RaftPeer[], own: RaftStatus): boolean {
   const voters = peers.filter(({ voter }) => voter);
   return (
