@@ -1,4 +1,10 @@
-/** The gaps that prevent an all-clear for pasted text, and its words if there are none. */
+/**
+ * Decides whether pasted text earns an all-clear, such as "Nothing wrong in these 80 lines." Having no findings isn't
+ * enough: the text must also prove each of `CONDITIONS`. Whatever leaves a condition unproved is a "gap", such as a
+ * member list that was filtered with `grep`. `diagnosis.ts` calls this file, and passes the result on to `makeReport`.
+ *
+ * A "lane" is a group of members that the user declares to be one pool, with `--lane`.
+ */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import type { Examined, Gap as ReportGap } from "../../view/report/inputs.ts";
@@ -36,18 +42,23 @@ const CONDITIONS: readonly ((given: Case) => Iterable<DiagnosisGap>)[] = [
   emptyLanes,
   unusedPods,
   idleInstances,
-  // The logs account for every member that they name, and have no warning that is left unexplained.
+  // The logs show the join of every member that they name, and have no warning that may still apply.
   gapsInLogs,
   openWarnings,
-  // Each join and each election that they show has come to an end.
+  // No log ends in the middle of a join or an election.
   unfinishedStarts,
-  // An archive has the list that matters.
+  // A debug archive, or an agent's count of failed members, comes with a list of the cluster's own members.
   missingList,
-  // A config isn't read here.
+  // No text contains an agent's config, which only `lanekeeper lint` can check.
   unlintedConfigs,
 ];
 
-/** `shown` holds only if the report finds nothing. */
+/**
+ * Adds the gaps to what the detectors have found. `start` is the result for an agent's data folder, if one was given.
+ *
+ * Returns the input for `makeReport` (`examined`), all gaps, and the sentence of the all-clear (`shown`). That sentence
+ * is always built, but is true only if the report then finds nothing.
+ */
 export function examineText(
   given: Case,
   examination: Examination,
@@ -76,6 +87,7 @@ export function examineText(
   };
 }
 
+/** Converts a gap into the report's form, in which `effect` says which row of the report it marks, and how. */
 function toReason(
   { kind, what, todo = "", step = [], check = "members" }: DiagnosisGap,
   hasFinding: boolean,
@@ -83,10 +95,12 @@ function toReason(
   const reason = { kind: "gap", sentence: what, step: [{ text: todo }, ...step] } as const;
   if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
 
-  // Beside a finding, warnings are mostly its effects. They are quoted, but mark no row.
+  // If there is a finding, logged warnings are mostly its consequences. They are still quoted, but leave their row
+  // "ok".
   return { ...reason, effect: { check, status: hasFinding ? "ok" : "warning" } };
 }
 
+/** The sentence of the all-clear. `failed` is the number of failed members, which alone don't prevent one. */
 function headline(given: Case, failed: number): Message {
   const { pools, lanes, evidence, texts } = given;
   const lines = texts.reduce((sum, text) => sum + text.lines, 0);
@@ -114,7 +128,10 @@ function headline(given: Case, failed: number): Message {
   return joinMessages([answer, separate, lanes.length > 0 ? "" : federationIn(pools)]);
 }
 
-/** A WAN pool is there to connect datacenters, but only the user knows whether these are meant. */
+/**
+ * If a WAN pool connects several datacenters, says so: "ams and fra are federated." That is what a WAN pool is for, but
+ * only the user knows whether these datacenters are meant to be connected.
+ */
 function federationIn(pools: readonly Pool[]): Message {
   const names = pools
     .filter(({ poolType }) => poolType === "wan")

@@ -1,4 +1,15 @@
-/** Judges pasted text from one side or both. Needs no gossip key and no network. */
+/**
+ * The entry point of `lanekeeper diagnose`, and of the same command in the editor. It judges pasted text, such as logs
+ * and the output of `consul members`, from one cluster or several. It needs no gossip key and no network.
+ *
+ * It works out which logged troubles are over, runs the detectors, collects the gaps, and makes the report.
+ * `diagnosisText.ts` prints the result. For example, a list that has the servers of both fra and ams in one LAN pool
+ * leads to a finding of merged pools, and `sides` then says how to select each of the two.
+ *
+ * - A "gap" is something that the text doesn't show, and that prevents an all-clear.
+ * - A "lane" is a group of members that the user declares to be one pool, with `--lane`.
+ * - A "census" groups a pool's members by tags, names or networks, to show whether the pool may hold two clusters.
+ */
 import type { Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import { makeReport } from "../../judge/makeReport.ts";
@@ -34,28 +45,33 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
 }
 
 export interface Diagnosis {
+  /** `examined` and `hints` are the inputs of `report`. They are kept so that an output can remake it with more hints. */
   readonly examined: Examined;
   readonly hints: Hints;
   readonly report: Report;
-  /** The groups that only the user can declare to be one pool or two. */
+  /** Set if the members fall into groups that could each be a cluster, and only the user can say whether they are. */
   readonly question: PoolCensus["question"];
-  /** What was proved about the members that run. It may hold although others are down. */
+  /** The sentence of the all-clear; undefined if there is none. A few failed members don't prevent one. */
   readonly allClear: Message | undefined;
   readonly program: ProductId;
-  /** In the order in which to act on them. It lacks those that the report has as effects of others. */
+  /** In the order in which to act on them. Findings that the report explains as consequences of others are left out. */
   readonly findings: readonly Finding[];
-  /** Undefined unless an agent's data folder was given. */
+  /** Whom an agent will rejoin at its next start. Undefined unless its data folder was given. */
   readonly nextStart: NextStart | undefined;
   readonly censuses: readonly PoolCensus[];
-  /** The two pools that merged, as `--lane`, `--a` and `--b` take them, if the texts show them. */
+  /** The two pools that merged, if the texts show them, as values for `--lane`, `--a` and `--b`: "fra", "10.2.0.0/16". */
   readonly sides: readonly [a: string, b: string] | undefined;
-  /** The texts have a member list without unread rows, as a runbook needs it. */
+  /**
+   * Whether there is a member list, and every row of every list was understood. A runbook can only be made from such
+   * lists.
+   */
   readonly hasReadableList: boolean;
-  /** No log has its agent's start. */
+  /** True if no log includes the start of its agent. */
   readonly isExcerpt: boolean;
   readonly warnings: readonly LoggedWarning[];
   readonly notes: readonly Note[];
   readonly gaps: readonly DiagnosisGap[];
+  /** What else the user could check. Unlike gaps, these don't prevent an all-clear. */
   readonly unknowns: readonly Caveat[];
   readonly read: Readonly<Record<"lines" | "lists" | "raftConfigurations" | "logs", number>>;
   /** Lines that were not understood: the first few of each text. `unreadCount` counts all of them. */
@@ -73,7 +89,10 @@ export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = 
   );
 }
 
-/** The same for texts that were read in pieces, and for the files of an agent's data folder. */
+/**
+ * Like `diagnose`, for texts that are already parsed, such as streamed files. `startFiles` come from an agent's data
+ * folder.
+ */
 export function diagnoseRead(
   texts: readonly ReadText[],
   lanes: readonly Lane[] = [],
@@ -131,7 +150,10 @@ export function diagnoseRead(
   };
 }
 
-/** The first question with two sides. Once a merge is likely, the next command is the runbook, and no answer. */
+/**
+ * The first census question that names groups for the user to decide on. There is none once a merge is likely or
+ * certain: the user's next command is then the runbook that separates the pools.
+ */
 function openQuestion(censuses: readonly PoolCensus[], findings: readonly Finding[]): PoolCensus["question"] {
   const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
   return isAnswered ? undefined : censuses.find(({ question }) => question?.sides.length)?.question;
@@ -141,7 +163,11 @@ function presentIn({ lists }: Evidence): ReadonlySet<string> {
   return new Set(lists.flatMap(({ members }) => members.filter(isPresent).map(({ name }) => name)));
 }
 
-/** The sides of the surest merge: the two declared lanes, unless they split a cluster; else matching census groups. */
+/**
+ * Selectors for the two sides of the most certain merge. If the user declared two lanes, those are the sides, unless
+ * they would cut through one cluster. Otherwise the sides are the census groups that match the merge. Undefined if a
+ * member has no address, or if the two lanes don't divide the members between them.
+ */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
   const merge = surestMerge(findings);
   const members = pools.flatMap(({ present }) => present);

@@ -1,4 +1,18 @@
-/** Writes a diagnosis as text for a terminal or as Markdown for an editor. */
+/**
+ * Writes a `Diagnosis` (from `diagnosis.ts`) as text for a terminal, or as Markdown for an editor. From top to bottom:
+ *
+ *     the headline
+ *     the report's rows, such as members, servers and leader    only if a member list was given
+ *     the log lines behind the headline
+ *     the first step
+ *     all findings, groups of members, warnings and gaps        only with --verbose, and in Markdown
+ *     the command to run next
+ *
+ * A "gap" is something that the pasted text doesn't show, and that prevents an all-clear. A warning is "open" if
+ * nothing shows that it has ended. A "census" groups a pool's members by tags, names or networks. If the groups could
+ * be two clusters, it raises a "question", which the user answers by declaring each intended pool as a "lane"
+ * (`--lane`).
+ */
 import {
   command,
   detail,
@@ -47,7 +61,10 @@ export function diagnosisMarkdown(diagnosis: Diagnosis): string {
   return toMarkdown([pageTitle(t`Diagnosis of pasted output`), ...diagnosisDocument(diagnosis, [], true)]);
 }
 
-/** The first finding or the open question, so that `explain` begins as `diagnose` does. May be empty. */
+/**
+ * The first finding with its step, or else the headline of an unanswered question, or else nothing.
+ * `lanekeeper explain` prints this first, so that it begins as `diagnose` does.
+ */
 export function firstAnswer(diagnosis: Diagnosis): Document {
   const [first] = diagnosis.findings;
   const { status, headline } = diagnosis.report;
@@ -56,7 +73,7 @@ export function firstAnswer(diagnosis: Diagnosis): Document {
   return diagnosis.question === undefined ? [] : [marked(status, headline)];
 }
 
-/** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */
+/** Builds the whole output. The commands to run next come last, where they stay visible in a terminal. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
   const { examined, hints, read } = diagnosis;
   const hasList = read.lists > 0;
@@ -78,7 +95,9 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
   ];
 }
 
-/** The lines of a log that was given along with member lists. */
+/**
+ * The log lines to quote if member lists were given too: those of the first finding from a log, or else those of a gap.
+ */
 function evidenceBesideLists(diagnosis: Diagnosis): readonly Message[] {
   const logged = diagnosis.findings.find(({ loggedIn }) => loggedIn !== undefined);
   return logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []);
@@ -86,16 +105,20 @@ function evidenceBesideLists(diagnosis: Diagnosis): readonly Message[] {
 
 const OTHERS_MAX = 2;
 
-/** The lines behind the headline, and the next problems. They take the place of the rows, which a log can't fill. */
+/**
+ * What to show if no member list was given: the log lines behind the headline, and up to two more problems ("Also: …").
+ * They replace the report's rows, which a log alone can't fill.
+ */
 function evidenceInLogs(diagnosis: Diagnosis): readonly Message[] {
   const { report, findings } = diagnosis;
   const [first, ...rest] = report.problems;
   if (first === undefined) return pastFailure(diagnosis);
 
   const finding = findings.find(({ id }) => id === first.finding?.id);
+  // `withExplanation` has already put this gap's step into the report, so the gap isn't listed again.
   const isInStep = ({ sentence }: Problem): boolean =>
     first.kind === "failed" && sentence === explainedGap(diagnosis)?.what;
-  // Beside a finding, only `--verbose` lists what a log leaves open.
+  // If there is a finding, gaps are left out here. Only `--verbose` lists them.
   const others = rest.filter((problem) =>
     findings.length > 0 ? problem.kind !== "gap" : !isInStep(problem),
   );
@@ -106,23 +129,33 @@ function evidenceInLogs(diagnosis: Diagnosis): readonly Message[] {
   ];
 }
 
-/** A member that failed and came back leaves no problem open, but it may be why these lines were picked. */
+/**
+ * Quotes an "EventMemberFailed" line of a log excerpt in which nothing is wrong. A member that failed and came back is
+ * no problem any more, but it may be the reason why the user pasted these lines.
+ */
 function pastFailure({ warnings, isExcerpt }: Diagnosis): readonly Message[] {
   const failed = warnings.find(({ id, end }) => id === "member-failed" && end === undefined);
   if (failed === undefined || !isExcerpt) return [];
   return [quoted(failed), msg`Earlier: ${failed.means}`, failed.usually];
 }
 
+/**
+ * The lines to quote for a finding: its first line of evidence, and the worst open warning of each other pasted text. A
+ * finding that shows only that something failed (`isEffect`) gets up to three lines, since the clue may be in any of
+ * them.
+ */
 function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Message[] {
   const { evidence, isEffect, loggedIn } = finding;
   const ofOthers = loggedIn === undefined ? [] : quotesOutside(loggedIn, warnings);
   return withoutRepeats([...evidence.slice(0, isEffect ? QUOTES_MAX : 1), ...ofOthers]);
 }
 
-/** Whoever pastes this few lines has picked them, and knows whether the trouble goes on. */
+/**
+ * A user who pastes at most this many lines has picked them by hand, and needn't be told that the trouble may be over.
+ */
 const PICKED_LINES_MAX = 50;
 
-/** The lines that make no finding, because they may be old. */
+/** The log lines of the first gap that quotes any: warnings that aren't a finding, because they may be old. */
 function openLines({ gaps, warnings, findings, read }: Diagnosis): readonly Message[] | undefined {
   const { quotes, loggedIn } = gaps.find((gap) => gap.quotes !== undefined) ?? {};
   if (quotes === undefined || loggedIn === undefined) return quotes;
@@ -137,18 +170,22 @@ function withoutRepeats(lines: readonly Message[]): Message[] {
   return [...new Map(lines.map((line) => [textOf(line), line])).values()];
 }
 
+/** The first gap that explains a log line, and so has a step of its own. */
 function explainedGap({ gaps }: Diagnosis): DiagnosisGap | undefined {
   return gaps.find(({ step }) => step !== undefined);
 }
 
-/** A member that has failed comes first in a report, but only the log's lines say why it may have. */
+/**
+ * If the report's first problem is a failed member and there is no finding, appends the step of the gap that explains a
+ * log line. The report's own step can't say why the member may have failed, but the log can.
+ */
 function withExplanation(report: Report, diagnosis: Diagnosis): Report {
   const { step = [] } = explainedGap(diagnosis) ?? {};
   const isBehindFailure = report.problems[0]?.kind === "failed" && diagnosis.findings.length === 0;
   return isBehindFailure ? { ...report, step: [...report.step, ...step] } : report;
 }
 
-/** The limit of an all-clear for a list that ACLs may have filtered. */
+/** The caveat to print below an all-clear if ACLs may have hidden members from the list; otherwise "". */
 function mayBeHidden({ allClear, unknowns }: Diagnosis): Message {
   return allClear === undefined ? "" : (unknowns.find(({ check }) => check === "allNames")?.what ?? "");
 }
@@ -162,6 +199,7 @@ function pastTrouble({ warnings, findings }: Diagnosis): Message {
   return msg`Earlier, "${wordsOf(past)}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
 }
 
+/** The sections that only `--verbose` and Markdown have. */
 function details(diagnosis: Diagnosis, files: readonly string[]): Document {
   const {
     allClear = "",
@@ -225,13 +263,16 @@ const TRAITS: Readonly<Partial<Record<string, Message>>> = {
   version: msg`version`,
 };
 
-/** A census calls all of these `datacenter`. */
+/**
+ * The word for the trait that a census calls `datacenter`: a datacenter in Consul, a region in Nomad, a product in a
+ * ring.
+ */
 function clusterTrait(product: ProductId): Message {
   if (poolKindOf(product) === "ring") return msg`product`;
   return PRODUCTS[product].clusterNoun === "region" ? msg`region` : msg`datacenter`;
 }
 
-/** A title, and one line for each group. */
+/** A census as a title, such as "Members of a.txt, by datacenter", and one line for each group. */
 export function censusBlocks({ by, groups }: CensusView, from: string, product: ProductId): Block[] {
   const words: typeof TRAITS = { ...TRAITS, datacenter: clusterTrait(product) };
   const traits = [...new Set(by.map((trait) => words[trait] ?? TRAITS["name"] ?? ""))];
@@ -241,7 +282,10 @@ export function censusBlocks({ by, groups }: CensusView, from: string, product: 
   return [title(heading), rows(all, nameWidth)];
 }
 
-/** What was read. Unread lines are only numbered, because they may hold a password. */
+/**
+ * For example, "Read: 80 lines with one member list." Lines that weren't understood are given by number and never
+ * quoted, because they may hold a password.
+ */
 function whatWasRead({ read, unread, unreadCount }: Diagnosis): Message {
   const { lines: count, lists, raftConfigurations, logs } = read;
   const found = [
@@ -271,12 +315,20 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
   return askWithLanes(lanes, texts).command;
 }
 
-/** More than a member's state, or a gap. */
+/**
+ * Whether the problem is a result in itself, so that no command for more input is needed. A failed member or a gap
+ * isn't.
+ */
 function isAnswer(problem: Problem): boolean {
   return problem.finding !== undefined || problem.kind === "joinsAtStart" || hasNature(problem, "hint");
 }
 
-/** The answers to the open question, the runbook for a merge, or what would close the gaps. */
+/**
+ * The commands that end the output. The first of these that applies is shown:
+ * - for an unanswered question, one `diagnose --lane` command for each answer;
+ * - for merged pools, the `unmix plan` command that writes the runbook;
+ * - for gaps, a command whose output would close them.
+ */
 function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const { report, findings, sides, hasReadableList, gaps } = diagnosis;
   const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
@@ -303,7 +355,8 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
     );
   }
 
-  // An explained line has brought its own command. Only a possible merge is worth a second one.
+  // If a gap explains a log line, its step already has a command. Only a gap about a possible merge is worth a second
+  // one.
   const open = explainedGap(diagnosis) === undefined ? gaps : gaps.filter(({ check }) => check === "merges");
   const asks = open.flatMap(({ kind, ask }) => (kind === "config" ? [] : [ask]));
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
@@ -317,14 +370,18 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   return [...run(lead, ask.command), ...(note === "" ? [] : [paragraph(note)])];
 }
 
-/** A pasted config leads to the linter, whatever else the text shows. */
+/** If a config was pasted, suggests `lanekeeper lint`, unless the first finding's step already does. */
 function lintCommand({ gaps, findings }: Diagnosis): Block[] {
   const ask = gaps.find(({ kind }) => kind === "config")?.ask;
   const isInStep = textOf(findings[0]?.firstStep ?? "").includes("lanekeeper lint");
   return ask === undefined || isInStep ? [] : [title(t`To check the config, run:`), command(ask.command)];
 }
 
-/** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
+/**
+ * Prints a finding with the checks that would make it certain, except the check that its first step already is.
+ * `confirm` has the `diagnose --lane` command for this merge's sides, if known. It replaces the general advice to name
+ * lanes.
+ */
 function withChecks(finding: Finding, confirm: readonly string[]): Block[] {
   const { certainty, checks, step, program } = finding;
   const open = checks.filter(

@@ -1,4 +1,10 @@
-/** Decides for each logged failure whether it is over, still goes on, or can't be judged. */
+/**
+ * Decides for each failure in a log (a failed connection, join or request) whether it is over. `diagnosis.ts` passes
+ * the failures that aren't over to the detectors. For "dial tcp 10.1.0.3:8300: i/o timeout", there are three outcomes:
+ * - A later line shows that 10.1.0.3 is back. The failure is over, and is dropped.
+ * - The line repeats up to the end of the log. The failure is kept with `isCurrent`, and can become a finding.
+ * - The log shows neither. The failure is kept without `isCurrent`, and prevents an all-clear.
+ */
 import { ipOf } from "../../base/hostPort.ts";
 import { groupBy } from "../../base/collections.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -13,20 +19,22 @@ import type { LogHistory } from "./history.ts";
 
 /** The failures that this text doesn't show to be over. */
 export function openFailures(text: Paste, history: LogHistory, evidence: Evidence): Failure[] {
+  // Failures that a person mentions in prose, as in a ticket, count only if the text has no real log lines.
   const logged = text.messages.failures.filter(({ isProse }) => !isProse || !hasLogLines(text.messages));
   const open = logged.flatMap((failure) => {
     const course = history.courseOf(text, failure.key, endingsOf(failure));
     return course.end === undefined ? [{ failure, course }] : [];
   });
 
-  // Timeouts to three hosts, one each, are as much a repetition as three to one host.
+  // Repeats are counted by kind of error: one timeout to each of three hosts counts like three timeouts to one host.
   return [...groupBy(open, ({ failure }) => failure.error).values()].flatMap((alike) => {
     const repeats = alike.reduce((sum, { course }) => sum + course.countAtEnd, 0);
 
     return alike.map(({ failure, course: { countAtEnd, lastTime, logs, isBefore } }): Failure => {
       const isDenied = logs.length > 0 && logs.every((log) => isContradicted(failure, log, evidence));
 
-      // "Election timeout reached", and then "entering follower state". Nomad doesn't log who has won.
+      // If "entering follower state" follows "Election timeout reached", there may be a leader: Nomad doesn't log who
+      // won.
       const mayBeOver = failure.error === "noLeader" && isBefore("following");
       const isLasting = countAtEnd > 0 && repeats >= REPEATED_MIN && !isDenied && !mayBeOver;
       const isBeforeReload = OF_TLS.includes(failure.error) && isBefore("reloaded");
@@ -35,19 +43,22 @@ export function openFailures(text: Paste, history: LogHistory, evidence: Evidenc
   });
 }
 
-/** Only a list that speaks for this very agent counts: the others may have a leader that it can't reach. */
+/**
+ * Whether a pasted member list or Raft configuration shows that the agent that wrote `log` doesn't have this failure.
+ * The list must be about that very agent, because other agents may have a leader that this one can't reach.
+ */
 function isContradicted({ error }: Failure, log: AgentLog, { raft, lists }: Evidence): boolean {
   const name = ownName(log);
   const isWriter = (other = ""): boolean => other !== "" && [name, log.reporter, log.ip].includes(other);
 
-  // kv-1 logs "No cluster leader", but its own peers have a leader, or kv-1 is the leader.
+  // For example, srv-1 logs "No cluster leader", but the peers listed on srv-1 have a leader, or srv-1 is the leader.
   if (error === "noLeader" || error === "noPeers")
     return raft.some(({ peers, reporter }) => {
       const leader = peers.find((peer) => peer.leader);
       return leader !== undefined && [reporter, leader.node, ipOf(leader.address)].some(isWriter);
     });
 
-  // web-1 logs "No known Consul servers", but its own list has a running server.
+  // For example, web-1 logs "No known Consul servers", but the members listed on web-1 include a running server.
   if (error === "notJoined")
     return lists.some(
       ({ reporter, members }) =>

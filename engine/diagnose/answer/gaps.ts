@@ -1,4 +1,14 @@
-/** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
+/**
+ * Defines the gap, and finds the gaps in member lists and unread input. A "gap" is something that the pasted text
+ * leaves unproved. It isn't a finding, but it prevents an all-clear, and it comes with a command that may close it.
+ *
+ * For example, the output of `consul members | grep web` gives "Filtered or incomplete: a.txt. Members that are missing
+ * there may still be in the pool." `allClear.ts` calls these checks, and those in the files named after other kinds of
+ * gap.
+ *
+ * A `Pool` is one pasted member list, and `from` says where it was found. A "lane" is a group of members that the user
+ * declares to be one pool, with `--lane`. A "ring" is the hash ring of Loki, Mimir or Tempo.
+ */
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
@@ -34,20 +44,23 @@ export type GapKind =
 /** Why there is no all-clear, and the command that may settle it. */
 export interface DiagnosisGap {
   readonly kind: GapKind;
+  /** The sentence that says what is unproved. */
   readonly what: Message;
+  /** The command whose output may close the gap, and where to run it. */
   readonly ask: Ask;
-  /** Its row in the report, unless it is about the members. */
+  /** The row of the report that the gap belongs to; "members" by default. */
   readonly check?: Check | undefined;
-  /** The log lines that it is about, and their text. */
+  /** The log lines that the gap is about. */
   readonly quotes?: readonly Message[];
+  /** The name of the text that has those lines. */
   readonly loggedIn?: string | undefined;
   /** The repair, if a line names its cause. */
   readonly todo?: Message;
-  /** The usual causes of those lines, and how to tell them apart. It is shown in place of `ask`. */
+  /** The usual causes of the quoted lines, and a command that tells them apart. It is shown in place of `ask`. */
   readonly step?: Step;
 }
 
-/** That a log is an excerpt is worth saying only if nothing else is open. */
+/** Drops the gaps of kind "excerpt" if there are others. If there are only such gaps, keeps the first. */
 export function gapsToShow(gaps: readonly DiagnosisGap[]): readonly DiagnosisGap[] {
   const major = gaps.filter(({ kind }) => kind !== "excerpt");
   return major.length > 0 ? major : gaps.slice(0, 1);
@@ -56,17 +69,18 @@ export function gapsToShow(gaps: readonly DiagnosisGap[]): readonly DiagnosisGap
 /** A text that was read, with its name for people, such as the file's. */
 export interface ReadText extends Paste {
   readonly name: string;
-  /** What stands for it on a command line, if that isn't its name. */
+  /** The command-line argument that the text came from, if that differs from `name`. Suggested commands repeat it. */
   readonly argument?: string;
 }
 
-/** Everything that an all-clear is about. */
+/** The input of every check for gaps: the evidence, the texts that it came from, and what was derived from them. */
 export interface Case extends Pools {
   readonly texts: readonly ReadText[];
   readonly history: LogHistory;
   readonly censuses: readonly PoolCensus[];
 }
 
+/** Gaps for lines that may name a member but weren't understood, and for texts that are too long or show no pool. */
 export function* unreadLines(given: Case): Generator<DiagnosisGap> {
   const { lists, raft, logs } = given.evidence;
   const ask = askFor(given.program);
@@ -88,6 +102,7 @@ export function* unreadLines(given: Case): Generator<DiagnosisGap> {
   }
 }
 
+/** A gap for each text that contains an agent's config, which only `lanekeeper lint` checks. */
 export function* unlintedConfigs({ texts }: Case): Generator<DiagnosisGap> {
   for (const { name, argument = name, config } of texts) {
     if (config === undefined) continue;
@@ -100,7 +115,10 @@ export function* unlintedConfigs({ texts }: Case): Generator<DiagnosisGap> {
   }
 }
 
-/** With `--lane 10.1.0.0/16`, the row `web-1 xx.xx.xx.xx:8301` can't be placed. */
+/**
+ * The rows that can't be assigned to a lane, because lanes are IP ranges and the row has no readable address. An
+ * example is `web-1 xx.xx.xx.xx:8301` with `--lane 10.1.0.0/16`.
+ */
 function unplacedRows({ lanes, evidence }: Case): TextLine[] {
   if (lanes.every(({ ranges }) => ranges.length === 0)) return [];
 
@@ -110,12 +128,13 @@ function unplacedRows({ lanes, evidence }: Case): TextLine[] {
     .flatMap(({ row }) => row ?? []);
 }
 
+/** Whether the text says anything about who is in a pool. */
 function showsPool({ evidence, isArchive }: ReadText, { pools }: Case): boolean {
   const { lists, raft, pods, logs, counts, stores } = evidence;
   if (lists.length + raft.length + pods.length > 0 || logs.some(showsMembers)) return true;
   if (isArchive === true && counts.length > 0) return true;
 
-  // A ring's logs and metrics only add to its member list.
+  // A ring's logs and metrics show no members by themselves, so they count only if a member list was given too.
   const isOfRing = stores.length > 0 || logs.some(({ product }) => product === "ring");
   return isOfRing && pools.some(({ ring }) => ring === "members");
 }
@@ -128,7 +147,10 @@ function damagedLines(parts: readonly { readonly coverage: InputCoverage }[]): T
   return parts.flatMap(({ coverage }) => [...coverage.unread, ...coverage.truncated]);
 }
 
-/** Beside a list, an address counts only with a port of gossip or Raft, or with one of these words. */
+/**
+ * If a member list was given, an unknown address matters only if it has a gossip or Raft port (`POOL_ADDRESS`), or if
+ * its line has one of `POOL_WORDS`. Without a list, any address matters.
+ */
 const POOL_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?=:(?:830[012]|464[78]|7946|9094)\b)/g;
 const ANY_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d/])/g;
 const POOL_WORDS = /join|raft|peer|voter|leader|member|alive|failed/i;
@@ -151,6 +173,7 @@ function linesWithUnknownAddress({ texts, evidence }: Case): TextLine[] {
     );
 }
 
+/** One gap for all these lines, which quotes the first. Empty if there are no lines. */
 export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): DiagnosisGap[] {
   if (first === undefined) return [];
   const { from, line, text } = first;
@@ -161,7 +184,10 @@ export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Di
   return [{ kind: "unread", what, ask }];
 }
 
-/** `consul debug` lists only the WAN pool, and an agent's own state has only numbers. */
+/**
+ * A gap if the input seems to describe the cluster, but has no list of its members. An archive of `consul debug` lists
+ * only the WAN pool, and an agent's own statistics only count the failed members.
+ */
 export function* missingList(given: Case): Generator<DiagnosisGap> {
   const name = given.texts.find(({ isArchive }) => isArchive)?.name ?? unlistedFailures(given)?.from;
   if (name === undefined || hasOwnList(given)) return;
@@ -174,7 +200,10 @@ export function* missingList(given: Case): Generator<DiagnosisGap> {
   yield { kind: "incomplete", what, ask: askFor(program).members };
 }
 
-/** Ring instances that are inactive or not in the pool. A ring's page shows crashed ones as active for minutes. */
+/**
+ * Gaps for ring instances that aren't active, or aren't in the gossip pool's member list. The latter matters because a
+ * ring's page shows a crashed instance as active for minutes.
+ */
 export function* idleInstances({ pools }: Case): Generator<DiagnosisGap> {
   const members = pools.flatMap(({ ring, present }) => (ring === "members" ? present : []));
   const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
@@ -198,7 +227,7 @@ export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
   const { pools, evidence } = given;
   const ask = askFor(given.program).members;
 
-  // The page /ring without /memberlist.
+  // A ring's page (/ring) was given, but not the list of the whole gossip pool (/memberlist).
   if (!pools.some(({ ring }) => ring === "members"))
     for (const { from } of pools.filter(({ ring }) => ring === "instances"))
       yield {
@@ -207,7 +236,8 @@ export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
         ask: askMembers("ring"),
       };
 
-  // `consul info` counts 43 members, whatever a token may read, and the list has 5.
+  // The agent counts more members than any list has: `consul info` says 43, whatever the token may read, and the list
+  // has 5.
   for (const { from, poolType, members: all, isDeployed } of evidence.counts) {
     if (isDeployed === true) continue;
     const lists = pools.filter((pool) => pool.poolType === poolType && !pool.isPartial);
@@ -220,7 +250,7 @@ export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
       };
   }
 
-  // A list of Consul with only clients.
+  // A list of Consul's LAN pool has no servers.
   const serverless = pools.filter(lacksServers).map(({ from }) => from);
   if (serverless.length > 0)
     yield {
@@ -229,7 +259,7 @@ export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
       ask: ASK.allMembers,
     };
 
-  // `consul members | grep web`
+  // A list was filtered or cut off, as by `consul members | grep web`.
   const filtered = pools.filter(({ isPartial, coverage }) => isPartial && coverage.unread.length === 0);
   if (filtered.length > 0)
     yield {
@@ -238,7 +268,7 @@ export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
       ask,
     };
 
-  // web-1 and web-2 are both at xx.1.0.4:8301.
+  // Several members have the same partly masked address, such as web-1 and web-2 at xx.1.0.4:8301.
   for (const { from, present } of pools) {
     for (const [address, members] of grouped(present, maskedAddressOf))
       if (members.length > 1)
@@ -255,7 +285,9 @@ function maskedAddressOf({ row }: Member): string {
   return /\s(\S+(?:\.\d+){3}:\d+)\s/.exec(row?.text ?? "")?.[1] ?? "";
 }
 
-/** Whether a whole LAN list of Consul shows no server, if only because its column of roles wasn't understood. */
+/**
+ * Whether an unfiltered list of Consul's LAN pool shows no server. That includes a list whose roles weren't understood.
+ */
 function lacksServers({ kind, isPartial, isLoose, members }: Pool): boolean {
   const isWhole = kind === "members consul lan" && !isPartial && !isLoose;
   return (
@@ -263,7 +295,10 @@ function lacksServers({ kind, isPartial, isLoose, members }: Pool): boolean {
   );
 }
 
-/** Differences between lists of one pool that aren't findings, because the lists may be of two times. */
+/**
+ * A gap for the first difference between two lists of one pool. It isn't a finding, because the lists may have been
+ * taken at different times. Lists whose members the user has declared to be one lane are skipped.
+ */
 export function unexplainedDifferences(given: Case): DiagnosisGap[] {
   const pairs = given.pools.flatMap((pool) =>
     counterparts(pool, given).map((other) => [pool, other] as const),
@@ -277,12 +312,12 @@ export function unexplainedDifferences(given: Case): DiagnosisGap[] {
 
 function differenceBetween(pool: Pool, other: Pool): DiagnosisGap["what"] | undefined {
   const missing = isComplete(other) ? missingFrom(other, pool) : [];
-  // One agent that lists one more member than before has seen a machine join.
+  // If both lists are from the same agent and differ by one member, a machine has simply joined in between.
   const isOneJoin = missing.length === 1 && pool.reporter !== "" && pool.reporter === other.reporter;
   if (missing.length > 0 && !isOneJoin)
     return msg`${pool.from} has ${namesOf(missing)}, and ${other.from} doesn't. They may be new, or another cluster.`;
 
-  // web-3 has another address and another node ID in each list.
+  // Members that have the same name in both lists, but a different address and a different node ID.
   const replaced = pool.present.filter(({ name, ip, agent }) => {
     const twin = membersByName(other).get(name);
     if (twin === undefined || twin.ip === ip) return false;
@@ -291,14 +326,17 @@ function differenceBetween(pool: Pool, other: Pool): DiagnosisGap["what"] | unde
   if (replaced.length > 0)
     return msg`${pool.from} and ${other.from} have ${namesOf(replaced)} with different node IDs. That may be a replacement, or two agents with one name.`;
 
-  // The prompts are prod-1 and test-1.
+  // The lists were taken on hosts that are named for different environments, such as prod-1 and test-1.
   const environments = new Set([environmentOf(pool.reporter), environmentOf(other.reporter)]);
   return environments.size === 2 && !environments.has("")
     ? msg`${pool.reporter} and ${other.reporter} are named for two environments, but list the same members.`
     : undefined;
 }
 
-/** A server of Consul belongs in the WAN pool too. Since 0.8, it joins the others of its datacenter by itself. */
+/**
+ * A gap if the WAN list has some of a datacenter's Consul servers, but not all. Since Consul 0.8, the servers of a
+ * datacenter join each other's WAN pool automatically, so none should be missing.
+ */
 export function* serversOutsideWan({ pools }: Case): Generator<DiagnosisGap> {
   const wans = pools.filter((pool) => pool.poolType === "wan" && isComplete(pool));
   for (const lan of pools.filter(({ poolType }) => poolType === "lan")) {

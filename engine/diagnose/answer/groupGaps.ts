@@ -1,4 +1,11 @@
-/** What only the user can say: whether groups of members belong together. */
+/**
+ * Finds the gaps about which members belong together, which often only the user can say. A "gap" is something that
+ * pasted text leaves unproved, and that prevents an all-clear; `allClear.ts` collects them.
+ *
+ * The user declares each intended pool as a "lane": a datacenter, an IP range, or a pattern of names. A "census" groups
+ * a pool's members by tags, names or networks, and raises a question if the groups could be separate clusters. The gap
+ * for such a question suggests a command like `lanekeeper diagnose --lane 10.1.0.0/24 --lane 10.2.0.0/24 members.txt`.
+ */
 import { either, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -25,6 +32,7 @@ export function askWithLanes(
 /** As a lane, this says that all members are meant to be one pool. */
 export const ONE_POOL = "*";
 
+/** One gap for each distinct question of the censuses. */
 export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap[] {
   const isSizeKnown = evidence.raft.length > 0 || evidence.counts.some(({ isDeployed }) => isDeployed);
   const gaps = new Map<string, DiagnosisGap>();
@@ -32,6 +40,7 @@ export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap
     if (question === undefined) continue;
 
     const { id, sentence, sides } = question;
+    // A question without sides is only about the number of servers. Raft's peers can answer it, unless they were given.
     const canRaftTell = sides.length === 0 && hasRaft(poolKindOf(pool.program)) && !isSizeKnown;
     const lanes = sides.length === 0 ? [ONE_POOL] : sides;
     const ask = canRaftTell ? askFor(pool.program).raft : askWithLanes(lanes, texts);
@@ -40,7 +49,9 @@ export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap
   return [...gaps.values()];
 }
 
-/** The list has srv-1 to srv-4, and Raft only srv-1 to srv-3. */
+/**
+ * Gaps for servers that a member list has, but Raft doesn't: the list has srv-1 to srv-4, and Raft only srv-1 to srv-3.
+ */
 export function* serversOutsideRaft(given: Case): Generator<DiagnosisGap> {
   for (const pool of given.pools)
     for (const { rafts, outside } of raftGroups(pool, given))
@@ -52,7 +63,10 @@ export function* serversOutsideRaft(given: Case): Generator<DiagnosisGap> {
         };
 }
 
-/** With `--lane dc1 --lane dc2`, a list has members of dc2, but only failed ones. */
+/**
+ * Gaps for lists in which a lane has failed members, but no running ones. With `--lane fra --lane ams`, a list of fra
+ * that shows the members of ams as failed doesn't prove that the pools are separate: those members may rejoin.
+ */
 export function* failedLanes({ lanes, pools }: Case): Generator<DiagnosisGap> {
   for (const { from, program, members, present } of pools) {
     const failed = members.filter(({ state }) => state === "failed");
@@ -66,7 +80,10 @@ export function* failedLanes({ lanes, pools }: Case): Generator<DiagnosisGap> {
   }
 }
 
-/** `--lane prdo-*` matches no member, and prod-1 is in no lane: the lane may be misspelled. */
+/**
+ * A gap if a lane matches no member while some member is in no lane. The lane may be misspelled: `--lane prdo-*` for
+ * prod-1.
+ */
 export function* emptyLanes(given: Case): Generator<DiagnosisGap> {
   const lanes = declared(given.lanes);
   if (lanes.length === 0) return;
@@ -99,6 +116,7 @@ function allMentioned({ pools, evidence }: Case): Placed[] {
   return [...listed, ...unlisted.values()];
 }
 
+/** The lanes that the user named, without the lane of "all other members" that a single `--lane` implies. */
 function declared(lanes: readonly Lane[]): Lane[] {
   return lanes.filter(({ allBut }) => allBut === undefined);
 }

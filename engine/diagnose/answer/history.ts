@@ -1,7 +1,14 @@
 /**
- * A log is a history, and the answer is about its end. This file looks for what ends a trouble (`endings.ts`).
+ * Decides whether a trouble in a log is over, because a diagnosis is about the state at the log's end. For example, "No
+ * cluster leader" at 09:14 is over if the same agent logs a new leader at 09:15. `endings.ts` says which events end
+ * which trouble, and this file searches the logs for them. A trouble that hasn't ended is "open".
  *
- * Invariant: a trouble must have ended in every run that has it, and for every peer that it names.
+ * - A "run" is the log of one agent from one start to the next, or the part of that which was pasted.
+ * - A "turn" is a line that may end a trouble, such as an election or a join (`catalog/turns.ts`).
+ * - A "peer" is the other agent that a line is about, as a name, an IP address or a node ID; "" if there is none.
+ * - A "key" identifies a kind of message or failure. `run.latest` has the last line of each key and turn, by peer.
+ *
+ * Invariant: a trouble is over only if it has ended in every run that has it, and for every peer that it names.
  */
 import { ipOf } from "../../base/hostPort.ts";
 import { addTo, memoize } from "../../base/collections.ts";
@@ -27,30 +34,31 @@ import { isAfter, type Latest, type Moment, type Run } from "../input/logs/runs.
 
 interface AgentRun extends Run {
   readonly log: AgentLog | undefined;
-  /** The latest time in it, and the earliest that was kept; NaN without times. */
+  /** The latest and the earliest time among the lines in `latest`; NaN if the log has no times. */
   readonly endMs: number;
   readonly beginMs: number;
-  /** Troubles are logged as warnings, but their ends at INFO. A log without that level can't show an end. */
+  /** Whether the run has lines at INFO or below. Recoveries are logged at INFO, so a log without them can't show one. */
   readonly hasInfo: boolean;
 }
 
-/** The last time that a run has a trouble with one peer. */
+/** The last line of one trouble with one peer in one run, with the number of such lines (`count`). */
 interface Sighting extends Latest {
   readonly run: AgentRun;
   readonly peer: string;
 }
 
-/** How one kind of message went on in one text. */
+/** What became of one kind of message or failure in one pasted text. */
 export interface Course {
   /** What ended it, such as "a leader was elected"; undefined while it is open. */
   readonly end: Message | undefined;
-  /** How many of its lines are open, and how many of those are known to go on up to the end of their log. */
+  /** The number of its lines that are open. */
   readonly count: number;
+  /** The number of open lines whose trouble is known to go on up to the end of the log. */
   readonly countAtEnd: number;
   readonly lastTime: string | undefined;
-  /** Whether each agent has logged this turn since its last open line. */
+  /** Whether the given turn follows the last open line, in every run and for every peer. */
   readonly isBefore: (turn: TurnKind) => boolean;
-  /** The logs in which it is open. */
+  /** The logs in which the trouble is open. */
   readonly logs: readonly AgentLog[];
 }
 
@@ -72,6 +80,7 @@ export class LogHistory {
   /** The names and addresses of the servers that pasted lists show as leaders. */
   private readonly leaders: readonly { readonly name: string; readonly ip: string }[];
 
+  /** When each listed Alertmanager started, ms since 1970, by IP address. Undefined for members of other products. */
   private readonly startsByIp: ReadonlyMap<string, number | undefined>;
 
   constructor(
@@ -89,10 +98,10 @@ export class LogHistory {
     ];
   }
 
-  /** Follows the messages or failures with this key. Each of the `endings` ends them, and so does a restart. */
+  /** What became of the messages or failures with this key. Any one of the `endings` ends them, and so does a restart. */
   courseOf(text: Paste, key: string, endings: readonly Ending[]): Course {
     const sightings = sightingsIn(text).get(key);
-    // A text that is too varied to keep its runs shows no end.
+    // No runs are recorded for a text with too many different messages and peers. The trouble then counts as open.
     if (sightings === undefined)
       return {
         end: undefined,
@@ -121,7 +130,16 @@ export class LogHistory {
     };
   }
 
-  /** The logs, without what a later start of their agent has replaced. No restart undoes a merge of Raft. */
+  /**
+   * The logs for the detectors, without evidence that may be out of date.
+   *
+   * If the agent has restarted since, its log is marked `isOutdated` and loses its symptoms, its failed joins, and the
+   * members that it only mentions. Without Raft, it also loses members that were force-left and haven't been seen
+   * since. All other facts stay, because no restart undoes a merge of Raft.
+   *
+   * A log with neither INFO lines nor member events can't show a recovery, so it loses its missed probes and
+   * suspicions.
+   */
   logs(): AgentLog[] {
     const { logs, lists } = this.evidence;
     const outdated = new Set(this.runs.filter((run) => this.wasRestarted(run)).map(({ log }) => log));
@@ -155,13 +173,14 @@ export class LogHistory {
     });
   }
 
-  /** Whether the server found a leader after this line, or a list names one. */
+  /** Whether a leader is known after this line: the log shows a write through one, or a pasted list names one. */
   hasLeaderAfter(log: AgentLog, moment: Moment): boolean {
     const run = this.runs.find((each) => each.log === log);
     if (run === undefined) return false;
     return this.listedLeader(run) !== undefined || this.shows({ ...moment, run }, "served");
   }
 
+  /** Whether this ending has happened since the sighting. `WORDS` below says in a phrase what each ending is. */
   private hasEnded(ending: Ending, seen: Sighting): boolean {
     const { run, peer } = seen;
     const event = run.log && lastEventOfPeer(run.log, peer);
@@ -194,12 +213,14 @@ export class LogHistory {
       case "update":
         return event !== undefined && !isDown && this.shows(seen, "updated", event.name);
       case "reconnection":
-        // An agent is its own accuser when it reads the accusation in another member's list.
+        // web-7 logs "Refuting a suspect message (from: web-7)", with its own name, when it reads the suspicion in
+        // another member's state. So that line shows that it has reached its pool again.
         return nameOf(run) !== "" && !isDown && this.shows(seen, "refuted", nameOf(run));
       case "replication":
         return isReplicating() || wasRemoved(seen);
       case "handshake":
-        // A line without a peer may be about any connection, so it also takes new certificates.
+        // A TLS error that names no peer may be about any connection, so the agent must also have reloaded its
+        // certificates.
         return isReplicating() && (peer !== "" || this.shows(seen, "reloaded"));
       case "promotion":
         return this.shows(seen, "promoted", peer);
@@ -220,7 +241,11 @@ export class LogHistory {
     }
   }
 
-  /** Whether the agent may have stopped joining while it was alone. One that joined only itself finds no leader. */
+  /**
+   * Whether the agent may have given up joining, so that its silence proves nothing. It hasn't if it logs that it keeps
+   * retrying, or if it joined later and has a leader. The join alone isn't enough: the agent may have joined only
+   * itself.
+   */
   private mayHaveGivenUp(seen: Sighting): boolean {
     const { latest } = seen.run;
     const hasLeader = latest.has("elected") || latest.has("served");
@@ -232,6 +257,10 @@ export class LogHistory {
     return leader === undefined ? WORDS[ending] : msg`${WORDS[ending]}, and ${leader} leads now`;
   }
 
+  /**
+   * Whether the agent logged this turn after the line `seen`, in the same run or a later one. Without `peer`, any
+   * counts.
+   */
   private shows(seen: Moment & Pick<Sighting, "run">, kind: TurnKind, peer = ""): boolean {
     return [seen.run, ...this.sequelsOf(seen.run)].some((run) => {
       const turn = run.latest.get(kind)?.get(peer);
@@ -239,7 +268,10 @@ export class LogHistory {
     });
   }
 
-  /** Later runs and rotated files, unless they are known to be another agent's. */
+  /**
+   * The runs that begin after this one ends, such as restarts and rotated files, unless they are known to be another
+   * agent's.
+   */
   private readonly sequelsOf = memoize((run: AgentRun): AgentRun[] => {
     const next = this.runs.indexOf(run) + 1;
     return this.runs
@@ -251,7 +283,12 @@ export class LogHistory {
     return this.sequelsOf(run).some((other) => isRestart(run, other));
   }
 
-  /** Whether a Nomad server seems to have a leader. Followers log no election, only timeouts or a lack of peers. */
+  /**
+   * Whether a Nomad server seems to have a leader. Its followers don't log who leads, so this goes by the absence of
+   * complaints: since it became a follower, the server has logged no timeout, and no lack of peers that is still
+   * unresolved. In addition, a pasted list must name another server as leader, or the log must go on for a while after
+   * the trouble.
+   */
   private followsSilently({ run, atMs = NaN, lastedMs }: Sighting): boolean {
     const start = run.latest.get("following")?.get("");
     if (run.log?.product !== "nomad" || start === undefined) return false;
@@ -259,18 +296,24 @@ export class LogHistory {
     if (has("timedOut") || (has("peerless") && !has("bootstrapped") && !has("served"))) return false;
     const leader = this.listedLeader(run);
     const isListed = leader !== undefined && leader !== nameOf(run);
-    // A list has no time, so it can't outrank a trouble that has lasted to the end of the log.
+    // A pasted list may be older than the log. So if the trouble outlasted an election, only a long silence ends it.
     const hasLasted = lastedMs > ELECTION_MS && atMs - (start.atMs ?? NaN) > ELECTION_MS;
     if (hasLasted) return run.endMs - atMs > QUIET_MS;
     return isListed || run.endMs - atMs > ELECTION_MS;
   }
 
-  /** Whether a list shows that the peer started later. Alertmanager logs no return, but names encode start times. */
+  /**
+   * Whether a member list shows that the peer started after this line. Alertmanager doesn't log a peer's return, but a
+   * peer's name encodes its start time.
+   */
   private isListedAnew({ peer, atMs = NaN }: Sighting): boolean {
     return (this.startsByIp.get(peer) ?? NaN) > atMs;
   }
 
-  /** Only a leader that the agent last saw alive counts: the list may be older, or of another cluster. */
+  /**
+   * The name of a server that a pasted list shows as leader. It counts only if this agent's latest log last saw that
+   * server alive, because the list may be older than the log, or of another cluster.
+   */
   private listedLeader(run: AgentRun): string | undefined {
     const { log } =
       this.sequelsOf(run)
@@ -280,6 +323,7 @@ export class LogHistory {
   }
 }
 
+/** Each ending in words. They complete the sentence "… and ended when". */
 const WORDS: Readonly<Record<Ending, Message>> = {
   start: msg`the agent was restarted`,
   join: msg`the agent joined`,
@@ -322,6 +366,7 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
   });
 });
 
+/** All sightings in a text, by key. */
 const sightingsIn = memoize((text: Paste): ReadonlyMap<string, Sighting[]> => {
   const byKey = new Map<string, Sighting[]>();
   for (const run of runsOf(text))
@@ -330,13 +375,19 @@ const sightingsIn = memoize((text: Paste): ReadonlyMap<string, Sighting[]> => {
   return byKey;
 });
 
-/** Whether the log ends before the next such line was due. Without times, any line may be the latest. */
+/**
+ * Whether the trouble goes on up to the end of the log: the log stops before the next such line was due. In a log
+ * without times, any line may be recent. A log without INFO lines never counts, because it wouldn't show a recovery.
+ */
 function goesOn(seen: Sighting): boolean {
   const isOverdue = silenceAfter(seen) > Math.max(RETRY_MS, 2 * intervalMsOf(seen));
   return seen.run.hasInfo && !isOverdue;
 }
 
-/** How long a line must be missing to be over. Five minutes say nothing about one that comes every ten. */
+/**
+ * How long the log must go on without the line for the trouble to be over, ms. It is five minutes, or twice the line's
+ * interval if that is longer: five quiet minutes say nothing about a line that comes every ten.
+ */
 function quietMsOf(seen: Sighting): number {
   const isPeriodic = seen.count >= REPEATED_MIN && intervalMsOf(seen) <= PERIOD_MAX_MS;
   return Math.max(QUIET_MS, isPeriodic ? 2 * intervalMsOf(seen) : 0);
@@ -355,7 +406,10 @@ function countOf(sightings: readonly Sighting[]): number {
   return sightings.reduce((sum, { count }) => sum + count, 0);
 }
 
-/** Drops missed probes and suspicions, which may be long over. A wrong key is a cause, and stays. */
+/**
+ * Drops the log's symptoms, such as missed probes and suspicions, which may be long over. Only undecryptable packets
+ * are kept, because a wrong gossip key doesn't fix itself.
+ */
 function withoutEffects(log: AgentLog): AgentLog {
   return { ...log, symptoms: log.symptoms?.filter(({ kind }) => kind === "undecryptable") ?? [] };
 }
@@ -364,7 +418,7 @@ function nameOf({ log }: AgentRun): string {
   return log === undefined ? "" : ownName(log);
 }
 
-/** Undefined if the logs don't say. */
+/** Compares the agents of two runs by name, or else by address. Undefined if the logs have neither for both. */
 function isSameAgent(one: AgentRun, other: AgentRun): boolean | undefined {
   if (nameOf(one) !== "" && nameOf(other) !== "") return nameOf(one) === nameOf(other);
   return one.log?.ip && other.log?.ip ? one.log.ip === other.log.ip : undefined;
@@ -374,14 +428,20 @@ function isRestart(run: AgentRun, later: AgentRun): boolean {
   return isSameAgent(run, later) === true && cameUp(later);
 }
 
-/** Whether the agent started and got into its cluster. `unfinishedStarts` checks whether it then found a leader. */
+/**
+ * Whether the run shows that its agent started and got into its cluster. `unfinishedStarts` in `logGaps.ts` checks
+ * whether it then found a leader.
+ */
 const cameUp = memoize(({ log, latest }: AgentRun): boolean => {
   if (log?.hasStart !== true) return false;
   const isInCluster = latest.has("won") || memberEvents(log).some(({ name }) => name !== ownName(log));
   return isInCluster && (!hasRaft(log.product) || latest.has("following") || latest.has("served"));
 });
 
-/** If the line names no peer, any member of the agent's own pool that had failed counts. */
+/**
+ * Whether the peer has rejoined or left gracefully since the line. If the line names no peer, any member of the agent's
+ * own pool that had failed counts.
+ */
 function hasReturned(seen: Sighting): boolean {
   const { log } = seen.run;
   if (log === undefined) return false;
@@ -396,12 +456,15 @@ function isFailure(event: LoggedMemberEvent | undefined): boolean {
   return event?.kind === "memberFailed" || event?.kind === "memberForced";
 }
 
-/** Raft calls a peer once more after it has removed it. */
+/** Whether Raft removed the peer after the line, or shortly before it: Raft calls a peer once more after removing it. */
 function wasRemoved({ run, peer, atMs = NaN }: Sighting): boolean {
   return atMs - (run.latest.get("removed")?.get(peer)?.atMs ?? NaN) < ELECTION_MS;
 }
 
-/** Whether the peer came from another cluster. Catching up is then no recovery: it has lost its own data. */
+/**
+ * Whether the peer came from another cluster with a Raft history of its own. If such a peer catches up with this
+ * leader, that is no recovery: its own data has been overwritten.
+ */
 function isStranger({ run: { log }, peer }: Sighting): boolean {
   return log !== undefined && strangersWithHistory(log).some(({ address }) => ipOf(address) === peer);
 }

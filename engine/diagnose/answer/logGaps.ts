@@ -1,6 +1,14 @@
 /**
- * Why logs don't prove that a pool is well. A log names a member only when it joins or leaves, so it shows the
- * whole pool only from the agent's start on. The rules demand proof: a line that wasn't understood leaves a gap.
+ * Finds the gaps in logs: the reasons why they don't prove that a pool is healthy. A gap isn't a finding, but it
+ * prevents an all-clear; `allClear.ts` collects them.
+ *
+ * A log shows who is in the pool only when a member joins, fails or leaves (a "member event"). So it shows the whole
+ * pool only if it includes the agent's start. For example, an excerpt with the join of web-1 and "Suspect web-3 has
+ * failed" gives "srv-1.log, line 12 names web-3, but the log doesn't show when it joined." The rules demand proof: a
+ * line that may be a member event, but wasn't understood, is a gap too.
+ *
+ * `from` is the name of a pasted text, which may hold several logs. `pools` are the pasted member lists. A "lane" is a
+ * group of members that the user declares to be one pool, with `--lane`.
  */
 import { isLoopback, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
@@ -27,13 +35,13 @@ import { grouped } from "../model/pools.ts";
 import { programOfLog } from "../model/setup.ts";
 import { namesOf } from "../model/words.ts";
 
-/** A log that ends during a join or an election doesn't show how that went. */
+/** Gaps for logs that end during a join or an election, and so don't show how it went. */
 export function* unfinishedStarts(given: Case): Generator<DiagnosisGap> {
   const { pools, evidence, history } = given;
   for (const log of evidence.logs.filter(({ isOutdated }) => !isOutdated)) {
     const ask = askFor(programOfLog(log, pools));
 
-    // "(LAN) joining", and no line after it.
+    // The log has "(LAN) joining" but no result, and there is no member list that would show one.
     const join = factsOf(log, "joinStarted", "joinSucceeded", "joinFailed", "memberJoined").at(-1);
     if (join?.kind === "joinStarted" && pools.length === 0)
       yield {
@@ -42,7 +50,7 @@ export function* unfinishedStarts(given: Case): Generator<DiagnosisGap> {
         ask: ask.members,
       };
 
-    // "entering follower state: leader=", and no election.
+    // The last news of Raft is "entering follower state" with an empty `leader=`, and nothing else shows a leader.
     const state = factsOf(log, "raftFollows", "raftWon", "leaderElected").at(-1);
     const endsWithoutLeader = state?.kind === "raftFollows" && state.leader === "";
     if (endsWithoutLeader && evidence.raft.length === 0 && !history.hasLeaderAfter(log, state))
@@ -55,6 +63,7 @@ export function* unfinishedStarts(given: Case): Generator<DiagnosisGap> {
   }
 }
 
+/** Gaps for logs that don't show who is in the pool, or whether those members belong together. */
 export function* gapsInLogs(given: Case): Generator<DiagnosisGap> {
   const { pools, lanes, evidence } = given;
   const ask = askFor(given.program);
@@ -75,12 +84,13 @@ export function* gapsInLogs(given: Case): Generator<DiagnosisGap> {
       yield { kind: "question", check: "merges", what, ask: askFor(programOfLog(log, pools)).raft };
   }
 
-  // A whole list shows who is there now. Logs alone have to show more.
+  // An unfiltered member list shows who is in the pool now. The remaining checks are needed only without one.
   if (pools.some(({ isPartial }) => !isPartial)) return;
   yield* failedServers(given);
   yield* openSuspicions(given);
 
-  // The first member event after a start is the agent's own join.
+  // Look for agents with different names that advertise one address. An agent's first member event after its start is
+  // its own join, which has that address.
   const ownJoins = evidence.logs.flatMap((log) => (log.hasStart ? memberEvents(log).slice(0, 1) : []));
   for (const [ip, same] of grouped(ownJoins, (self) => (isLoopback(self.ip) ? "" : self.ip)))
     if (same.some(({ name }) => name !== same[0]?.name))
@@ -104,7 +114,10 @@ export function* gapsInLogs(given: Case): Generator<DiagnosisGap> {
   }
 }
 
-/** A failed server may cost the quorum, and a log alone doesn't show how many voters there are. */
+/**
+ * A gap if a member is failed at the end of the logs, and isn't known to be a client. A failed server may cost the
+ * quorum, and a log alone doesn't show how many voters there are.
+ */
 function* failedServers(given: Case): Generator<DiagnosisGap> {
   const logs = given.evidence.logs.filter(({ product }) => hasRaft(product));
   const clients = new Set(logs.flatMap(knownClients));
@@ -116,7 +129,10 @@ function* failedServers(given: Case): Generator<DiagnosisGap> {
     };
 }
 
-/** Consul logs "adding server" after each server's join. A log without any such line may have been filtered. */
+/**
+ * The members that the log shows to be clients: Consul logs "adding server" after each server's join, and these joined
+ * without it. A log with no such line at all may have been filtered, so it shows no clients.
+ */
 function knownClients(log: AgentLog): string[] {
   const servers = new Set(factsOf(log, "serverSeen").map(({ name }) => name));
   if (servers.size === 0) return [];
@@ -125,7 +141,10 @@ function knownClients(log: AgentLog): string[] {
     .map(({ name }) => name);
 }
 
-/** Agents don't log that a suspect has answered, so only a failure or a quiet time settles repeated suspicions. */
+/**
+ * Gaps for repeated "Suspect web-3 has failed" lines with an unknown outcome. Agents don't log that a suspect has
+ * answered, so suspicions are settled only if a member then fails or leaves, or the log goes on without them.
+ */
 function* openSuspicions(given: Case): Generator<DiagnosisGap> {
   for (const text of given.texts)
     for (const { key, match, count, members } of text.messages.groups) {
@@ -142,7 +161,10 @@ function* openSuspicions(given: Case): Generator<DiagnosisGap> {
 /** A line that ends after its time, its level or its logger. */
 const TRUNCATED = /^\s*\d{4}[/-][\d/-]*(?:[ T][\d:.Z]*(?: \[\w*\]?(?: +\S*)?)?)?\s*$/;
 
-/** A message of Serf or a join that the catalog doesn't know, or what is left of a truncated one. */
+/**
+ * Whether a message that the catalog of log lines doesn't know could be a member event: it comes from Serf, is about a
+ * join, or looks cut off.
+ */
 function mayBeMemberEvent({ match, first: { level, logger, text } }: LogMessageGroup): boolean {
   if (match !== undefined || /^(?:DEBUG|TRACE)/.test(level)) return false;
   if (level === "") return TRUNCATED.test(text);
@@ -150,12 +172,15 @@ function mayBeMemberEvent({ match, first: { level, logger, text } }: LogMessageG
   return isLoneWord || /\bserf\b|\bagent: joi/.test(`${logger} ${text}`);
 }
 
-/** Several servers joined at once. They may replace the old ones, or be another cluster. */
+/**
+ * The sentence for several members that joined an existing pool at once. They may replace old servers, or be another
+ * cluster. Undefined if there was no such join, or if the log shows that at most one of them is a server.
+ */
 function unclearMassJoin(log: AgentLog): Message | undefined {
   const join = findMassJoin(log);
   if (join === undefined) return undefined;
   const { newcomers, before, isFromOtherNetworks } = join;
-  // A Consul log that names no server at all is only an excerpt.
+  // If a Consul log names no server at all, it is only an excerpt, and the newcomers may well be servers.
   const areClients = serversAmong(log, newcomers).length < 2 && factsOf(log, "serverSeen").length > 0;
   if (areClients) return undefined;
   return isFromOtherNetworks
@@ -174,13 +199,16 @@ function singleEvents(events: readonly LoggedMemberEvent[]): LoggedMemberEvent[]
   );
 }
 
-/** The members of a rolling restart: those that joined one by one, and as many that left that way. */
+/**
+ * The names of the members that seem to be part of a rolling restart: those that joined one at a time, and, for each
+ * new name among them, one old member that left or failed on its own.
+ */
 const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   const events = memberEvents(log);
   const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
   const isNew = ({ name }: LoggedMemberEvent): boolean => firstKinds.get(name) === "memberJoined";
 
-  // A newcomer from a new network in the log's last line may be the first of a whole pool.
+  // Don't count a newcomer from a new network at the very end of the log: a whole other pool may be about to follow it.
   const mayLeadPool = (event: LoggedMemberEvent): boolean =>
     isNew(event) &&
     event.line >= (log.facts.at(-1)?.line ?? 0) &&
@@ -193,12 +221,15 @@ const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   return new Set([...joined, ...replaced].map(({ name }) => name));
 });
 
-/** Every member that the text names must have joined in it, or be part of a rolling restart. */
+/**
+ * The sentence for a text whose logs don't show the whole pool: they have no join at all, or name a member whose join
+ * they don't show. Members of a rolling restart are excused. Undefined if every member is accounted for.
+ */
 function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | undefined {
   const joins = logs.flatMap((log) => factsOf(log, "memberJoined", "serverSeen"));
   const hasStart = logs.some((log) => log.hasStart);
 
-  // Swarm's names are random, and a single speaker of MetalLB may be of any cluster.
+  // Some names don't identify a pool: Docker Swarm's are random, and a single MetalLB speaker may be of any cluster.
   const isSingle = joins.every(({ name }) => name === joins[0]?.name);
   const isAnonymous = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isSingle));
   if (joins.length === 0 || (isAnonymous && !hasStart))
@@ -210,7 +241,11 @@ function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | u
   return msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`;
 }
 
-/** `known`: the names and subnets of the members that joined anywhere in the text. */
+/**
+ * The members and addresses that the log names without showing their join, each with its line. `known` has the names
+ * and subnets of the members that joined anywhere in the text, and `hasStart` says whether the text has an agent's
+ * start.
+ */
 function namedWithoutJoin(
   log: AgentLog,
   known: ReadonlySet<string | undefined>,
@@ -219,22 +254,30 @@ function namedWithoutJoin(
   const events = memberEvents(log);
   const rolled = new Set(events.flatMap(({ name, ip }) => (rolledMembers(log).has(name) ? [name, ip] : [])));
 
-  // The first news of web-3 is "EventMemberFailed". Only an earlier run of the agent can have its join.
+  // Members whose first event is a failure or a leave, such as "EventMemberFailed: web-3". They are accounted for only
+  // by a rolling restart, or if the text has an agent's start and another of its logs has their join.
   const firstEvents = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
   const gone = firstEvents.filter(
     ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
   );
 
-  // Only "Suspect web-3 has failed", or a call to 10.2.0.3:8300.
+  // Members that are only mentioned in passing, as in "Suspect web-3 has failed" or a call to 10.2.0.3:8300.
   const isAccounted = (key: string): boolean => known.has(key) || rolled.has(key);
   const mentioned = log.mentioned.filter(({ name }) => !isAccounted(name) && !isAccounted(subnetOf(name)));
   return [...gone, ...mentioned];
 }
 
-/** A set of servers may join at once. A larger burst is a whole pool: the agent's own, or another one. */
+/**
+ * The most members that may join at once without raising a question: a set of three servers. A larger burst is a whole
+ * pool, either the agent's own or another one.
+ */
 const BURST_MAX = 3;
 
-/** Several networks belong to one pool if an agent met them at its start, or one by one. */
+/**
+ * The sentence for logs that may show a second pool arriving: members come from several subnets, or an excerpt begins
+ * with many joins at once. Several subnets are fine if a log has its agent's whole start and covers as many, or if the
+ * members came one by one, as in a rolling restart.
+ */
 function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | undefined {
   const networksOf = (some: readonly AgentLog[]): Set<string> =>
     new Set(some.flatMap((log) => memberEvents(log).map(({ ip }) => subnetOf(ip))));
@@ -246,7 +289,7 @@ function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | und
   if (networks.size > Math.max(1, explained.size) && !isRollingRestart)
     return msg`${from}: members of ${listed([...networks])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
 
-  // The excerpt begins with five joins in one second.
+  // Look for an excerpt that begins with a burst, such as five joins in one second.
   const burst = logs
     .map((log) => (log.hasStart || beginsWithOwnJoin(log) ? [] : burstFrom(memberEvents(log), 0)))
     .find(({ length }) => length > BURST_MAX);
@@ -266,7 +309,10 @@ function showsWholeStart(log: AgentLog): boolean {
   return times.every((atMs) => atMs > YEAR_MS) || times.every((atMs) => atMs <= YEAR_MS);
 }
 
-/** An agent that starts logs its own join, and then joins the others. */
+/**
+ * Whether the log seems to begin at its agent's start, although the start line is missing. An agent that starts logs
+ * its own join first, and then "joining" within seconds, before any other member appears.
+ */
 function beginsWithOwnJoin(log: AgentLog): boolean {
   const [self, other] = memberEvents(log);
   if (self?.kind !== "memberJoined" || other === undefined) return false;

@@ -1,6 +1,11 @@
 /**
- * Reports the members that an agent will rejoin at startup, according to its data folder, and whether they
- * belong together.
+ * Answers `lanekeeper diagnose` for an agent's data folder: which members will the agent rejoin at its next start, and
+ * do they belong together? An agent rejoins the members in its Serf snapshot whatever its configuration says, so an old
+ * snapshot can merge two pools again.
+ *
+ * `protocol/products/dataFolder.ts` reads the files. Their members are compared with pasted member lists, and with the
+ * "lanes": the groups that the user declares to be one pool each. For example, with
+ * `--lane 10.1.0.0/16 --lane 10.2.0.0/16`, a snapshot that has both web-1 (10.1.0.4) and db-1 (10.2.0.7) is a problem.
  */
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
@@ -12,10 +17,11 @@ import type { Gap } from "../../view/report/inputs.ts";
 import { isInLane, withOthers, type Lane } from "../census/sides.ts";
 
 export interface NextStart {
+  /** "apart": the agent rejoins only members that belong together. "unknown": the input doesn't settle that. */
   readonly verdict: "problem" | "apart" | "unknown";
-  /** The answer first, then what to do, then each file. */
+  /** The text to print: the answer, then what to do, then each file with its members. */
   readonly lines: readonly string[];
-  /** What it adds to the verdict. Empty if the members belong together. */
+  /** The problem or gap to add to the report of the whole diagnosis. Empty if the verdict is "apart". */
   readonly reasons: readonly Gap[];
 }
 
@@ -26,11 +32,13 @@ export function nextStart(
   present: ReadonlySet<string>,
 ): NextStart {
   const troubles = files.flatMap((file) => troubleOf(file, withOthers(lanes), present) ?? []);
-  // Only lanes count here, because the pool may have replaced any member since the leave.
+  // An agent that left gracefully rejoins its old members only with `rejoin_after_leave`. Those are compared with the
+  // lanes, but not with the member lists, because the pool may have replaced any of them since.
   const ifRejoining = files.flatMap(
     (file) => troubleOf({ ...file, members: file.afterLeave }, withOthers(lanes), new Set()) ?? [],
   );
 
+  // "apart" needs proof: every file must have been compared with a member list or with the lanes.
   const isCompared =
     lanes.length + present.size > 0 &&
     files.every(
@@ -56,13 +64,14 @@ interface Trouble {
   readonly sentence: Message;
 }
 
+/** What is wrong with a file: it has members of two lanes, or members that aren't alive in the given lists. */
 function troubleOf(
   file: StartFile,
   lanes: readonly Lane[],
   present: ReadonlySet<string>,
 ): Trouble | undefined {
   const { path, members } = file;
-  // Datacenters and regions share a WAN pool on purpose, so only the members of each must be in one lane.
+  // Datacenters and regions share a WAN pool on purpose, so lanes are compared only within each datacenter or region.
   const mixed = [...groupBy(members, ({ datacenter }) => datacenter).values()]
     .map((group) => onePerLane(group, lanes))
     .find(({ length }) => length > 1);
@@ -78,14 +87,20 @@ function troubleOf(
   };
 }
 
-/** Whether the lists can have this file's names. WAN names end in a datacenter, and peers.json has only IDs. */
+/**
+ * Whether the given lists use the same form of name as this file. Names in a WAN pool or Nomad's pool have a suffix, as
+ * in srv-1.fra, so they need a list with such names. peers.json has only IDs, which no member list has.
+ */
 function canCompareWithLists({ pool }: StartFile, present: ReadonlySet<string>): boolean {
   if (pool === "Raft peers") return false;
   const hasDottedNames = pool === "WAN pool" || pool === "Nomad's pool";
   return [...present].some((name) => !hasDottedNames || name.includes("."));
 }
 
-/** Without a federation, the WAN pool has only the servers of the LAN list. */
+/**
+ * Whether the file's members are of one datacenter, and all alive in the given lists. This lets a LAN list with srv-1
+ * vouch for srv-1.fra in the WAN snapshot of a datacenter that isn't federated.
+ */
 function hasOnlyOwnServers({ members }: StartFile, present: ReadonlySet<string>): boolean {
   const datacenters = new Set(members.map(({ datacenter }) => datacenter));
   return (
@@ -94,6 +109,7 @@ function hasOnlyOwnServers({ members }: StartFile, present: ReadonlySet<string>)
   );
 }
 
+/** One sample member for each lane that has any of these members, such as "web-1 (10.1.0.4) of 10.1.0.0/16". */
 function onePerLane(members: readonly StartMember[], lanes: readonly Lane[]): string[] {
   return lanes.flatMap((lane) => {
     const found = members.find((member) => isInLane(lane, member));

@@ -1,4 +1,10 @@
-/** What a diagnosis mentions besides its answer: harmless facts, and what else could be checked. */
+/**
+ * What a diagnosis of pasted text mentions besides its answer, mostly with `--verbose`. Neither kind of remark affects
+ * the verdict. `diagnosis.ts` collects them.
+ * - A note is a fact that is harmless by itself: "Refused once: the datacenters differ."
+ * - A caveat is something that the text doesn't cover, with a way to check it: "Raft was not read, so it may be
+ *   merged."
+ */
 import { listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
@@ -26,7 +32,7 @@ const REASONS: Readonly<Partial<Record<Refusal, Sentence>>> = {
   label: msg`the memberlist labels differ, or one side has none`,
 };
 
-/** Refused joins, once for each reason, and members that are Lanekeeper itself. */
+/** Notes on refused joins (one for each log and reason), and on listed members that are Lanekeeper itself. */
 export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
   for (const log of evidence.logs) {
     const byRefusal = grouped(factsOf(log, "joinFailed", "refusedHere"), (fact) => fact.refusal);
@@ -49,7 +55,7 @@ export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
   }
 }
 
-/** Something outside the texts. Unlike a gap, it doesn't rule out an all-clear about them. */
+/** Something that the pasted texts don't cover. It doesn't prevent an all-clear, which speaks only of those texts. */
 export interface Caveat {
   readonly what: Message;
   /** How to find out. */
@@ -62,7 +68,10 @@ const DETAILS = [
   ["nomad", msg`add \`-verbose\` to \`nomad server members\``],
 ] as const;
 
-/** The most useful first. */
+/**
+ * The caveats, the most useful first. `pools` are the pasted member lists, and `lanes` the pools declared with
+ * `--lane`.
+ */
 export function* unknownsOf(
   { pools, lanes, evidence, program }: Pools,
   findings: readonly Finding[],

@@ -1,10 +1,15 @@
-/** Reports pod lists that prove nothing, because no member list of a pool in those pods was given. */
+/**
+ * Finds pasted pod lists, such as the output of `kubectl get pods -o wide`, that couldn't be used: no member list was
+ * given, or none of its members runs in those pods. Pods alone don't show who is in a gossip pool, so each such text is
+ * a "gap", which prevents an all-clear (`allClear.ts`). The gap comes with a command that fetches the member list.
+ */
 import { msg } from "../../base/message.ts";
 import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
 import { askFor, type Ask } from "../model/checks.ts";
 import type { Case, DiagnosisGap } from "./gaps.ts";
 
 export function* unusedPods({ texts, pools }: Case): Generator<DiagnosisGap> {
+  // A member has a `release` only if it was matched to a pod. In that case the pods were of use.
   if (pools.some(({ members }) => members.some(({ release = "" }) => release !== ""))) return;
   for (const { name, evidence } of texts) {
     const { pods, lists, raft, logs } = evidence;
@@ -24,6 +29,7 @@ export function* unusedPods({ texts, pools }: Case): Generator<DiagnosisGap> {
   }
 }
 
+/** The command that reads a pod's member list through the Kubernetes API server. */
 function askPod(pod: Pod): Ask {
   const path = proxyPath(pod).replace("/namespaces//", "/namespaces/NAMESPACE/");
   return {

@@ -1,4 +1,13 @@
-/** Warnings that make no finding, but that nothing shows to be harmless or over. */
+/**
+ * Turns logged warnings into gaps. A "gap" is something that pasted text leaves unproved, and that prevents an
+ * all-clear; `allClear.ts` collects them. A warning is "open" if nothing shows that it has ended.
+ *
+ * For example, a single "No cluster leader" is too little for a finding, since it may be long over. But it is open, so
+ * it becomes the gap "This agent couldn't find a cluster leader.", with the usual causes and a command that checks it.
+ * Such a line is an "effect": it shows that something failed, but not why.
+ *
+ * The warnings come from `warnings.ts`, the worst first. The "catalog" (`../catalog`) has the known log messages.
+ */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { kindRow } from "../../view/kinds/findingKinds.ts";
@@ -12,15 +21,17 @@ import type { Case, DiagnosisGap } from "./gaps.ts";
 import { inReport } from "../steps/stepParts.ts";
 import { errorIn, explainedMessages } from "./warnings.ts";
 
+/** At most one gap, for the open warning or failure that says the most. */
 export function openWarnings(given: Case): DiagnosisGap[] {
-  // A line that names its cause and its fix comes before the effects, even if it was quoted without its level.
+  // First choice: a line that was pasted without its log level, but names a cause for which the catalog has a fix.
   const cause = given.evidence.warnings.find(
     ({ severity, todo, isFailure, level }) =>
       severity === "warning" && level === "" && todo !== "" && !isFailure,
   );
   if (cause !== undefined) return [aboutWarning(cause, given)];
 
-  // One "No cluster leader", or any number of them after `grep ERROR`.
+  // Second choice: an effect, even if it isn't known to go on. Examples are a single "No cluster leader", or many of
+  // them in the output of `grep ERROR`, which would hide a recovery.
   const [effect, next] = effectsIn(given, "open");
   if (effect !== undefined) {
     const gap = toGap(describeEffect(effect, given), given);
@@ -31,7 +42,10 @@ export function openWarnings(given: Case): DiagnosisGap[] {
   return worst === undefined ? [] : [aboutWarning(worst, given)];
 }
 
-/** Rings and Alertmanager keep no failed members, so one that fails and returns all the time is listed as alive. */
+/**
+ * Whether a "Marking web-3 as failed" line may show a flapping member, although a list has that member as alive. Loki,
+ * Mimir, Tempo and Alertmanager don't list failed members, so one that keeps failing and returning looks healthy there.
+ */
 function mayFlap(
   { id, key, first, member }: LoggedWarning,
   { program, pools, texts, history }: Case,
@@ -53,7 +67,7 @@ function aboutWarning(warning: LoggedWarning, given: Case): DiagnosisGap {
   };
 }
 
-/** A line that may be over gets the words and the step that it would get as a finding. */
+/** Makes a gap with the same sentence, quotes and first step that the line would get as a finding. */
 function toGap(detection: Detection, given: Case): DiagnosisGap {
   const { kind, sentence, evidence, loggedIn, liveCheck = "" } = detection;
   const step = inReport(chooseStep(complete(detection, given.program, given)).parts);
@@ -69,7 +83,11 @@ function toGap(detection: Detection, given: Case): DiagnosisGap {
   };
 }
 
-/** What the logs do show, where they prove too little anyway. A line that is too mild for a warning raises none. */
+/**
+ * If the input proves too little for an all-clear anyway, returns at most one more gap that says what the logs do show,
+ * so that the answer is more than "can't tell". `unproved` are the gaps found so far. Nothing is added if one of them
+ * is already about a warning, a mismatch or a possible merge.
+ */
 export function mostTellingLogLine(given: Case, unproved: readonly DiagnosisGap[]): DiagnosisGap[] {
   const [first] = unproved;
   const saysMore = ({ kind, check }: DiagnosisGap): boolean =>
@@ -80,18 +98,26 @@ export function mostTellingLogLine(given: Case, unproved: readonly DiagnosisGap[
   const shown = isOnlyExcerpt ? shownByExcerpt(given, first) : [];
   if (given.pools.length > 0 || shown.some(({ kind }) => kind === "warning")) return shown;
 
+  // Fall back on a line that the catalog explains, such as one missed ping. It is too mild to show as a warning in the
+  // report, so its gap gets the kind "unfinished".
   const explained = explainedMessages(given.texts, given.history);
   const clue = explained.find(({ usually }) => usually !== "") ?? (isOnlyExcerpt ? explained[0] : undefined);
   return clue === undefined ? shown : [{ ...aboutWarning(clue, given), kind: "unfinished", ask: first.ask }];
 }
 
-/** Where nothing is open but that the logs are excerpts: their worst line, or that no line shows trouble. */
+/**
+ * For input whose only gap is that it doesn't show the whole pool. Returns a gap for the first of these that applies:
+ * - an open warning, however mild;
+ * - a warning or error that the catalog doesn't know;
+ * - the remark that the lines about gossip show no trouble.
+ */
 function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
   const { warnings, logs } = given.evidence;
   const notice = warnings.find(({ end }) => end === undefined);
   if (notice !== undefined) return [aboutWarning(notice, given)];
 
-  // "[WARN] agent: Check is now critical"
+  // Look for an unknown warning that wasn't rated because it isn't about the pool: "[WARN] agent: Check is now
+  // critical".
   const groups = given.texts.flatMap(({ messages }) => messages.groups);
   const ended = new Set(warnings.map(({ key }) => key));
   const other = groups.find(
@@ -104,7 +130,8 @@ function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
     ];
   }
 
-  // Only lines such as "[DEBUG] memberlist: Stream connection from=…".
+  // The log is quiet if it has routine gossip lines, such as "[DEBUG] memberlist: Stream connection from=…", no line
+  // that wasn't recognized as a log line, and no symptom other than joins.
   const isQuiet =
     groups.some((group) => group.isAboutPool && isHarmless(group)) &&
     groups.every(({ match, first }) => match !== undefined || first.level !== "") &&

@@ -1,4 +1,15 @@
-/** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
+/**
+ * Rates the messages of pasted logs. It turns each group of like messages that matters into a `LoggedWarning`, which
+ * `diagnosis.ts` adds to the evidence for the detectors and for `warningGaps.ts`. There are three severities:
+ *
+ *     error     needs a person                        "no space left on device"
+ *     warning   prevents an all-clear                 a single "failed to heartbeat to"
+ *     notice    is only worth knowing, or is over     "No cluster leader", followed by an election
+ *
+ * The "catalog" (`../catalog`) has the known messages (a group's `match`), and the known reasons inside them
+ * (`causes`). A cause is "lasting" if it stays until somebody acts, such as a full disk, and "passing" if it may go
+ * away by itself, such as a timeout. A message is "open" if `history.ts` finds nothing that ended it.
+ */
 import { joinMessages } from "../../base/message.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
 import type { Cause } from "../catalog/entry.ts";
@@ -15,7 +26,10 @@ import type { Course, LogHistory } from "./history.ts";
 
 type Severity = LoggedWarning["severity"];
 
-/** One warning for each kind of message, from the text in which it is worst. The worst comes first. */
+/**
+ * One warning for each kind of message, the worst first. If several texts have the message, the worst case is kept, and
+ * the counts are added up.
+ */
 export function weighMessages(texts: readonly Paste[], history: LogHistory): LoggedWarning[] {
   const all = texts.flatMap((text) => weighText(text, history));
 
@@ -28,8 +42,9 @@ export function weighMessages(texts: readonly Paste[], history: LogHistory): Log
 }
 
 /**
- * A ticket may mention any trouble, also one that is long fixed. So its sentences count for nothing beside a log that
- * shows a trouble. Beside a log that shows none, they only rule out an all-clear.
+ * Rates the messages of one text. A pasted ticket mixes log lines with prose, which may mention troubles that were
+ * fixed long ago. So prose is ignored if the log lines show a trouble. If they show none, prose is at most a "warning".
+ * It counts in full only in a text without log lines.
  */
 function weighText(text: Paste, history: LogHistory): LoggedWarning[] {
   const weighAll = (ofProse: boolean): LoggedWarning[] =>
@@ -69,7 +84,10 @@ function weigh(group: LogMessageGroup, text: Paste, history: LogHistory): Logged
   return severity && toWarning(group, course, severity);
 }
 
-/** The open troubles and warnings that the catalog explains, however mild: one missed ping is enough. */
+/**
+ * All open messages that the catalog knows, and that have usual causes or the level of a warning, the worst first.
+ * Unlike `weighMessages`, this keeps the mildest too, such as one missed ping. All are returned as notices.
+ */
 export function explainedMessages(texts: readonly Paste[], history: LogHistory): LoggedWarning[] {
   const all = texts.flatMap((text) =>
     text.messages.groups
@@ -125,7 +143,10 @@ function poolTypeOf({ match, first }: LogMessageGroup): LoggedWarning["poolType"
   return first.logger.endsWith(".wan") ? "wan" : "lan";
 }
 
-/** The first message with its fields, or only its part that names a lasting cause. */
+/**
+ * The text to quote for a group: its first message on one line. If the message names a lasting cause, it is only the
+ * line with that cause, which is shortened if it is long.
+ */
 export function errorIn(group: LogMessageGroup): string {
   const { text, more } = group.first;
   const words = causeOrEffect(group) === "cause" ? lastingCause(group)?.words : undefined;
@@ -133,29 +154,39 @@ export function errorIn(group: LogMessageGroup): string {
   return words === undefined || line === undefined ? inOneLine([text, ...more]) : upTo(words, line);
 }
 
+/**
+ * Whether the message says why something failed ("cause"), or only that it did ("effect"). Undefined if it is unknown.
+ */
 function causeOrEffect({ match, causes }: LogMessageGroup): LoggedWarning["shows"] {
   // The reason decides: "RPC failed: ACL not found" names a cause, and "RPC failed: i/o timeout" doesn't.
   if (causes.some(({ of }) => !isEffect(of.fails) && of.endedBy === undefined)) return "cause";
   if (causes.length > 0) return "effect";
   if (match === undefined) return undefined;
 
-  // A failed call, a missed probe, or anything else that can end by itself.
+  // Without a reason, the message is an effect if it reports a failed call, a missed probe, or anything that can end by
+  // itself.
   const { of } = match;
   return (of.isEffect ?? of.call ?? of.fails ?? of.endedBy ?? symptomOf(match)) ? "effect" : "cause";
 }
 
-/** Whether it names a cause that won't pass by itself. One "failed to sync: ACL not found" is part of a start. */
+/**
+ * Whether the message names a cause that somebody must fix. A passing cause gets the benefit of the doubt if it is rare
+ * and the agent can recover from it: one "failed to sync: ACL not found" is a normal part of a start.
+ */
 function needsFix(group: LogMessageGroup): boolean {
   const canRecover = endingsOf(group).some((ending) => ending !== "quiet");
   const mayPass = lastingCause(group) === undefined && group.count < REPEATED_MIN && canRecover;
   return causeOrEffect(group) === "cause" && !mayPass;
 }
 
-/** At any level, a line that the catalog doesn't know may be about a failed join or a missing leader. */
+/** Words about a failed join, or a missing leader or quorum. An unknown line with them is a warning at any log level. */
 const OUTAGE =
   /\b(?:fail\w*|couldn't|cannot|can't|unable|error|lost|no)\b.{0,20}\b(?:join(?:ing)?|leader|quorum)\b(?!:? ?[=-])/i;
 
-/** Any unknown error rules out an all-clear. An unknown warning does so only if it is about the pool. */
+/**
+ * The severity of a message that the catalog doesn't know; undefined to ignore it. Any unknown error prevents an
+ * all-clear. An unknown WARN line does so only if it is about the pool, or matches `OUTAGE`.
+ */
 function severityOfUnknown({
   first: { level, text, more },
   isAboutPool,
@@ -164,6 +195,7 @@ function severityOfUnknown({
   return isSerious || OUTAGE.test([text, ...more].join(" ")) ? "warning" : undefined;
 }
 
+/** The severity of a message that the catalog knows, or whose reason it knows; undefined to ignore it. */
 function severityOf(group: LogMessageGroup, course: Course): Severity | undefined {
   const {
     match,
@@ -175,10 +207,12 @@ function severityOf(group: LogMessageGroup, course: Course): Severity | undefine
   const needsAction = hasLastingCause || match?.of.weight === "act";
   const mildest = needsAction || causes.length > 0 ? "notice" : undefined;
 
-  // People quote errors without their level, and memberlist logs why a join failed at the debug level.
+  // A lasting cause can make a line a warning although its level doesn't say so: people quote errors without their
+  // level, and memberlist logs why a join failed at the debug level.
   const isWarning = WARNING_LEVEL.test(level) || (hasLastingCause && (match !== undefined || level === ""));
 
-  // "no space left on device" counts at once, and "failed to heartbeat" only if it goes on.
+  // "no space left on device" is an error at once. "failed to heartbeat" is one only if it repeats up to the end of the
+  // log.
   if (isWarning && needsAction) {
     const isCurrent = needsFix(group) || course.countAtEnd >= REPEATED_MIN;
     return isCurrent && match?.of.mayBeHarmless !== true ? "error" : "warning";
@@ -188,7 +222,8 @@ function severityOf(group: LogMessageGroup, course: Course): Severity | undefine
   if (match === undefined) return severityOfUnknown(group) ?? mildest;
   if (!isWarning) return mildest;
 
-  // One "Refuting a suspect message" is normal. So is a broken connection that Raft notices long after an outage.
+  // Mild lines are at most a notice until they repeat. One "Refuting a suspect message" is normal, and so is a broken
+  // connection that Raft notices long after an outage.
   const isMild = level.startsWith("WARN") || (match.of.saidBy === "Raft" && match.of.call === "broken");
   const count = course.end === undefined ? course.count : group.count;
   if (isMild && count < REPEATED_MIN) return mildest;

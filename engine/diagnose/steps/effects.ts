@@ -1,4 +1,12 @@
-/** Says what an agent saw, and what usually causes that. The words are the same whether or not it is known to go on. */
+/**
+ * Words the effects in a log. An effect is a line that shows that something failed, but not why: a timeout, a missing
+ * leader, an empty ring. So the text says only what the agent saw, and what usually causes that. For example, "dial tcp
+ * 10.1.0.3:8300: i/o timeout" becomes "This agent got no answer from 10.1.0.3:8300."
+ *
+ * `detectors/loggedEffects.ts` turns the result into a finding if the effect is known to go on. `answer/warningGaps.ts`
+ * uses the same words for an effect that may be over. A warning or failure is "open" if nothing shows that it has
+ * ended. A "text" is one pasted input, such as a file, and `first.from` is its name.
+ */
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
@@ -16,16 +24,20 @@ import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "
 import { checkOfGossip, checkOfRequests } from "./liveCheck.ts";
 import { byCluster, type Pools } from "../model/pools.ts";
 
+/** All failures of one case, such as all refused connections, summed up in one sentence. */
 interface Effect {
   readonly kind: FindingKind;
   readonly sentence: Message;
-  /** The most frequent of its failures. */
+  /** The most frequent of these failures. Its line is quoted, and the first step names its host and port. */
   readonly failure: Failure;
-  /** An error in which an agent gives the likely reason itself. */
+  /** A logged error that the catalog of log lines doesn't know, but that probably gives the reason for the failures. */
   readonly ownError: LoggedWarning | undefined;
 }
 
-/** A missing leader stops all writes, so it comes first. The others are in the order of their layers. */
+/**
+ * For each case of failure: the kind of finding, and its sentence. A missing leader stops all writes, so it comes
+ * first. The rest go from the lowest layer to the highest: connection, join, ring, request.
+ */
 const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) => Message])[] = [
   ["noPeers", "noLeader", () => msg`This server held no election, because Raft didn't have it as a voter.`],
   ["noLeader", "noLeader", () => msg`This agent couldn't find a cluster leader.`],
@@ -43,7 +55,12 @@ const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) 
   ["noPath", "noPath", (targets) => msg`This agent found no way to ${targets}.`],
 ];
 
-/** The effects that are known to go on, or all that aren't known to be over. One with a stated reason comes first. */
+/**
+ * Returns one effect for each case of failure in the evidence. Effects for which an agent logged a reason come first.
+ *
+ * With "current", only failures that are known to still happen count, such as a timeout that repeats up to the end of
+ * the log. With "open", every failure counts that isn't known to be over, such as a single "No cluster leader".
+ */
 export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
   const effects = EFFECTS.flatMap(([of, kind, says]) => {
     const failures =
@@ -68,7 +85,11 @@ export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
   return effects.sort((a, b) => Number(b.ownError !== undefined) - Number(a.ownError !== undefined));
 }
 
-/** The words of a message about the work that an effect's agent can't do. A failed connection is known by its ends. */
+/**
+ * For each case of failure, the words that show that another log message is about the same work: an error that mentions
+ * "bootstrap" may explain a missing leader. Failed connections have no entry; `isAboutCuts` matches cut ones by
+ * address.
+ */
 const WORK: Readonly<Partial<Record<FailureCase, RegExp>>> = {
   notJoined: /\b(?:discover|join)/i,
   noLeader: /\b(?:elect|vote|term\b|bootstrap)/i,
@@ -77,9 +98,14 @@ const WORK: Readonly<Partial<Record<FailureCase, RegExp>>> = {
   tooFewInstances: /\b(?:ring|KV store)\b/i,
 };
 
-/** An error that the catalog doesn't know: in the failure's own line, or in one about the same work or the same agents. */
+/**
+ * Finds an open error that the catalog doesn't know, and that probably explains these failures. It is one of:
+ * - the `error=` field of the failure's own line;
+ * - an ERROR line of the same text that is about the same work (see `WORK`);
+ * - for cut connections, an ERROR line that names the other end of the connection.
+ */
 function statedReason(of: FailureCase, failures: readonly Failure[], all: Pools): LoggedWarning | undefined {
-  // The reason for each address that a join has tried says more than the error that sums them up.
+  // If the log says why the join failed at each address, that is more useful than the error that sums up the attempts.
   if (of === "notJoined" && all.evidence.failures.some(({ purpose }) => purpose === "join")) return undefined;
 
   return all.evidence.warnings.find((warning) => {
@@ -94,18 +120,29 @@ function statedReason(of: FailureCase, failures: readonly Failure[], all: Pools)
   });
 }
 
-/** The end that cuts a connection logs why, so the error may be in the log of either. */
+/**
+ * Whether the error is about one of the cut connections, judging by the caller that it names (`from=10.1.0.7:51234`).
+ * Whichever end cuts a connection logs the reason, so the error may be in the same log as the cut, or in the other
+ * end's.
+ */
 function isAboutCuts({ first }: LoggedWarning, cuts: readonly Failure[]): boolean {
   const caller = senderIn(first.text);
   return caller !== "" && cuts.some((cut) => caller === (cut.first.from === first.from ? cut.to : cut.from));
 }
 
-/** Three hosts or more are silent. A list, or a join that worked, would show that others answer. */
+/**
+ * Whether the agent's own host seems to be cut off: at least three hosts don't answer, and there is neither a member
+ * list nor a successful join to show that any other host does.
+ */
 function reachesNoHost(failures: readonly Failure[], { evidence: { lists, logs } }: Pools): boolean {
   const hasJoined = logs.some((log) => factsOf(log, "joinSucceeded", "ringJoined").length > 0);
   return new Set(failures.map(({ to }) => to)).size >= 3 && lists.length === 0 && !hasJoined;
 }
 
+/**
+ * Builds the finding for an effect. If an agent logged the likely reason, the sentence quotes that reason. Otherwise
+ * the finding gets the usual causes, and quotes up to two other warnings of the same text as clues.
+ */
 export function describeEffect(effect: Effect, all: Pools): Detection {
   const { kind, sentence, failure, ownError } = effect;
   if (ownError !== undefined)
@@ -146,12 +183,15 @@ export function describeEffect(effect: Effect, all: Pools): Detection {
   };
 }
 
-/** Raft's other reasons to refuse a vote, such as a shorter log, are part of ordinary elections. */
+/**
+ * Whether Raft refused a vote because the candidate isn't one of its voters. Other reasons to refuse, such as a shorter
+ * log, are part of ordinary elections.
+ */
 function refusesNonVoter({ id, first }: LoggedWarning): boolean {
   return id === "raft-vote-rejected" && /not in configuration|not a voter/.test(first.text);
 }
 
-/** For a line that isn't one of the failures above. */
+/** Like `describeEffect`, for a warning that `EFFECTS` doesn't cover, such as "Refuting a dead message". */
 export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
   const { usually, topic, poolType, member } = warning;
   const others = warningsBeside(warning, topic, all);
@@ -160,13 +200,16 @@ export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
     isEffect: true,
     sentence: warning.id === "" ? inOwnWords(warning, warning.means) : warning.means,
     evidence: [warning, ...others].sort(effectsLast).map(quoted),
-    // Beside a line with its own fix, the usual causes of other lines would only distract.
+    // If the catalog has a fix (`todo`) for this line, the usual causes of the other quoted lines would only distract.
     usually: warning.todo === "" ? withCauseOfNextLine(usually, others) : [usually],
     liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
   };
 }
 
-/** The headline for a line that the catalog doesn't know. It may still know the `reason` at the line's end. */
+/**
+ * The headline for a line that the catalog doesn't know, which quotes the agent. `reason` is the catalog's explanation
+ * of the error at the end of the line, if it has one: "No answer arrived in time." for "…: i/o timeout".
+ */
 export function inOwnWords(line: Pick<RepeatedLine, "first">, reason: Message = ""): Message {
   return msg`The agent reports "${wordsOf(line)}". ${reason || msg`Lanekeeper doesn't know this message.`}`;
 }
@@ -209,7 +252,10 @@ function checkAgainstLists(
   return { isListed: true, remark: msg`${failure.to} is the pod ${pod.name}.` };
 }
 
-/** Adds the explanation of one more quoted line, unless it has the same causes. */
+/**
+ * Returns `own`, the usual causes of the main line, and the explanation of at most one of the other quoted lines: the
+ * first that names a cause, or whose usual causes differ from `own`.
+ */
 function withCauseOfNextLine(own: Message, others: readonly LoggedWarning[]): Message[] {
   const next = others.find(
     ({ shows, isFailure, usually }) =>
@@ -221,7 +267,10 @@ function withCauseOfNextLine(own: Message, others: readonly LoggedWarning[]): Me
   return [own, isFailure ? usually : msg`Also: ${joinMessages([means, usually])}`];
 }
 
-/** The other open warnings of a line's text that say the most. The clue is often in one of those. */
+/**
+ * Picks up to two more open warnings from the same text as the line `own`, because the clue to its cause is often in
+ * another line. Each has a different topic (such as "timeout"), and lines that show only an effect are picked last.
+ */
 function warningsBeside(own: RepeatedLine, ownTopic: string, { evidence }: Pools): LoggedWarning[] {
   const byTopic = new Map<string, LoggedWarning>();
   for (const warning of evidence.warnings.filter(mayBeClue)) {
@@ -232,7 +281,10 @@ function warningsBeside(own: RepeatedLine, ownTopic: string, { evidence }: Pools
   return [...byTopic.values()].sort(effectsLast).slice(0, QUOTES_MAX - 1);
 }
 
-/** Quotes the worst open line of each text but one. `warnings` has the worst first. */
+/**
+ * Quotes the worst open warning of each text except the one called `name`. If a finding comes from `srv-1.log`, this
+ * adds one line each from `srv-2.log` and `srv-3.log`. `warnings` must be sorted with the worst first.
+ */
 export function quotesOutside(name: string, warnings: readonly LoggedWarning[]): Message[] {
   const byText = groupBy(
     warnings.filter((each) => mayBeClue(each) && each.level !== "DEBUG"),
@@ -245,7 +297,10 @@ function mayBeClue(warning: LoggedWarning): boolean {
   return warning.end === undefined && warning.level !== "INFO" && !isAboutSetting(warning);
 }
 
-/** "BootstrapExpect is set to 1" comes with each start. Nothing has failed, so it is no clue. */
+/**
+ * Whether the line only remarks on a setting, such as "BootstrapExpect is set to 1" at each start. Nothing has failed,
+ * so the line is no clue to a failure.
+ */
 function isAboutSetting({ severity, shows, topic, key }: LoggedWarning): boolean {
   return severity === "notice" && shows === "cause" && topic === key;
 }
@@ -254,7 +309,7 @@ function effectsLast(a: LoggedWarning, b: LoggedWarning): number {
   return Number(a.shows === "effect") - Number(b.shows === "effect");
 }
 
-/** A message without its fields: "failed to heartbeat to". */
+/** A message without its fields: "failed to heartbeat to: peer=10.1.0.3:8300" becomes "failed to heartbeat to". */
 export function wordsOf({ first }: Pick<RepeatedLine, "first">): string {
   return first.text.replace(/:? [\w-]+=.*/, "");
 }

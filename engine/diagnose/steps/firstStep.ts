@@ -1,4 +1,15 @@
-/** Decides what to do first: the step of each finding, and their order. */
+/**
+ * Chooses the first step of each finding (what the user should do first), and sorts the findings. `examine/detect.ts`
+ * calls it with the "candidates": what the detectors have found, still without a step.
+ *
+ * The table in `view/kinds/findingKinds.ts` names the step for a single finding, and `steps.ts` has its words. This
+ * file adds the rules between findings, where one finding makes the usual step of another dangerous. For example, two
+ * groups of members that haven't joined are usually told to join. But if the servers have formed several Raft clusters,
+ * that finding's step is given instead: copy Raft's folder.
+ *
+ * A "merge" is two gossip pools that have become one by accident. To "cut" is to separate its sides with firewall
+ * rules.
+ */
 import { msg, type Message } from "../../base/message.ts";
 import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
 import {
@@ -31,17 +42,28 @@ import { caution, inFull, inReport, partsOf, say, type Parts } from "./stepParts
 
 const ROWS: Readonly<Record<FindingKind, KindRow<FirstStep>>> = KINDS;
 
+/** The steps that separate merged pools. */
 const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
+/** The kinds of finding whose usual step joins or reconnects two groups of members. */
 const JOINED_BY_STEP: readonly FindingKind[] = ["split", "notJoined", "viewsDiffer"];
 const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
-/** A runbook stops agents and closes ports on purpose, and the usual repair would undo that. */
+/**
+ * The runbook that separates merged pools stops agents and closes ports on purpose. That looks like a health problem,
+ * whose usual repair would undo the runbook's work.
+ */
 const UNLESS_SEPARATING = caution(
   msg`If you are separating the merged pools, follow only that runbook. Otherwise:`,
 );
 
-/** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
+/**
+ * Gives each candidate its first step, and returns the findings in the order in which to act on them:
+ * - those that may put Raft's data at risk, because its folder must be copied within minutes;
+ * - then merges that are certain or likely;
+ * - then the rest, the most certain first.
+ */
 export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
-  // If firewall rules would make any merge worse, that finding's step replaces every step that leads to them.
+  // Firewall rules make some merges worse, such as one with a shared Raft. If there is such a finding, its step
+  // replaces every step that would lead to firewall rules. Below, `reason` is the finding that supplies the step.
   const forbidding = candidates.find(forbidsCut);
   return candidates
     .map((candidate) => ({
@@ -59,6 +81,7 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
       const inItsPlace = others.find((other) => forbidsRepair(other, candidate));
       const { step, parts: own } = chooseStep(inItsPlace ?? reason);
 
+      // The check "lanes" means that only the user can say whether the two sides are meant to be separate pools.
       const mayBeMeant = SEPARATING.includes(step) && (inItsPlace ?? candidate).checks.includes("lanes");
       const mayBeSeparating =
         inItsPlace === undefined &&
@@ -84,18 +107,19 @@ function isSureMerge(candidate: Candidate): boolean {
 
 /** Whether the usual repair of `candidate` would do harm because of `other`, whose step then replaces it. */
 function forbidsRepair(other: Candidate, candidate: Candidate): boolean {
-  // Joining the sides would spread a merge.
+  // Don't advise joining two groups if that could spread a merge, or bring separate Raft clusters together.
   if (JOINED_BY_STEP.includes(candidate.kind))
     return (
       other.kind === "splitRaft" || isSureMerge(other) || (isMerge(other) && other.kind !== "federation")
     );
 
-  // A recovery or a removal would drop one of two clusters' data.
+  // Don't advise recovering Raft or removing a peer if the servers hold the data of two clusters: one's would be lost.
   const isOfServers = ["servers", "leader"].includes(ROWS[candidate.kind].check);
   const isRepair = isOfServers && (isAboutHealth(candidate) || candidate.kind === "raftStranger");
   return isRepair && (forbidsCut(other) || other.kind === "splitRaft") && other.certainty !== "possible";
 }
 
+/** The short form of a finding for the report: its members' names, and its step without the details. */
 function briefOf(candidate: Candidate, step: FirstStep, parts: Parts): Brief {
   const { members } = candidate;
   return {
@@ -108,6 +132,10 @@ function briefOf(candidate: Candidate, step: FirstStep, parts: Parts): Brief {
   };
 }
 
+/**
+ * Looks up the step for one finding, regardless of other findings, and words it. In the table's row for its kind, the
+ * first `when` rule whose facts all match decides; without a match, the row's own step applies.
+ */
 export function chooseStep(situation: StepSituation): { readonly step: FirstStep; readonly parts: Parts } {
   const row = ROWS[situation.kind];
   const facts = new Map(Object.entries({ ...situation, program: familyOf(situation.program) }));
@@ -120,13 +148,15 @@ export function chooseStep(situation: StepSituation): { readonly step: FirstStep
   return { step, parts: [...ifStray(situation), ...usually, ...pods, ...partsOf(FIRST[step], situation)] };
 }
 
-/** The first step for a merged Raft, for use in texts other than findings. */
+/**
+ * The full text of the first step for a merged Raft. It fills the placeholder `{saveRaft}` in the catalog of log lines.
+ */
 export function stepForMergedRaft(kind: ProductId): Message {
   const facts = { raft: "merged", certainty: "certain", platform: "unknown" } as const;
   return inFull(chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).parts);
 }
 
-/** Whether the sides are to be cut apart: at once, or as soon as the merge is confirmed. */
+/** Whether the finding's step is to separate the sides with firewall rules, or would be if the finding were certain. */
 export function leadsToCut(candidate: Candidate): boolean {
   return chooseStep({ ...candidate, certainty: "certain" }).step === "cut";
 }

@@ -1,4 +1,13 @@
-/** The words of the steps for members that are down or unhealthy. */
+/**
+ * The wording of the first steps for health findings: servers that are down, a missing leader, blocked ports, slow
+ * members.
+ *
+ * Each key of `HEALTH_STEPS` is a step that the table in `view/kinds/findingKinds.ts` can choose. Most values are
+ * functions of the finding's facts (`StepSituation`), in which `who` names the members concerned, and `others` those at
+ * the other end of a broken path. For example, `start` gives "Start srv-2 with its data, or check its network." In a
+ * message, `${count}{its|their}` picks the singular or the plural. `stepParts.ts` explains `say`, `caution` and
+ * `detail`.
+ */
 import { msg, term, type Message } from "../../base/message.ts";
 import {
   agentProductOf,
@@ -46,7 +55,10 @@ export function replaceKey(kind: ProductId): Message {
 
 const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
 
-/** Adds what must not be done while servers are missing. */
+/**
+ * Appends the precautions for missing servers to a step. If the quorum is lost, it adds recovery with peers.json as the
+ * last resort. If servers are only down, it adds a warning not to stop another one.
+ */
 function whileMissing(situation: StepSituation, ...step: Parts): Parts {
   const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
@@ -57,7 +69,10 @@ function whileMissing(situation: StepSituation, ...step: Parts): Parts {
   return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
 }
 
-/** Comes before any step about missing servers, because most of them say to start those. */
+/**
+ * The warning about a stray: a server that is down, and that may have joined by mistake, such as a laptop that was set
+ * up as a cluster of its own. It goes before the step, because most steps about missing servers say to start them.
+ */
 export function ifStray({ stray }: StepSituation): Parts {
   if (stray === undefined) return [];
   return [
@@ -67,7 +82,10 @@ export function ifStray({ stray }: StepSituation): Parts {
   ];
 }
 
-/** For a cluster that may have been recovered without these servers. `recover` has that warning already. */
+/**
+ * Warns that servers must not return with their old data if the cluster was recovered without them. For a lost quorum
+ * it returns nothing, because `whileMissing` already adds that warning through `recover`.
+ */
 function ifRecovered({ kind }: StepSituation): Parts {
   return kind === "quorumLost" ? [] : [detail(NEVER_RETURN)];
 }
@@ -76,16 +94,20 @@ function start({ who = "", members = [], whoCount = members.length }: StepSituat
   return say(msg`Start ${who} with ${whoCount}{its|their} data, or check ${whoCount}{its|their} network.`);
 }
 
+/** Says to start the missing servers, unless the cluster was recovered without them: they could form a second quorum. */
 function startUnlessRecovered(situation: StepSituation): ScopedStepPart {
   const { kind, who = "", members = [], whoCount = members.length } = situation;
-  // One old server can't form a quorum of its own.
+  // A single server can't form a quorum of its own, so it needs no such condition.
   if (kind === "serversDown" && members.length === 1) return start(situation);
   return say(
     msg`Start ${who} with ${whoCount}{its|their} data, unless you have already recovered with peers.json.`,
   );
 }
 
-/** Nomad removes a peer only by its ID. */
+/**
+ * The command that removes a dead Raft peer, introduced by `condition`, such as "If srv-3 is gone for good:". It names
+ * the peer by its node ID, which Nomad requires. If the ID isn't known, a second command shows how to find it.
+ */
 export function removePeer(condition: Message, situation: StepSituation): Parts {
   const { program, deadPeer } = situation;
   const command = raftProductOf(program).raft.removePeer;
@@ -97,7 +119,10 @@ export function removePeer(condition: Message, situation: StepSituation): Parts 
       ];
 }
 
-/** `where` says which rules may be in the way. */
+/**
+ * The step for blocked UDP, either at some members or (`scope` "paths") between them. `where` ends the sentence with
+ * the places to check, such as "in NetworkPolicies, each hostPort, and firewalls".
+ */
 export function openUdp({ scope, who = "", others, port }: StepSituation, where: Message): Parts {
   if (scope !== "paths")
     return [
@@ -307,7 +332,10 @@ export const HEALTH_STEPS = {
   checkThisMachine: msg`Check the firewall, VPN and routes between this machine and the pool. If the firewall admits only members, check from a member.`,
 } as const satisfies Readonly<Record<string, StepWords>>;
 
-/** With only gossip open again, a link between two other datacenters would look healthy from here. */
+/**
+ * The ports that servers of different datacenters need between them. The RPC port is named too: if the user reopened
+ * only gossip, a link between two remote datacenters would look healthy to Lanekeeper while requests still fail.
+ */
 function wanPorts({ port, program, members = [] }: StepSituation): Message {
   const own = new Set(members.flatMap(({ agent }) => agent.rpcPort || []));
   const rpcPort = [...own].join(", ") || String(raftProductOf(poolKindOf(program)).raft.port);

@@ -1,4 +1,13 @@
-/** The words of the steps for a layer that fails, with the settings and commands of one program. */
+/**
+ * The wording of the first steps for a failure in one layer of an agent's communication: DNS, the connection, TLS, the
+ * join, the election or ring, or a request. Most of these findings come from errors in logs. It also has the helpers
+ * that name a setting as the user's product (`program`) spells it.
+ *
+ * Each key of `LAYER_STEPS` is a step that the table in `view/kinds/findingKinds.ts` can choose. Its value is the text,
+ * or a function of the finding's facts (`StepSituation`). For example, if a Consul agent can't resolve
+ * consul.example.net, `checkName` says to run `getent hosts consul.example.net`, and to correct `retry_join` or the
+ * resolver. `stepParts.ts` explains `say`, `caution` and `detail`. A "ring" is the hash ring of Loki, Mimir or Tempo.
+ */
 import { msg, term, type Message } from "../../base/message.ts";
 import {
   familyOf,
@@ -25,9 +34,13 @@ import {
   type StepWords,
 } from "./stepParts.ts";
 
-/** Old servers form a quorum of their own, and then rejoin without what was written since. */
+/**
+ * The warning after a recovery. The servers that were left out could form a quorum of their own, and would then rejoin
+ * without the data that was written since.
+ */
 export const NEVER_RETURN = msg`A server that is missing from peers.json must never return to that cluster with its old \`raft\` folder.`;
 
+/** What to call a setting if its name in the user's product isn't known. */
 const UNNAMED_SETTINGS = {
   join: msg`the join addresses`,
   bind: msg`the bind address`,
@@ -37,7 +50,11 @@ const UNNAMED_SETTINGS = {
 
 export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its data.`);
 
-/** The last resort, under its condition. */
+/**
+ * The last resort for a cluster without a leader: recovery with peers.json. `condition` introduces the command, as in
+ * "Only if they are lost for good:". If the datacenter was read through another one, the command gets a placeholder for
+ * the URL of one of its own servers. Otherwise `needsSource` asks the report to add the arguments that the user gave.
+ */
 export function recover(condition: Message, situation: StepSituation): Parts {
   const target = situation.isReadFromAfar ? targetOf(situation) : undefined;
   return [
@@ -49,7 +66,10 @@ export function recover(condition: Message, situation: StepSituation): Parts {
   ];
 }
 
-/** A ring advertises one address for gossip and another for requests: `port` says which is meant. */
+/**
+ * The name of a setting in the user's product: "join" is `retry_join` for Consul. A member of a ring advertises one
+ * address for gossip and another for requests. For "advertise", a `port` other than the gossip port selects the latter.
+ */
 export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS, port = 0): Message {
   const { settings, gossipPort } = PRODUCTS[program];
   if (which === "advertise" && familyOf(program) === "ring" && port !== 0 && port !== gossipPort)
@@ -57,7 +77,10 @@ export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS
   return settings[which] === undefined ? UNNAMED_SETTINGS[which] : msg`\`${settings[which]}\``;
 }
 
-/** Names the setting for the ring address. It must be the right product's, or the member may not start. */
+/**
+ * Names the setting for the address that an instance registers in the ring. With another product's setting the member
+ * may not start, so if the product isn't known, the text lists the setting of each.
+ */
 export function ringAddress(program: ProductId): Message {
   const name = PRODUCTS[program].settings.ingesterAddress;
   const ofEach = RING_PRODUCTS.map(
@@ -68,6 +91,7 @@ export function ringAddress(program: ProductId): Message {
     : msg`its ring address (for ingesters: \`${name}\`)`;
 }
 
+/** The path of the status page of the ingesters' ring. If the product isn't known, it gives both Mimir's and Loki's. */
 export function ingestersPage(program: ProductId): Message {
   const { loki, mimir } = PRODUCTS;
   return (
@@ -79,7 +103,10 @@ export function ownAddress(program: ProductId, port = 0): Message {
   return msg`On that member, set ${setting(program, "advertise", port)} to an address that the others can reach (in a container: the host's). Then restart it.`;
 }
 
-/** `POD.SERVICE.NAMESPACE.svc…`, `POD-0.SERVICE`, or `SERVICE`. */
+/**
+ * Extracts the Service and the namespace from a DNS name in Kubernetes: `POD.SERVICE.NAMESPACE.svc…` (the pod is
+ * optional), `POD-0.SERVICE`, or `SERVICE`. The last two forms have no namespace.
+ */
 const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?([\w-]+)$/;
 
 function checkName({ program, host = "" }: StepSituation): Parts {
@@ -103,6 +130,7 @@ function checkService(situation: StepSituation): Parts {
   ];
 }
 
+/** If the failed call was a join, asks whether its address belongs in the join list at all. */
 function checkJoinAddress({ program, purpose, host = "", port }: StepSituation): Parts {
   if (purpose !== "join") return [];
 
@@ -110,7 +138,7 @@ function checkJoinAddress({ program, purpose, host = "", port }: StepSituation):
   return [say(msg`Check that ${host} belongs in ${list}.`)];
 }
 
-/** Explains the placeholder in a command that reads a member's page. */
+/** Explains the word MEMBER in a command such as `curl http://MEMBER/ring`. Returns "" if the command doesn't have it. */
 export function aboutPlaceholder(command: string): Message {
   if (command.includes("//MEMBER:")) return msg`Replace MEMBER with the member's host.`;
   return command.includes("//MEMBER/") ? msg`Replace MEMBER with the member's host and HTTP port.` : "";

@@ -1,4 +1,11 @@
-/** The live check that follows up on a log, with the addresses that the texts have. */
+/**
+ * Builds the command that checks the running cluster, because a log can't show whether a trouble still exists.
+ * `effects.ts` puts it into the first step. The addresses come from the pasted member lists and logs.
+ *
+ * For example, if a log suspects web-7 (10.1.0.7), and a list also has srv-1 at 10.1.0.1:8301, the command is:
+ *
+ *     lanekeeper check-pool 10.1.0.1:8301 --cidr 10.1.0.0/24
+ */
 import { formatAddress, isUnspecified, parseIp, subnetOf } from "../../base/address.ts";
 import { hasRaft, PRODUCTS, type PoolType } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -6,17 +13,29 @@ import { factsOf } from "../evidence/memberEvents.ts";
 import { askFor } from "../model/checks.ts";
 import type { Pools } from "../model/pools.ts";
 
-/** Through the local agent's API, the check tries the leader, the followers, and other datacenters. */
+/**
+ * The command for failed requests. For Consul and Nomad, `check-pool` without an address uses the local agent's API,
+ * and tries the leader, the followers, and other datacenters. Other products get the check of gossip.
+ */
 export function checkOfRequests(all: Pools): string {
   return hasRaft(all.program) ? "lanekeeper check-pool" : checkOfGossip(all);
 }
 
-/** Agents of Consul and Serf are named after their hosts by default. A dot may begin a datacenter's name. */
+/**
+ * A member name that can serve as a host name: by default, Consul and Serf name agents after their hosts. Names with a
+ * dot don't match, because the rest may be a datacenter, as in srv-1.fra.
+ */
 const HOST_NAME = /^[a-z][a-z\d-]*$/i;
 
-/** Pings the members. It enters the pool through another one than `member`, which may not answer. */
+/**
+ * The command that pings the pool's members. `member` is the one that the log complains about. It may not answer, so
+ * the command enters the pool through another member if one is known. `loggedBy` is the pool (LAN or WAN) that logged
+ * the line.
+ */
 export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan"): string {
   const { program } = all;
+  // Users of Docker Swarm and MetalLB don't have the gossip key that pings need, so they get a command that shows
+  // members.
   if (PRODUCTS[program].makesOwnKey) return askFor(program).members.command;
 
   const known = addressesIn(all);
@@ -40,7 +59,7 @@ export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan
   return `${check} ${quoteIfNeeded(address)} --cidr ${[...ranges].join(",")}`;
 }
 
-/** The gossip addresses in the lists, and then those in the logs, which have no port. */
+/** All usable gossip addresses: first those in member lists, then those in logs. Logs have no port, so theirs is 0. */
 function addressesIn({ pools, evidence }: Pools) {
   const listed = pools
     .filter(({ ring = "members" }) => ring === "members")

@@ -1,4 +1,10 @@
-/** Which traffic a step asks to let through, and between whom. */
+/**
+ * For a first step that points to a firewall, works out which traffic must get through, and between whom.
+ * `firstStep.ts` attaches the result to the finding, so that the report can offer rules that open the ports.
+ *
+ * For example, the step `openUdp` for web-2 in datacenter fra gives `{ traffic: "udp", at: ["web-2.fra"], to: [] }`. An
+ * empty `at` means all members, and an empty `to` means all that exchange this traffic with `at`.
+ */
 import { hasRaft, hasWanPool, poolKindOf } from "../../base/products.ts";
 import { HERE, type ClosedPath, type PathTraffic } from "../../view/kinds/closedPath.ts";
 import type { FirstStep } from "../../view/kinds/findingKinds.ts";
@@ -6,7 +12,7 @@ import { fullName } from "../../view/kinds/subject.ts";
 import { clusterName } from "../evidence/member.ts";
 import type { Candidate } from "../model/finding.ts";
 
-/** The steps for a split have no entry, because it may be intended. */
+/** The traffic that each step is about. The steps for a split pool are left out, because the split may be intended. */
 const TRAFFIC_OF: Partial<Record<FirstStep, PathTraffic>> = {
   openUdp: "udp",
   checkUdpAtBothEnds: "udp",
@@ -24,7 +30,7 @@ const TRAFFIC_OF: Partial<Record<FirstStep, PathTraffic>> = {
   checkRoute: "wan",
 };
 
-/** More would make a command unreadable, so the rules are then for all members. */
+/** The most members that a path names. More would make the command unreadable, so the path is then for all members. */
 const NAMES_MAX = 10;
 
 export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | undefined {
@@ -32,7 +38,7 @@ export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | 
   const concerned = members.length > 0 ? members : affected;
   const traffic = trafficOf(candidate, step);
 
-  // A peer that refuses our label or key has got our packets.
+  // A peer that refuses our label or gossip key has received our packets, so no firewall is in the way.
   if (traffic === undefined || candidate.refuses !== undefined) return undefined;
 
   if (subject.kind === "link") return { traffic, at: [subject.between[1]], to: [subject.between[0]] };
@@ -49,6 +55,7 @@ function trafficOf({ kind, program, scope, poolType }: Candidate, step: FirstSte
   if (usual === "rpc") return kind === "forwardingFails" ? "wan" : usual;
   if (usual !== undefined && hasWanPool(poolKindOf(program)) && poolType === "wan") return "wan";
 
-  // On a path, either end may drop the packets.
+  // "udp" opens the port at one end only. If UDP is lost between members, either end may drop it, and "gossip" opens
+  // both.
   return usual === "udp" && scope === "paths" ? "gossip" : usual;
 }

@@ -1,4 +1,11 @@
-/** The placeholders in the catalog's texts, and what each product calls them. Live checks use it, so it must not import the catalog's entries. */
+/**
+ * Fills the placeholders in the texts of the catalog of log lines (`../catalog`). Some stand for a part of the log
+ * line, such as `{member}`; the caller supplies those. Others depend on the product, and are defined here:
+ * `{joinSetting}` becomes `retry_join` for Consul, and `{rpcPort}` becomes 8300.
+ *
+ * Checks of live pools load this file too. It must not import the catalog's entries, or those checks would load them
+ * all.
+ */
 import { msg, type Message, type Sentence } from "../../base/message.ts";
 import {
   CONSUL,
@@ -20,10 +27,16 @@ import { replaceKey } from "./healthSteps.ts";
 import { ingestersPage, ownAddress, ringAddress, setting } from "./layerSteps.ts";
 import { copyIfSo } from "./steps.ts";
 
-/** `{from}`, `{from|A program}`, or `{member}{old}` for whichever the message has. */
+/**
+ * Matches the three forms of placeholder: `{from}`; `{from|A program}`, with words to use if there is no value; and
+ * `{member}{old}`, which takes the first of the names that has a value.
+ */
 const PLACEHOLDER = /(?:\{\w+(?:\|[\w ]+)?\})+/g;
 
-/** A text of the catalog as a sentence; `valueOf` gives what a message has under a name. */
+/**
+ * Turns a text of the catalog into a translatable sentence. `valueOf` returns the value for a placeholder's name, or
+ * "". A placeholder with neither a value nor fallback words becomes "(not in this line)".
+ */
 export function sentenceOf(text: string, valueOf: (name: string) => Message = () => ""): Sentence {
   const args: Message[] = [];
   const pattern = text.replace(PLACEHOLDER, (placeholder) => {
@@ -40,24 +53,32 @@ export function sentenceOf(text: string, valueOf: (name: string) => Message = ()
   return { pattern, args };
 }
 
+/** The sentence about the usual causes of an error, such as a refused connection; "" if the catalog has none. */
 export function usuallyOfError(error: FailureError | undefined, kind: ProductId): Message {
   const text = error && USUAL_CAUSES[error];
   return text === undefined ? "" : inWordsOf(kind, text);
 }
 
+/** Fills in a text that has only placeholders of `OF_PRODUCT`. */
 export function inWordsOf(kind: ProductId, text: string): Message {
   return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "") ?? "");
 }
 
-/** A line that doesn't show whether Consul or Nomad wrote it gets the words of both. */
+/**
+ * Makes a placeholder for a value that differs between Consul and Nomad. If it isn't known which of them wrote the
+ * line, the text has both values: "8300 (Nomad: 4647)".
+ */
 function ofRaft(words: (product: RaftProduct) => string | number): (kind: ProductId) => Message {
   return (kind) =>
     hasRaft(kind) ? String(words(raftProductOf(kind))) : msg`${words(CONSUL)} (Nomad: ${words(NOMAD)})`;
 }
 
-/** The placeholders that differ by product. */
+/** The placeholders that depend on the product, by name. `line` is the text of the log message, or "". */
 export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line: string) => Message>>> = {
-  /** The first safe step where two clusters share a Raft. `copyRaft` is its beginning, after a condition. */
+  /**
+   * `saveRaft` is the whole first step for two clusters that share one Raft. `copyRaft` is only its first part, worded
+   * to follow a condition: "In that case, copy Raft's folder on every server, now: …".
+   */
   saveRaft: stepForMergedRaft,
   copyRaft: copyIfSo,
   letPingsPass: (kind) =>

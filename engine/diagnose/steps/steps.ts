@@ -1,6 +1,14 @@
 /**
- * The words of each first step. `view/kinds/findingKinds.ts` says when it is given. Source: test/netns, on real
- * agents.
+ * `FIRST` has the wording of every first step, which is the advice that comes with a finding. The table in
+ * `view/kinds/findingKinds.ts` says which finding gets which step, and `firstStep.ts` looks it up. The steps about
+ * merged pools, refused joins and ring instances are written here; `FIRST` takes the rest from `healthSteps.ts`,
+ * `layerSteps.ts` and `startStep.ts`. Source of the advice: `test/netns`, on real agents.
+ *
+ * A step is a text, or a function of the finding's facts (`StepSituation`); `stepParts.ts` explains `say`, `caution`
+ * and `detail`. For example, `stopBridge` begins "Stop web-7 on its host, and keep it from starting again."
+ *
+ * A "merge" is two gossip pools that have become one by accident, and its "sides" are the two original pools. A "ring"
+ * is the hash ring of Loki, Mimir or Tempo. To "forget" an instance is to remove it from the ring.
  */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
@@ -31,12 +39,16 @@ import {
   type StepWords,
 } from "./stepParts.ts";
 
-/** A port that no product uses, so that a request can't reach a service running on the user's machine. */
+/**
+ * The local port for `kubectl port-forward`. No product uses it, so a request can't reach a service that runs on the
+ * user's own machine by mistake.
+ */
 const FORWARDED_PORT = 17_946;
 
 /**
- * Copies Raft's folder, also while the server runs. Once the other side's leader has sent its snapshot, a
- * side's own data is left only in an older snapshot there, which Raft deletes when it takes the next one.
+ * The command that copies Raft's folder. It works while the server runs. It is urgent after a merge: once the other
+ * side's leader has sent its snapshot, this side's own data is left only in an older snapshot in that folder, which
+ * Raft deletes when it takes the next one.
  */
 export function copyRaft(kind: ProductId): string {
   const folder = `${raftProductOf(kind).files.subfolder}/raft`;
@@ -59,20 +71,23 @@ function copyIfAtRisk(situation: StepSituation): Parts {
   return isRaftAtRisk(situation) ? copy(situation.program) : [];
 }
 
-/** The first advice wherever servers may share Raft. */
+/**
+ * The advice to copy Raft's folder, as one text. It must come first wherever the servers of two clusters may share
+ * Raft.
+ */
 export function copyFirst(kind: ProductId): Message {
   return inFull(copy(kind));
 }
 
-/** The same after a condition, for log lines that healthy clusters write too. */
+/** Like `copyFirst`, but it begins with "In that case". It is for log lines that healthy clusters write too. */
 export function copyIfSo(kind: ProductId): Message {
   return inFull(copy(kind, msg`In that case, copy Raft's folder on every server, now:`));
 }
 
 /**
- * Saves the data of the server that it runs on. Without `-stale` the leader answers, and in a merged Raft
- * that is the other side's data. The time in the name keeps a second run from replacing the first, better
- * snapshot.
+ * The command that saves the data of the server that it runs on. Without `-stale` the leader would answer, and in a
+ * merged Raft the leader may have the other side's data. The time in the file name keeps a second run from overwriting
+ * the first, better snapshot.
  */
 function saveSnapshot(kind: ProductId): string {
   // Stays English: it is a command.
@@ -82,12 +97,19 @@ function saveSnapshot(kind: ProductId): string {
 const HOLD_STILL = caution(msg`Don't restart a server, apply firewall rules, or force-leave yet.`);
 const NO_RULES = detail(msg`No firewall rules are needed.`);
 
+/**
+ * The step for sides that may share Raft: copy its folder, save a snapshot on each side, and change nothing yet. Nomad
+ * first gets a harmless write, because after servers are added, Raft takes no snapshot until something is written.
+ */
 export function saveRaft(kind: ProductId): Parts {
   const save = kind === "nomad" ? `${NOMAD.raft.harmlessWrite}; ${saveSnapshot(kind)}` : saveSnapshot(kind);
   return [...copy(kind), detail(msg`Only then run this on a server of each side:`, save), HOLD_STILL];
 }
 
-/** `without` are the settings that make a server elect itself. */
+/**
+ * The step for servers that belong to one cluster, but have formed several Raft clusters. `without` names the settings
+ * that let a server elect itself, which must be removed before it rejoins.
+ */
 function keepOneRaft(kind: ProductId, without: Message): Parts {
   return [
     ...copy(kind),
@@ -105,19 +127,22 @@ function removeJoins(program: ProductId): ScopedStepPart {
   return say(msg`Remove the other side's addresses from ${setting(program, "join")} and from scripts.`);
 }
 
-/** The everyday fix for a refused join, by its cause in the catalog. */
+/** How to get a refused agent admitted, by the id of the refusal's cause in `catalog/causes.ts`. */
 const TO_BE_ADMITTED: Readonly<Partial<Record<string, Message>>> = {
   "wrong-datacenter": msg`set the new agent's \`datacenter\` to that of the servers, and restart it`,
   "wrong-segment": msg`join the port of the agent's own \`segment\``,
   "address-not-allowed": msg`add the address to the allowed IP ranges`,
 };
 
-/** The advice for users who request a Serf-only remedy for a ring. */
+/** The advice for users who ask for a remedy that only Serf has, such as force-leave, in a pool of Loki or the like. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. Follow ${CLI.runbook} with the same pool and sides: it has the steps and checks each one.`;
 
 const START_INGESTERS = msg`Start the ingesters, and check that they have the same \`join_members\` as the distributors. If none is missing, \`replication_factor\` is too high for this ring.`;
 
-/** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
+/**
+ * All first steps, by name. None may do harm: where the sides could share Raft, no step blocks traffic before Raft's
+ * peers have been read.
+ */
 export const FIRST = {
   ...LAYER_STEPS,
   ...HEALTH_STEPS,
@@ -271,6 +296,7 @@ export const FIRST = {
     if (instances.length === 0)
       return msg`Check that ${namesOf(members)} ${members.length}{starts|start} again. Until then, restart no other ingester.`;
 
+    // An instance whose own address wasn't asked may only be cut off, so it gets no ready-made command that forgets it.
     const lines = [...new Set(instances.filter(({ isUnasked }) => !isUnasked).map(forgetLine))];
     const onPage = detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`);
     if (lines.length === 0)
@@ -356,7 +382,7 @@ export const FIRST = {
   askKeepers: msg`Force-leave this name on each agent that still lists it, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const satisfies Readonly<Record<FirstStep, StepWords>>;
 
-/** No finding has these steps any more, but the schema still accepts the JSON of earlier releases. */
+/** Step names that occur only in the JSON of earlier releases. The JSON schema (`lanekeeper schema`) accepts them too. */
 export const FORMER_STEPS = [
   "checkBothEnds",
   "checkJoinList",
@@ -368,7 +394,7 @@ export const FORMER_STEPS = [
   "startAgent",
 ];
 
-/** JSON has one released name for all steps about health. */
+/** The name of a step in JSON output, where all of `HEALTH_STEPS` share the name "checkHealth". */
 export function toPublicStep(step: string): string {
   return step in HEALTH_STEPS ? "checkHealth" : step;
 }
@@ -397,6 +423,7 @@ function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
 
 const FORGET_LINES_MAX = 10;
 
+/** The command that removes an instance from its ring: `curl -d forget=ingester-2 http://10.1.0.4:3100/ring`. */
 export function forgetLine({ id, url }: DeadInstance): string {
   return `${curlToForget(id)} ${quoteIfNeeded(url)}`;
 }
@@ -405,6 +432,7 @@ function curlToForget(instance: string): string {
   return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)}`;
 }
 
+/** The step for a merge that is a problem only if the user meant the two sides to be separate pools. */
 function ifTwoPools(situation: StepSituation): Parts {
   const { program, source = "" } = situation;
   if (isRing(situation))
@@ -420,7 +448,10 @@ function ifTwoPools(situation: StepSituation): Parts {
   ];
 }
 
-/** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */
+/**
+ * The advice to copy Raft's folder, for the sides `own` and `other`. It is "" if they can't share a Raft, or if the
+ * Raft configurations in `raft` show that they don't.
+ */
 export function copyAdvice(
   pool: Pool,
   own: readonly Member[],
