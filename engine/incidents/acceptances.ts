@@ -1,17 +1,26 @@
-/** How long what the user has accepted holds. An absence lapses, so that the next one is news again. */
+/**
+ * Keeps the list of conditions that the user has accepted as known, and lets them expire. `track.ts` updates the list
+ * with every report.
+ *
+ * For example, after `--accept web-7`, the absence of web-7 raises no alarm. Once web-7 has been back for ten minutes
+ * (`NEWS_MS`), the acceptance lapses, so that its next failure alarms again.
+ */
 import { conditionText, NEWS_MS, type Condition } from "../view/report/background.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import { hasProblem, type Report } from "../view/report/report.ts";
 
 export interface Acceptance {
   readonly condition: Condition;
-  /** For how long its subject has been read as present, since it was last absent. */
+  /** For how long the accepted member, datacenter or link has been seen to work since it was last absent. */
   readonly backForMs?: number;
-  /** Set if the last report had it as present. */
+  /** The time of the last report, if that report showed it working. */
   readonly readAtMs?: number;
 }
 
-/** Time without a reading pauses the clock. Only a new absence resets it. */
+/**
+ * Updates each `backForMs` from the report, and drops the acceptances that have lapsed. While the cluster can't be
+ * read, the count pauses. Only a new absence resets it.
+ */
 export function withoutLapsed(
   acceptances: readonly Acceptance[],
   report: Report,

@@ -1,4 +1,11 @@
-/** One trouble, from its first symptom until it has recovered, and the events that tell of it. */
+/**
+ * The types of an incident and of its events. A report describes one moment; an incident follows one trouble over time,
+ * from its first symptom until it has recovered. `track.ts` opens, updates and ends incidents.
+ *
+ * A "symptom" is what an incident remembers of one problem of a report. For example, "srv-1 of ams is down" and, a
+ * minute later, "ams has no leader" are two symptoms of one incident. To "page" is to alert a person, by a webhook or a
+ * notification.
+ */
 import type { Message } from "../base/message.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { Headcount } from "./missing.ts";
@@ -7,30 +14,43 @@ import type { Symptom, Topic } from "./symptom.ts";
 
 export interface Incident {
   readonly id: string;
-  /** The `Tracking.watch` that opened it. */
+  /** Identifies the watched cluster: the `Tracking.watch` under which the incident was opened. */
   readonly watch: string;
-  /** That of its first symptom. */
+  /** The topic of the first symptom. `blind` gives way to the topic of a later symptom that explains the lost source. */
   readonly topic: Topic;
-  /** The worst that it has been, such as `Quorum lost in ams`. */
+  /** The label of the incident at its worst, such as `Quorum lost in ams`. */
   readonly label: Message;
   readonly startedAtMs: number;
-  /** It ends with the last of them. */
+  /** The symptoms that haven't recovered for long enough yet. The incident ends when none is left. */
   readonly symptoms: readonly Tracked[];
-  /** How many clients its wave had at the last page. */
+  /** For a mass failure of clients: how many had failed at the last page. Twice as many page again. */
   readonly pagedClients?: number | undefined;
-  /** For a lost source, the kind of its failure. */
+  /** If the incident is about a source that Lanekeeper can't read: the kind of failure, such as `tls` or `timeout`. */
   readonly failure?: string | undefined;
-  /** Set while nothing shows it, but what would isn't read. */
+  /**
+   * Since when it can't be told whether the incident is over: the report no longer shows it, but the data that would
+   * show it isn't being read.
+   */
   readonly unreadSinceMs?: number | undefined;
 }
 
+/** A symptom of an open incident, with what is needed to tell when it is over. */
 export interface Tracked extends Symptom, Headcount {
+  /** What must be read again before the symptom can count as over, such as `["leader", "ams"]`. */
   readonly needs: readonly FactReading[];
+  /** Since when the reports have shown without a break that the symptom is gone. */
   readonly goodSinceMs?: number | undefined;
-  /** An earlier process saw it, and this one hasn't yet. */
+  /** The symptom was taken over from an earlier process, and this process hasn't seen it yet. */
   readonly isInherited?: boolean;
 }
 
+/**
+ * - `opened`: a new incident.
+ * - `worsened`: a further symptom does new harm, as when a datacenter with a dead server loses its leader.
+ * - `changed`: a further symptom that isn't worth another page.
+ * - `unread`: it can no longer be told whether the incident is over.
+ * - `ended`: the incident has recovered, the user has accepted it, or its members are no longer listed.
+ */
 export type IncidentEvent =
   | {
       readonly kind: "opened" | "worsened" | "changed";
@@ -38,7 +58,7 @@ export type IncidentEvent =
       readonly problem: Problem;
     }
   | { readonly kind: "unread"; readonly incident: Incident }
-  /** `endedAtMs` is when it was first read as good. */
+  /** `endedAtMs` is when the recovery was first seen. The event comes later, once the recovery has lasted. */
   | {
       readonly kind: "ended";
       readonly incident: Incident;

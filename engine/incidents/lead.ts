@@ -1,14 +1,18 @@
 /**
- * What the screens lead with. It follows from the report and the incidents, and remembers nothing.
+ * Decides which troubles the editor and the dashboard show, and in which order. The first is the "lead", which gives
+ * the headline. The troubles are the current report's problems, plus the incidents that the report no longer shows, but
+ * that are still recovering or can't be checked. For an incident "nyc is cut off":
  *
  *     the report says                the incident is    the lead is
- *     nyc is cut off                 open               lasting
- *     the WAN pool doesn't answer    open               unread
- *     nyc-1 has just come back       open, or ended     recovering
- *     web-7 has failed               open, or ended     lasting: web-7
+ *     nyc is cut off                 open               nyc: lasting
+ *     the WAN pool doesn't answer    open               nyc: unread
+ *     nyc-1 has just come back       open, or ended     nyc: recovering
+ *     web-7 has failed               open, or ended     web-7: lasting
  *     all is healthy                 ended              none
  *
- * `shownReport.ts` applies it.
+ * A "trace" is a problem that is only the aftermath of a repair, such as "nyc-1 has just come back". A "leftover" is a
+ * client that failed long ago and is still listed. This file keeps no state. `shownReport.ts` applies its result to a
+ * report.
  */
 import { hasNature, isKind, isLeftovers, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import { problemKindOf } from "../view/kinds/publicNames.ts";
@@ -23,19 +27,28 @@ import { arePlacedAlike, isOutage, symptomOf } from "./symptom.ts";
 import { belongsTo, isAccepted, isUnlisted } from "./track.ts";
 import { GOOD_MS, isOfWanGossip, WAIT_MS } from "./waits.ts";
 
+/** One trouble to show. Any of them may become the lead. */
 export interface Lead {
-  /** `lasting`: the report has it. `unread`: what would show it isn't read. `recovering`: it is read as good. */
+  /**
+   * - `lasting`: the trouble is going on.
+   * - `unread`: it may be going on, but the data that would show it isn't being read.
+   * - `recovering`: it was seen to be gone, but not for long.
+   */
   readonly state: "lasting" | "unread" | "recovering";
-  /** If the report no longer has it, this is what its incident remembers. */
+  /** The report's problem or, if the report no longer has it, one rebuilt from the incident. */
   readonly problem: Problem;
   readonly incident?: Incident | undefined;
+  /** For `recovering`: since when the trouble has been gone. */
   readonly goodSinceMs?: number | undefined;
 }
 
 /** Warnings that follow a repair count as its traces for at most this long. */
 export const TRACES_MS = 2 * WAIT_MS.aftermath;
 
-/** `incidents` are the open ones, and those that have ended within `TRACES_MS`. */
+/**
+ * The first trouble, unless it is only leftovers. `incidents` are the open ones, and those that ended within
+ * `TRACES_MS`.
+ */
 export function leadOf(report: Report, incidents: readonly Incident[], nowMs: number): Lead | undefined {
   const [first] = troublesOf(report, incidents, nowMs);
   return first === undefined || isLeftovers(first.problem) ? undefined : first;
@@ -52,7 +65,10 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
   return [...added, ...listed].sort((a, b) => PLACES.indexOf(placeOf(a)) - PLACES.indexOf(placeOf(b)));
 }
 
-/** An incident isn't recovering while it goes on under another name, or once nothing is left of it. */
+/**
+ * Whether to add an incident that the report no longer shows. An unread one is always added. A recovering one isn't if
+ * it goes on as another error, or if it has been gone for `GOOD_MS.trouble` and none of its traces is left.
+ */
 function isWorthShowing({ incident, goodSinceMs }: Lead, listed: readonly Lead[], nowMs: number): boolean {
   if (goodSinceMs === undefined) return true;
 
@@ -61,7 +77,7 @@ function isWorthShowing({ incident, goodSinceMs }: Lead, listed: readonly Lead[]
   return nowMs - goodSinceMs < GOOD_MS.trouble || own.some(({ state }) => state === "recovering");
 }
 
-/** Any open problem comes before one that is recovering. */
+/** The order of the troubles. `urgent` are lasting errors, and `open` the other lasting problems. */
 const PLACES = ["urgent", "unread", "open", "recovering", "leftovers"] as const;
 
 function placeOf({ state, problem }: Lead): (typeof PLACES)[number] {
@@ -70,6 +86,10 @@ function placeOf({ state, problem }: Lead): (typeof PLACES)[number] {
   return isLeftovers(problem) ? "leftovers" : "open";
 }
 
+/**
+ * The trouble for one of the report's problems. It is `recovering` if the problem is a trace of a repaired incident in
+ * `unlisted`, or is about a slow or flapping member that has become steady.
+ */
 function ofProblem(
   problem: Problem,
   incidents: readonly Incident[],
@@ -91,9 +111,12 @@ function ofProblem(
   return { state: goodSinceMs === undefined ? "lasting" : "recovering", problem, incident, goodSinceMs };
 }
 
-/** Undefined where the report speaks for itself: about what it still shows, merges, our sources, and what is accepted. */
+/**
+ * The trouble for an incident that the report no longer shows. Undefined if there is nothing to add to the report: it
+ * still shows the incident, the user has accepted it, or it isn't about servers or members.
+ */
 function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | undefined {
-  // What else an incident has gathered during its outage may be only a trace of that.
+  // If the incident had an outage, only that counts: its other symptoms may be mere effects of the outage.
   const { topic } = incident;
   const symptoms = incident.symptoms.some(isOutage) ? incident.symptoms.filter(isOutage) : incident.symptoms;
   const states = symptoms.map((symptom) => recoveryOf(symptom, report));
@@ -109,13 +132,16 @@ function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | u
       : { state: "unread", problem: withAcceptance(problem, symptoms, report), incident };
   if (isUnlisted(incident, report)) return undefined;
 
-  // What an earlier watch has left open may have ended days ago.
+  // Don't say "recovering" of an incident that only an earlier process has seen: it may have ended days ago.
   if (symptoms.every(({ isInherited }) => isInherited) || !isCrossed(problem, report)) return undefined;
   const goodSinceMs = Math.max(...symptoms.map((each) => each.goodSinceMs ?? nowMs));
   return { state: "recovering", problem, incident, goodSinceMs };
 }
 
-/** No repair can end an incident whose members are gone for good, so the user needs a way to say that. */
+/**
+ * Lets the user accept the absence of the members or datacenters that have vanished from the lists. If they are gone
+ * for good, no repair can end the incident.
+ */
 function withAcceptance(problem: Problem, symptoms: readonly Tracked[], report: Report): Problem {
   const names = symptoms
     .filter((symptom) => fateOf(symptom, report) === "forgotten")
@@ -153,7 +179,10 @@ function remembered({ symptoms, label }: Incident, { survey }: Report): Problem 
   };
 }
 
-/** The signs of a broken link, or of a possible cut, come and go. Only something that crosses it shows a repair. */
+/**
+ * For a broken link or a possible cut between datacenters: whether traffic was seen to cross again. Their signs come
+ * and go, so a quiet report doesn't show a repair. True for any other problem.
+ */
 function isCrossed(problem: Problem, report: Report): boolean {
   const { subject, status } = problem;
   if (!hasNature(problem, "cut") || (subject.kind !== "link" && status === "error")) return true;
@@ -178,7 +207,7 @@ function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, now
       (isNear && (before.topic === "servers" || problem.names.some((name) => repaired.names.includes(name))))
     );
 
-  // The WAN pool is slow to take servers back, and after a cut, each side has accused the other.
+  // The WAN pool is slow to list servers as alive again, and during a cut, each side has declared the other's failed.
   const isOfWan = isOfWanGossip(problem) && isKind(problem, "offWan", "cutOff", "flapping");
   return isOfWan && (wasCut || (isNear && before.topic === "servers"));
 }

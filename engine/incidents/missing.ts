@@ -1,6 +1,11 @@
 /**
- * What has become of the members that a symptom named, once the report no longer shows it. An agent that restarts forgets
- * the dead, and Autopilot marks a crashed server as left. So neither is good news.
+ * Finds out what has become of the members that an incident's symptom named, once the report no longer shows the
+ * symptom. `recovery.ts` asks here before it calls a symptom over.
+ *
+ * A failed member can disappear without recovering: an agent that restarts forgets the failed members, and Consul's
+ * Autopilot marks a crashed server as left. So a symptom remembers a headcount. If srv-3 of ams failed when ams had
+ * three servers, the symptom is over once srv-3 is back or three servers run again, and not when srv-3 merely drops out
+ * of the list.
  */
 import { memoize } from "../base/collections.ts";
 import { hasForceLeave } from "../base/products.ts";
@@ -15,7 +20,10 @@ import { shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import type { Symptom } from "./symptom.ts";
 
-/** How many should run in the symptom's datacenter, as of when it showed. An incident of release 0.3 has neither. */
+/**
+ * How many servers or clients the symptom's datacenter should have, counted when the symptom appeared. An incident
+ * stored by release 0.3 has neither number.
+ */
 export interface Headcount {
   readonly servers?: number | undefined;
   readonly clients?: number | undefined;
@@ -26,12 +34,15 @@ interface Needs {
 }
 
 /**
- * - `accounted`: they are back or replaced, or the list says what they are.
+ * What has become of a symptom's members:
+ * - `accounted`: they are back or replaced, or the member list still shows their state.
+ * - `accepted`: the user has accepted their absence.
  * - `removed`: somebody has dropped them from the list on purpose.
  * - `forgotten`: nothing shows what has become of them.
  */
 export type Fate = "accounted" | "accepted" | "removed" | "forgotten";
 
+/** The headcount for a new symptom. Empty unless the cluster is live and the symptom is about at most one datacenter. */
 export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headcount {
   const [place = "", other] = whereIs(symptom.subject);
   if (whole === undefined || other !== undefined) return {};
@@ -50,7 +61,8 @@ export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headco
 export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fate {
   const { survey, whole } = report;
   const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
-  // Other pools drop every failed member within a minute.
+  // Products without force-leave, such as Loki, drop every failed member within a minute, so vanishing means nothing
+  // there.
   if (whole === undefined || !isOfMembers || !hasForceLeave(survey.kind) || symptom.kind === "peering")
     return "accounted";
 
@@ -69,7 +81,7 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   const open = absent.filter((name) => !accepted.includes(name) && !accepted.includes(fullName(name, place)));
   if (absent.length > 0 && open.length === 0) return "accepted";
 
-  // Without a number, only the report can say whether a server is missing.
+  // Without a headcount of servers, a symptom about servers is left to the report. Any other is about clients.
   if (symptom.servers === undefined)
     return countsServers(symptom) ? "accounted" : ofClients(open, symptom, place, whole);
 
@@ -77,7 +89,7 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   return isAsLarge || (symptom.names.length > 0 && absent.length === 0) ? "accounted" : "forgotten";
 }
 
-/** Those that the symptom is about, and that no source has any more. */
+/** The datacenters that the symptom is about, and that no source lists any more. */
 export function unlistedDatacenters(
   { subject, needs }: Symptom & Needs,
   { survey, whole }: Report,
@@ -91,7 +103,10 @@ export function unlistedDatacenters(
   );
 }
 
-/** Autopilot only ever removes a minority. So if all servers have left, somebody has retired the datacenter. */
+/**
+ * Whether somebody has shut the datacenter down on purpose: all its servers have left the WAN pool, or were removed.
+ * Autopilot can't have done that, because it only ever removes a minority.
+ */
 function isRetired(name: string, { pools }: WholeCluster): boolean {
   const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
   if (wan === undefined) return false;
@@ -101,6 +116,10 @@ function isRetired(name: string, { pools }: WholeCluster): boolean {
   return servers.length > 0 && servers.every((id) => stateOf(state[id]) === "left" || wasRemoved[id] === 1);
 }
 
+/**
+ * The fate of the clients that are still `absent`. Those that have vanished from the list matter only while the
+ * datacenter is short of its headcount; for a mass failure (`clientsDown`), only while it is short by enough to be one.
+ */
 function ofClients(
   absent: readonly string[],
   symptom: Symptom & Headcount,
@@ -112,12 +131,13 @@ function ofClients(
   const forgotten = unlisted.filter((row) => row === undefined || !wasRemoved(row, whole));
   const failed = rows.filter((row) => stateIn(whole, row) === "failed");
 
-  // New clients replace those that are gone.
+  // Compare counts and not names, because autoscaling replaces clients with new ones.
   const running = runningClients(place, whole);
   const shortBy = (symptom.clients ?? Infinity) - running;
   const lasts = (count: number): boolean =>
     symptom.kind === "clientsDown" ? isWave(Math.min(count, shortBy), running) : Math.min(count, shortBy) > 0;
 
+  // If the symptom has kept only a sample of its names, extrapolate to all of them.
   const scale = symptom.sampleOf === undefined ? 1 : symptom.sampleOf / symptom.names.length;
   if (forgotten.length > 0 && lasts(scale * (forgotten.length + failed.length))) return "forgotten";
   return unlisted.length > 0 && lasts(scale * (unlisted.length + failed.length)) ? "removed" : "accounted";
@@ -130,7 +150,10 @@ function rowOf(name: string, { subject }: Symptom, whole: WholeCluster): MemberI
   return keys.map((key) => rows.get(key)).find((row) => row !== undefined);
 }
 
-/** Each member by `name.datacenter`, and by its name alone. A row that is still listed wins. */
+/**
+ * The rows of the cluster's list by `name.datacenter`, and by the name alone. A row that isn't reaped wins over one
+ * that is.
+ */
 const rowsByName = memoize(({ view }: WholeCluster): ReadonlyMap<string, MemberId> => {
   const rows = new Map<string, MemberId>();
   for (let row = view.count - 1; row >= 0; row -= 1) {

@@ -1,4 +1,12 @@
-/** A cluster's report in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
+/**
+ * Condenses a cluster's report into a `PoolStatus`: a colour (`tone`), the labels of the main problems, and member
+ * counts. The status bar, the side bar, tab titles and the dashboard's list of clusters show it, for example as "merged
+ * with dc2 · web-1 failed". This file also has the order in which clusters are listed.
+ *
+ * A status also carries to the dashboard what a pool's view lacks: the cluster's incidents and story, and the further
+ * inputs of its report. A cluster may have several observed pools; its "main pool" is the one from which the others
+ * were found.
+ */
 import { textOf } from "../base/message.ts";
 import type { Background } from "../view/report/background.ts";
 import type { Incident } from "./incident.ts";
@@ -23,35 +31,41 @@ import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 
 export interface PoolStatus {
   readonly id: string;
-  /** That of its cluster, which no other cluster on the screen has. */
+  /** The name of the pool's cluster, which is unique among the clusters on the screen. */
   readonly name: string;
-  /** Where the pool is asked. */
+  /** The address at which Lanekeeper reads the pool. */
   readonly address: string;
   readonly environment: PoolInfo["environment"];
   /** Merges that the user has marked as intended. */
   readonly meant?: readonly MeantPool[];
-  /** It is no longer asked, or a problem keeps the observer from asking. */
+  /** The pool is no longer polled, or a problem keeps the observer from polling it. */
   readonly isFailing?: boolean;
   /** The id of the cluster's main pool; undefined if this is the main pool. */
   readonly partOf?: string | undefined;
   /** IP ranges whose members are listed, but not contacted. */
   readonly leftOut?: readonly string[];
-  /** Why pools of its cluster aren't read. */
+  /** The reasons why other pools of the cluster aren't read. */
   readonly unread?: readonly string[];
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
   /** Undefined if it is not known. */
   readonly isEncrypted: boolean | undefined;
-  /** Inputs of the report that no view has. A page needs them to come to the same report. */
+  /**
+   * This field and the next three are inputs of the report that no view contains. The dashboard makes its own report,
+   * and needs them to come to the same result.
+   */
   readonly compared?: readonly FindingRow[];
   readonly background?: Background | undefined;
   readonly gaps?: readonly Gap[];
   readonly pings?: EarlierPings | undefined;
-  /** What has happened to its cluster; only the main pool has it. */
+  /** The cluster's history (see `story.ts`). Only the main pool has it. */
   readonly story?: readonly StoryEntry[];
   readonly incidents?: readonly Incident[];
   readonly tone: Tone;
-  /** The first of each kind and every error, in the report's order. Leftovers and the traces of a repair give way to all else. */
+  /**
+   * Every error, and the first problem of each kind, in the report's order. Problems with the tone `known` or
+   * `recovering` are left out, unless one of them is the report's first.
+   */
   readonly problems: readonly BriefProblem[];
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
@@ -62,7 +76,7 @@ export interface PoolStatus {
 }
 
 export interface BriefProblem extends Pick<Problem, "kind" | "tone" | "subject" | "label" | "sentence"> {
-  /** That of its finding, if it has one. */
+  /** The certainty of the problem's finding, if it has one. */
   readonly certainty: FindingRow["certainty"] | undefined;
 }
 
@@ -86,7 +100,7 @@ export type PoolTitle = Pick<
   | "isFailing"
 >;
 
-/** The most IP ranges that one click can confirm, because the label has to name them all. */
+/** The most IP ranges that the user can allow Lanekeeper to contact with one click. The button has to name them all. */
 export const RANGES_NAMED_MAX = 3;
 
 /** `cluster` is undefined before the first answer. */

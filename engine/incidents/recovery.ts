@@ -1,4 +1,10 @@
-/** Whether a symptom is over. That it is missing from a report proves nothing: what showed it must have been read again. */
+/**
+ * Decides whether a symptom (a problem that an incident remembers) is over. `track.ts` asks for every new report.
+ *
+ * That a report no longer has the problem proves nothing, because Lanekeeper may have lost the source that showed it.
+ * So each symptom remembers which "facts" were being read when it appeared, and all of them must be read again. For
+ * example, "ams has no leader" needs `["leader", "ams"]`: it can't end while no server of ams says who leads.
+ */
 import { lastAnswerMs, RETURNED_WITHIN_MS } from "../view/members/poolFacts.ts";
 import { hasNature, isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
@@ -18,6 +24,15 @@ import {
   type Symptom,
 } from "./symptom.ts";
 
+/**
+ * What can be read of a cluster:
+ * - `list`: the member list of a LAN pool. `wholeList`: one that lacks no members. `gossip`: one read on the gossip
+ *   port.
+ * - `wan`: the member list of the WAN pool. `links`: pings between datacenters.
+ * - `rings`: the hash rings of Loki, Mimir or Tempo.
+ * - `leader`: who leads. `followers`: whether the other servers follow. `requests`: whether requests reach the leader.
+ * - `peerings`: the state of Consul's cluster peerings.
+ */
 export const FACTS = [
   "list",
   "wholeList",
@@ -32,9 +47,13 @@ export const FACTS = [
 ] as const;
 type Fact = (typeof FACTS)[number];
 
-/** Something that was read, whether good or bad. The datacenter is "" if it is about all of them. */
+/**
+ * Says that a fact was read in a datacenter, whatever the result. The datacenter is "" for a fact about the whole
+ * cluster.
+ */
 export type FactReading = readonly [fact: Fact, datacenter: string];
 
+/** For each row of the report, the facts that can show a problem in that row. */
 const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
   members: ["list", "wholeList", "gossip"],
   network: ["list", "gossip"],
@@ -45,7 +64,10 @@ const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
   wan: ["wan", "links", "requests"],
 };
 
-/** What must be read again to end the problem: all that bears on it, and is being read while it shows. */
+/**
+ * What must be read again before the problem can count as over: the facts that bear on it, and that this report has
+ * read.
+ */
 export function readingsBehind(
   { kind, finding, check, subject, status, live }: Problem,
   { survey }: Report,
@@ -54,7 +76,7 @@ export function readingsBehind(
   if (isPeering({ kind })) return [["peerings", ""]];
 
   const facts = [...NEEDED[finding === undefined ? check : PROBLEMS[kind].check], live?.view.info.poolType];
-  // That a datacenter reaches no other is about all of them.
+  // If a datacenter can forward requests to no other one, the facts of all datacenters are needed.
   const places = kind === "forwardingFails" && subject.kind !== "link" ? [] : placesOf(subject);
   return readingsIn(survey).filter(
     ([fact, place]) =>
@@ -62,6 +84,10 @@ export function readingsBehind(
   );
 }
 
+/**
+ * `bad`: the report still shows the symptom. `good`: it doesn't, and all that the symptom `needs` was read. `unread`:
+ * the report can't tell, because a needed fact wasn't read, or the symptom's members have vanished from the lists.
+ */
 export function recoveryOf(
   symptom: Symptom & Headcount & { readonly needs: readonly FactReading[] },
   report: Report,
@@ -69,7 +95,7 @@ export function recoveryOf(
   const isSilent = hasProblem(report, "silent", "waiting");
   if (symptom.topic !== "blind" && isSilent) return "unread";
   if (isSilent || report.problems.some((problem) => keepsOpen(problem, symptom))) return "bad";
-  // It goes on under the name of its cause.
+  // The symptom is still there if the report only lists it as the effect of another problem.
   if (report.explained.some((problem) => isSame(symptom, symptomOf(problem)))) return "bad";
   if (doRequestsFail(symptom, report)) return "bad";
 
@@ -87,8 +113,9 @@ export function recoveryOf(
 const LATE_MS = 500;
 
 /**
- * Since when a slow or flapping member has been alive without a suspicion, if that is a while ago. Its finding counts the last
- * ten minutes, and so outlasts the repair. Screens call that time recovering, but the incident stays open.
+ * Since when the members of a slow-member or flapping finding have been alive without a suspicion. Undefined for any
+ * other problem, and until that has lasted `RETURNED_WITHIN_MS`. Such a finding looks at the last ten minutes, and so
+ * outlasts the repair. Screens show that time as recovering, but the incident stays open.
  */
 export function steadySinceMs(problem: Problem | undefined): number | undefined {
   if (problem?.live === undefined) return undefined;
@@ -101,14 +128,17 @@ export function steadySinceMs(problem: Problem | undefined): number | undefined 
   );
   const sinceMs = Math.max(...finding.members.map((id) => stateSinceMs[id] ?? 0));
 
-  // If the finding came without further suspicions, their absence proves nothing.
+  // A quiet time shows a recovery only if the trouble had shown as suspicions. A member can be slow without any.
   const wasSuspected = finding.kind === "flapping" ? sinceMs > 0 : sinceMs >= finding.sinceMs;
   return !isAnyUnwell && wasSuspected && lastAnswerMs(view) - sinceMs >= RETURNED_WITHIN_MS
     ? sinceMs
     : undefined;
 }
 
-/** The symptom itself, or a weaker sign of it: the merge is still possible, or the slow member has now failed. */
+/**
+ * Whether the problem shows that the symptom goes on. It may be the symptom itself, or another sign of the same
+ * trouble: a likely merge is now only possible, or the slow member has now failed.
+ */
 function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (isLeftovers(problem) && problem.status !== "error") return false;
 
@@ -117,25 +147,29 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   if (hasNature(problem, "merge")) return isOneTrouble(symptom, other);
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
-  // A request to the leader has just failed.
+  // An outage isn't over while requests to the leader of that datacenter still fail.
   if (problem.status === "unchecked")
     return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
   if (problem.kind === "question") return symptom.topic === "merge";
   if (isKind(problem, "returned", "unsteady") || !isOneTrouble(symptom, other)) return false;
 
-  // The clients of a wave stay listed for days after they were replaced.
+  // After a mass failure, the clients stay listed as failed for days, even once replaced. That doesn't keep it open.
   if (isWaveKind(symptom.kind)) return false;
   if (other.kind === symptom.kind) return true;
   if (isOutage(symptom)) return isOutage(other);
   return problem.finding === undefined && symptom.names.every((name) => other.names.includes(name));
 }
 
-/** The cut may have got another name, such as that no other datacenter is reached. */
+/**
+ * For a cut link: whether requests to the far datacenter still fail. The report may describe the same cut as another
+ * problem by now, such as that no other datacenter is reached.
+ */
 function doRequestsFail({ subject, harms }: Symptom, { survey }: Report): boolean {
   const far = subject.kind === "link" && harms.includes("cut") ? subject.between[1] : undefined;
   return far !== undefined && leadershipOf(far, survey).proof === "broken";
 }
 
+/** All facts that a report's survey has read. */
 function readingsIn(survey: Survey): FactReading[] {
   const { lists = [], links, rings, servers } = survey;
   const ofAll = {

@@ -1,6 +1,10 @@
 /**
- * The report as the editor and the dashboard show it: in the order of `lead.ts`, with what is unread or recovering. Alarms,
- * commands and exit codes use the report itself.
+ * Adjusts a report for the editor and the dashboard with what the incidents remember. A plain report knows only the
+ * present: it turns healthy the moment ams has a leader again, and forgets an outage once its source stops answering.
+ * The shown report says "ams is recovering" or "Quorum lost in ams (can't tell whether it is over)" instead.
+ *
+ * `lead.ts` decides which troubles are shown, and in which order. The first is the "lead", which gives the headline.
+ * Alarms, commands and exit codes use the plain report.
  */
 import { worstMark, type Mark } from "../base/document.ts";
 import { listed, msg, type Message } from "../base/message.ts";
@@ -16,6 +20,7 @@ export function shownReport(report: Report, incidents: readonly Incident[], nowM
   const problems = troubles.map((each) => shownProblem(each, report, each === lead));
   if (lead === undefined || problems.every((each, at) => each === report.problems[at])) return report;
 
+  // The report's headline and step still fit if the lead is the report's own first problem, and is still going on.
   const isUsual = lead.state === "lasting" && lead.problem === report.problems[0];
   return {
     ...withProblems(report, problems),
@@ -27,7 +32,7 @@ function shownProblem({ state, problem }: Lead, report: Report, isLead: boolean)
   if (state === "unread")
     return { ...problem, sentence: msg`${problem.label} (can't tell whether it is over)` };
 
-  // Between two suspicions, unsteady gossip keeps their colour.
+  // `unsteady` gets the colour of a suspicion, so that the screen doesn't flicker between one suspicion and the next.
   if (state === "lasting") return problem.kind === "unsteady" ? { ...problem, tone: "trouble" } : problem;
 
   const label = recoveringText(problem);
@@ -47,7 +52,7 @@ function withProblems(report: Report, problems: readonly Problem[]): Report {
     const isUnchanged = own.every((problem) => row.problems.includes(problem));
     if (isUnchanged) return row;
 
-    // A row's own facts can be worse than its problems, as when there is no leader.
+    // Keep an error that comes from the row's own facts and not from its problems, such as that there is no leader.
     const isOwnError = row.status === "error" && statusOf(row.problems) !== "error";
     return { ...row, problems: own, status: isOwnError ? "error" : statusOf(own) };
   });
@@ -63,7 +68,11 @@ function recoveringText({ subject }: Problem): Message {
     : msg`${listed(places)} ${places.length}{is|are} recovering`;
 }
 
-/** Advice is never kept, because it may have become harmful. During a recovery, only the report's cautions remain. */
+/**
+ * The next step for the lead. It always comes from the current report, because an incident's earlier advice may have
+ * become harmful. An unread lead gets the step that restores the reading, and a recovering one only the report's
+ * cautions.
+ */
 function stepFor({ state, problem }: Lead, { problems, steps, step }: Report): Step {
   const cautions = step.filter(({ caution }) => caution !== undefined);
   if (state === "recovering") return cautions;

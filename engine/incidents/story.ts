@@ -1,9 +1,14 @@
 /**
- * What has happened to a cluster, in a few lines that outlast a reload:
+ * Keeps the "story" of a cluster: a short history of its incidents, its changes of leader, and the times when
+ * Lanekeeper wasn't watching. The dashboard's timeline shows it, and the editor stores it, so it outlasts a reload of
+ * the window:
  *
- *     10:36:02  Quorum lost in ams; recovered after 3 min
+ *     10:36:02  Quorum lost in ams (recovered after 3 min)
  *     10:39:05  ams-server-2 became the leader of ams
  *     10:51:40  Not watched for 20 min
+ *
+ * Call `continueStory` with each new report. It runs the incident tracking of `track.ts`, and updates the entries from
+ * the result. A "symptom" is a problem that an incident remembers. A "cut" is a network failure between datacenters.
  */
 import { groupBy } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
@@ -34,8 +39,9 @@ export interface Story {
   readonly tracking: Tracking;
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
+  /** The last known leader of each datacenter, to notice a change. */
   readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
-  /** The incidents that have just ended, since the lists may still show their traces. They don't outlast a reload. */
+  /** The incidents that have just ended, so that screens can recognize their aftermath in the lists. They aren't stored. */
   readonly ended?: readonly Incident[];
   /** When the cluster was last read; undefined before its first answer. */
   readonly readAtMs?: number | undefined;
@@ -46,24 +52,28 @@ export type StoryEntry =
   | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message }
   | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
 
-/** An outage has an entry of its own, because the dead server before or after it may last much longer. */
+/**
+ * An incident, or a phase of one. An outage gets an entry of its own, because the rest of the incident may last much
+ * longer: a server is down for an hour, but the quorum is lost for only three minutes of it.
+ */
 interface IncidentEntry {
   readonly kind: "incident";
+  /** The incident's id. */
   readonly incident: string;
   readonly isOutage: boolean;
-  /** A possible cut or failed requests, which is how a dead datacenter begins. */
+  /** The entry is about a possible cut or failed requests, which may turn out to be the start of a datacenter's outage. */
   readonly isFirstSign?: boolean;
   readonly label: Message;
   readonly sentence: Message;
   readonly state: "lasting" | "unread" | "recovering" | "over";
   readonly fromMs: number;
-  /** When it was first read as good. */
+  /** When the recovery was first seen. */
   readonly toMs?: number;
-  /** It may have ended earlier, while nobody was looking. */
+  /** The trouble may have ended before `toMs`, while Lanekeeper wasn't watching or couldn't read it. */
   readonly isEndUnseen?: boolean;
-  /** It hasn't recovered: the user has accepted it. */
+  /** The entry ends because the user has accepted the trouble, and not because it has recovered. */
   readonly isAccepted?: boolean;
-  /** It hasn't recovered: its members are no longer listed. */
+  /** The entry ends because its members are no longer listed, and not because they have recovered. */
   readonly isUnlisted?: boolean;
 }
 
@@ -71,7 +81,10 @@ interface IncidentEntry {
 const UNWATCHED_MS = 15_000;
 /** A datacenter that has died looks like a possible cut for up to this long. */
 const FIRST_SIGN_MS = 180_000;
-/** Of each kind, so that elections and reloads don't push out the incidents. */
+/**
+ * The most entries that are kept of each kind. Separate limits keep elections and reloads from pushing out the
+ * incidents.
+ */
 const ENTRIES_MAX = 30;
 
 /** `earlier` are the stored story of this cluster, and those of sources that have turned out to belong to it. */
@@ -130,7 +143,7 @@ export function continueStory(
   };
 }
 
-/** A repaired outage counts as ended, even if its incident goes on. */
+/** The next value of `Story.ended`. An incident whose outage is repaired is included, even if its other symptoms go on. */
 function justEnded(before: Story, { open }: Tracking, report: Report, nowMs: number): Incident[] {
   const fresh = before.tracking.open.filter((incident) => {
     const now = open.find(({ id }) => id === incident.id);
@@ -142,19 +155,22 @@ function justEnded(before: Story, { open }: Tracking, report: Report, nowMs: num
   );
 }
 
-/** What the screens need to know besides the report. */
+/** The open incidents and those that have just ended, as `shownReport` and `leadOf` need them. */
 export function incidentsIn({ tracking, ended = [] }: Story): Incident[] {
   return [...tracking.open, ...ended];
 }
 
-/** When the timeline has an incident begin. An outage has its own start, also within a longer incident. */
+/**
+ * The start time of an incident, as the timeline shows it. During an outage within a longer incident, it is the
+ * outage's start.
+ */
 export function startIn(entries: readonly StoryEntry[], { id, startedAtMs }: Incident): number {
   const own = entries.filter((each) => each.kind === "incident" && each.incident === id);
   const lasting = own.filter((each) => each.kind === "incident" && each.state === "lasting");
   return (lasting.at(-1) ?? own.at(-1))?.fromMs ?? startedAtMs;
 }
 
-/** Since when the lead has been seen. Undefined if nothing dates it, as with a suspicion. */
+/** When the trouble in the headline (see `lead.ts`) began. Undefined if that isn't known, as with a suspected member. */
 export function startOf(
   { problem, incident }: Lead,
   entries: readonly StoryEntry[],
@@ -167,7 +183,10 @@ export function startOf(
   return failedForMs === undefined ? undefined : nowMs - failedForMs;
 }
 
-/** A finding waits out a restart, but its trouble began when the first of its members went down. */
+/**
+ * Moves a start time back to when the first of the finding's members went down, by at most `FIRST_SIGN_MS`. A finding
+ * comes later than that, because its detector waits to rule out a restart.
+ */
 function withFirstFailure(sinceMs: number, { live }: Problem): number {
   if (live === undefined) return sinceMs;
 
@@ -178,12 +197,18 @@ function withFirstFailure(sinceMs: number, { live }: Problem): number {
     .reduce((first, atMs) => (sinceMs - atMs <= FIRST_SIGN_MS ? Math.min(first, atMs) : first), sinceMs);
 }
 
-/** More than what pages: a cut that only pings show stays a warning, however long it lasts. */
+/**
+ * Which problems get into the story: all that would alert a person, and also a possible cut. A cut that only pings show
+ * stays a warning however long it lasts, so it would otherwise never appear.
+ */
 function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
   return opensIncident(problem, rowsRead) || isPossibleCut(problem);
 }
 
-/** Then the outage takes over its entry and its start. */
+/**
+ * Whether the entry has turned out to be the first sign of an outage. It is then removed, and the outage's entry takes
+ * over its start time.
+ */
 function wasFirstSign(entry: StoryEntry, { open }: Tracking, report: Report, nowMs: number): boolean {
   if (entry.kind !== "incident" || !entry.isFirstSign || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
   return open.some(
@@ -191,6 +216,7 @@ function wasFirstSign(entry: StoryEntry, { open }: Tracking, report: Report, now
   );
 }
 
+/** A new entry for the incident, if it needs one: it has no open entry yet, or an outage has begun or ended within it. */
 function begun(
   incident: Incident,
   entries: readonly StoryEntry[],
@@ -223,6 +249,7 @@ function begun(
   ];
 }
 
+/** Updates an entry that isn't over from the current state of its incident. */
 function followed(
   entry: IncidentEntry,
   { open }: Tracking,
@@ -238,7 +265,7 @@ function followed(
   }
 
   const worst = problemOf(incident, report);
-  // The servers are back, but have no leader yet. That is too new to be among the symptoms.
+  // The report may show an outage that is too new to be a symptom: the servers are back, but have no leader yet.
   const isStillDown = entry.isOutage && worst?.tone === "outage";
   const steadyMs = entry.isOutage ? undefined : steadySinceMs(worst);
   const toMs = steadyMs ?? Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));
@@ -258,7 +285,10 @@ function followed(
   return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
 }
 
-/** The problem that has just renamed the incident, or that tells all of it with what is known by now. */
+/**
+ * The problem whose label and sentence should replace those of the incident's entry, if any: one that has just renamed
+ * the incident, or else the current outage, if it says at least as much as every earlier outage of the incident.
+ */
 function bestAccount(
   incident: Incident,
   report: Report,
@@ -277,7 +307,7 @@ function bestAccount(
   return isOutage(now) && isFullest ? worst : undefined;
 }
 
-/** A cut link has turned out to be trouble of the datacenter at its end. */
+/** Whether what looked like a broken link has turned out to be trouble of a datacenter. */
 function isOneEnd(before: Symptom, now: Symptom): boolean {
   return before.subject.kind === "link" && now.subject.kind === "datacenter";
 }
@@ -289,7 +319,10 @@ function leadersIn({ survey }: Report): Story["leaders"] {
   });
 }
 
-/** Until its datacenter's members are read, a leader is known by its address. Learning its name is no election. */
+/**
+ * Whether the leader has changed. A leader is known by its address until its datacenter's members are read, so a change
+ * from `10.2.0.4:8300` to `ams-server-2` doesn't count.
+ */
 function isAnother(known: string | undefined, leader: string): boolean {
   return known !== undefined && known !== leader && known.includes(":") === leader.includes(":");
 }
@@ -304,7 +337,7 @@ export function isOpen(entry: StoryEntry): boolean {
   return entry.kind === "incident" && entry.state !== "over";
 }
 
-/** The state is in brackets, because a label may end with a question mark. */
+/** The entry as one line. An incident's state follows in parentheses, because its label may end with a question mark. */
 export function entryText(entry: StoryEntry): Message {
   if (entry.kind === "leader") return entry.label;
 
@@ -326,7 +359,7 @@ export function entryText(entry: StoryEntry): Message {
   }[state];
 }
 
-/** The members' events, with the story in between. */
+/** A pool's events and the story's entries, as one list in the order of time. */
 export function withStory(events: readonly PoolEvent[], entries: readonly StoryEntry[]): PoolEvent[] {
   const note = { kind: "note", member: "", by: "", incarnation: 0 } as const;
   const notes = entries.map((entry) => ({ ...note, atMs: entry.fromMs, detail: entryText(entry) }));

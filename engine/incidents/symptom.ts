@@ -1,4 +1,11 @@
-/** What an incident remembers of a problem, and how two of those relate. It is plain data, so it can be stored. */
+/**
+ * A symptom is what an incident remembers of one problem of a report: its kind, where it is, whom it names, and what
+ * harm it does. It is plain data, so it can be stored and compared with the problems of later reports.
+ *
+ * `track.ts` uses the comparisons here to decide whether a problem is already known (`isSame`), belongs to an open
+ * incident (`isOneTrouble`), or makes that incident worse (`isWorse`). For example, "ams has no leader" belongs to the
+ * incident of "srv-1 of ams is down", and makes it worse, because it adds the harm `outage/ams`.
+ */
 import { forbidsCut, isAboutHealth } from "../view/kinds/findingKinds.ts";
 import { hasNature, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import { problemKindOf, storedKind, type StoredKind } from "../view/kinds/publicNames.ts";
@@ -8,8 +15,12 @@ import { isOrWasMerge, type Problem } from "../view/report/report.ts";
 import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../view/kinds/subject.ts";
 
 /**
- * `nearMerge`: pools may merge at any moment. `servers`: a datacenter's servers, its leader or its links.
- * `blind`: a source of ours has stopped answering.
+ * What a symptom is about:
+ * - `merge`: two pools have become one.
+ * - `nearMerge`: two pools may merge at any moment.
+ * - `servers`: a datacenter's servers, its leader or its links to other datacenters; also any outage or split.
+ * - `members`: any other trouble of members.
+ * - `blind`: a pool or an API that Lanekeeper reads has stopped answering.
  */
 export const TOPICS = ["merge", "nearMerge", "servers", "members", "blind"] as const;
 export type Topic = (typeof TOPICS)[number];
@@ -18,11 +29,14 @@ export interface Symptom {
   readonly topic: Topic;
   readonly kind: StoredKind;
   readonly subject: Subject;
-  /** The members that it names, without the `.datacenter` of a WAN pool. */
+  /** The members that the problem names, sorted, and without the `.datacenter` that a WAN pool adds. */
   readonly names: readonly string[];
-  /** Set if `names` are only the first of so many. */
+  /** The full number of members, if the symptom was restored from an alert that kept only the first `names`. */
   readonly sampleOf?: number | undefined;
-  /** What it costs, such as `outage/ams` or `server/ams/srv-1`. A new harm makes an incident worse. */
+  /**
+   * Keys for the harm that the problem does, such as `outage/ams`, `server/ams/srv-1`, or `cut` for a network cut that
+   * stops service. A symptom with a new key makes its incident worse.
+   */
   readonly harms: readonly string[];
 }
 
@@ -50,6 +64,7 @@ export function isWaveKind(kind: StoredKind): boolean {
   return kind === "clientsDown" || kind === "networkDown";
 }
 
+/** Whether the problem says that datacenters may not reach each other, without being sure of it. */
 export function isPossibleCut({ kind, status }: Problem): boolean {
   return kind === "datacenterCut" && status === "warning";
 }
@@ -57,7 +72,7 @@ export function isPossibleCut({ kind, status }: Problem): boolean {
 function topicOf(problem: Problem): Topic {
   const { status, check } = problem;
   if (isOrWasMerge(problem)) return "merge";
-  // Requests that a datacenter's servers keep failing are often the start of its outage.
+  // Failing requests to a datacenter are often the start of its outage, so they count as `servers` and not as `blind`.
   if (status === "unchecked") return problem.subject.kind === "datacenter" ? "servers" : "blind";
   if (check === "merges") return "nearMerge";
 
@@ -88,6 +103,10 @@ function harmsOf(problem: Problem, { topic, subject, names }: Symptom): string[]
   return stopsWrites(problem) ? [outageIn(place), ...servers] : servers;
 }
 
+/**
+ * A merge gains a harm, and so gets worse, each time it becomes more certain, and when it turns out to forbid a
+ * firewall cut.
+ */
 function harmsOfMerge({ kind, finding }: Problem): string[] {
   if (kind === "pastMerge" || finding === undefined) return [];
   return [
@@ -111,13 +130,14 @@ export function isOutage({ harms, subject }: Symptom): boolean {
   return harms.includes("cut") || harms.includes(outageIn(placesOf(subject).join()));
 }
 
-/** Whether it costs something that none of the others does. Nothing is worse than an outage in the same place. */
+/** Whether the symptom does a harm that none of `others` does. Always false if they include an outage in the same place. */
 export function isWorse(symptom: Symptom, others: readonly Symptom[]): boolean {
   const known = others.flatMap(({ harms }) => harms);
   if (known.includes(outageIn(whereIs(symptom.subject).join()))) return false;
   return symptom.harms.some((harm) => !known.includes(harm));
 }
 
+/** Whether two symptoms describe the same problem: the same kind, place, members and harms. */
 export function isSame(a: Symptom, b: Symptom): boolean {
   const keyOf = (each: Symptom): string =>
     JSON.stringify([each.kind, whereIs(each.subject), each.names, each.harms]);
@@ -128,7 +148,11 @@ export function isSame(a: Symptom, b: Symptom): boolean {
   );
 }
 
-/** srv-1 of ams is down, then ams has no leader, then fra doesn't reach ams: all are one trouble. */
+/**
+ * Whether `next` belongs in the same incident as `known`. For example, these three do: srv-1 of ams is down, then ams
+ * has no leader, then fra doesn't reach ams. Server trouble in one datacenter belongs together; trouble of other
+ * members does only if the symptoms have a member in common.
+ */
 export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   const isOfMembers = ({ topic }: Symptom): boolean => topic === "servers" || topic === "members";
   if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
@@ -151,7 +175,10 @@ function isOneSource(a: Subject, b: Subject): boolean {
   return a.kind === "source" && b.kind === "source" && a.address === b.address;
 }
 
-/** A further datacenter is another merge. Where the sides have no names, so are other members. */
+/**
+ * Whether two symptoms are about the same merge. They aren't if `next` involves a further datacenter. If datacenter
+ * names don't tell the sides apart, the symptoms must have a member in common, as far as their lists of names can show.
+ */
 function isOneMerge(known: Symptom, next: Symptom): boolean {
   const sides = placesOf(known.subject);
   if (sides.length > 0 && !placesOf(next.subject).every((side) => sides.includes(side))) return false;
@@ -165,7 +192,7 @@ function shareNames(a: Symptom, b: Symptom): boolean {
   return a.names.some((name) => names.has(name));
 }
 
-/** What has no place may be anywhere. */
+/** Whether two symptoms may be in the same datacenter. A symptom without a datacenter matches any. */
 export function arePlacedAlike(a: Symptom, b: Symptom): boolean {
   const here = whereIs(a.subject);
   const there = whereIs(b.subject);

@@ -1,11 +1,18 @@
 /**
- * Turns the reports of one cluster into incidents. Pages, notifications and a watch's lines are its events.
+ * Turns the successive reports of one cluster into incidents, so that one trouble alerts once and not with every
+ * report. Call `track` with each new report. It returns the next state, and the events from which pages (alerts to a
+ * person), notifications and the lines of `observe` are made:
  *
+ *     the report says            event
  *     srv-1 of ams is down       opened
  *     ams has no leader          worsened
  *     ams has lost its quorum    changed
- *     our certificate expires    unread, and a second incident opens: we are blind
- *     ams is read as good        ended
+ *     our certificate expired    unread; a second incident opens, with the topic `blind`
+ *     ams is healthy again       ended
+ *
+ * A "symptom" is what an incident remembers of one problem (`symptom.ts`). A "source" is a pool or an API that
+ * Lanekeeper reads. A "wave" is a mass failure of clients. `waits.ts` says how long a problem must last before it
+ * counts, and `recovery.ts` when it is over.
  */
 import { msg } from "../base/message.ts";
 import type { Background, Condition } from "../view/report/background.ts";
@@ -30,27 +37,31 @@ import {
   wasAskedAgentCutOff,
 } from "./waits.ts";
 
+/** The state that `track` carries from one report to the next. It is plain data, so it can be stored. */
 export interface Tracking {
-  /** Tells this cluster from others, also after a restart. */
+  /** An id for the watched cluster that stays the same after a restart. */
   readonly watch: string;
   readonly open: readonly Incident[];
-  /** What hasn't lasted long enough to count. */
+  /** The symptoms that haven't lasted long enough yet to open or join an incident. */
   readonly pending: readonly Pending[];
-  /** The rows that were once read without a gap. A gap in any other is a limit of the source, and no loss. */
+  /**
+   * The rows of the report that were fully checked at least once. If one of them becomes unchecked, a source was lost,
+   * which opens an incident. A row that was never checked only shows a limit of the source.
+   */
   readonly rowsRead: readonly Check[];
-  /** Absent in what release 0.2 has stored. */
+  /** What the user has accepted as known. Absent in the state that release 0.2 has stored. */
   readonly accepted?: readonly Acceptance[];
 }
 
 interface Pending extends Symptom {
   readonly sinceMs: number;
-  /** It began while an outage or a cut was being repaired. */
+  /** The symptom began just after an outage or a network cut was repaired, so it may pass by itself, and waits longer. */
   readonly isAftermath?: boolean;
-  /** It began while an incident about the asked agent was open. */
+  /** The symptom began while the agent that we ask was cut off, so it may come from an outdated list, and waits longer. */
   readonly isStaleList?: boolean;
 }
 
-/** While a source is unread, symptoms can only add up. */
+/** The most symptoms per incident. While a source can't be read, none of them ends, so they could pile up without limit. */
 const SYMPTOMS_MAX = 50;
 /** Sources that fail in the same way within this time are one incident. */
 const LOST_TOGETHER_MS = 120_000;
@@ -59,7 +70,7 @@ export function startTracking(watch: string, accepted: readonly Condition[] = []
   return { watch, open: [], pending: [], rowsRead: [], accepted: withConditions([], accepted) };
 }
 
-/** What the next report has to know of the earlier ones. */
+/** What `makeReport` must know of the past: the accepted conditions, and the clients of the waves that are still open. */
 export function backgroundOf({ open, accepted = [] }: Tracking): Background {
   const waves = open.flatMap(({ symptoms }) => symptoms).filter(({ kind }) => isWaveKind(kind));
   const namesIn = (some: readonly Symptom[]): string[] => [
@@ -75,6 +86,7 @@ export function backgroundOf({ open, accepted = [] }: Tracking): Background {
   };
 }
 
+/** Advances the tracking by one report. `opens` says which problems are serious enough for an incident. */
 export function track(
   before: Tracking,
   report: Report,
@@ -86,6 +98,7 @@ export function track(
   const pending: Pending[] = [];
   const events: IncidentEvent[] = [];
 
+  // First, each new problem opens an incident, joins an open one (`own`), or stays pending until it has lasted.
   for (const problem of report.problems.filter((each) => opens(each, before.rowsRead))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
@@ -116,11 +129,12 @@ export function track(
     const start = { id: `${watch} ${nowMs}-${open.size}`, watch, startedAtMs: sinceMs };
     const event = own === undefined ? begin(start, tracked, problem) : addTo(own, tracked, problem);
     open.set(event.incident.id, event.incident);
-    // Two servers that fail together are one piece of news.
+    // Announce an incident only once per report: two servers that fail together must not page twice.
     const isTold = events.some(({ kind, incident }) => kind !== "changed" && incident.id === own?.id);
     events.push(isTold ? { kind: "changed", incident: event.incident, problem } : event);
   }
 
+  // Then the incidents without any symptom left end, unless a pending symptom may be about to continue them.
   const lasting: Incident[] = [];
   for (const known of open.values()) {
     const incident = readAgain(afterOutage(known, report), report, nowMs);
@@ -161,7 +175,7 @@ export function isAccepted({ symptoms }: Incident, report: Report): boolean {
   );
 }
 
-/** Whether its members have only dropped out of the lists. That is no recovery. */
+/** Whether the incident's members have only dropped out of the member lists, without being seen to recover. */
 export function isUnlisted({ symptoms }: Incident, report: Report): boolean {
   return symptoms.some((symptom) => ["removed", "forgotten"].includes(fateOf(symptom, report)));
 }
@@ -176,7 +190,10 @@ export function inherit(tracking: Tracking, incidents: readonly Incident[]): Tra
   return { ...tracking, open: [...tracking.open, ...inherited] };
 }
 
-/** Every error does, any merge that is at least likely, and a source or another datacenter that doesn't answer. */
+/**
+ * Whether a problem is serious enough for an incident. That is every error, a merge that is at least likely, a source
+ * or another datacenter that doesn't answer, and a row in `rowsRead` that can no longer be checked.
+ */
 export function opensIncident(
   { kind, status, check, finding }: Problem,
   rowsRead: readonly Check[] = [],
@@ -208,7 +225,7 @@ function incidentFor(
   sinceMs: number,
   incidents: readonly Incident[],
 ): Incident | undefined {
-  // A wave isn't part of the trouble of one of its clients.
+  // A wave gets an incident of its own, even if one of its clients already has one.
   const fits = ({ symptoms }: Incident): boolean =>
     symptom.kind !== "clientsDown" || symptoms.some(({ kind }) => isWaveKind(kind));
   const isLostTogether = ({ topic, failure, startedAtMs }: Incident): boolean =>
@@ -222,7 +239,10 @@ function incidentFor(
   );
 }
 
-/** A lost source or an unhealthy ring often pages before its cause is found. That incident then gets the better name. */
+/**
+ * The open incident that consists only of effects of `cause`. A lost source or an unhealthy hash ring often pages
+ * before its cause is found. The cause then joins that incident instead of opening a second one.
+ */
 function incidentOfEffect(
   cause: Problem,
   report: Report,
@@ -235,7 +255,7 @@ function incidentOfEffect(
       ({ explainedBy }) =>
         explainedBy !== undefined && isOneTrouble(symptomOf(explainedBy), symptomOf(problem)),
     );
-  // An unhealthy instance explains its missing peer, and that peer its lost source.
+  // Follow two levels: an unhealthy ring instance explains a missing peer, which in turn explains a lost source.
   const effects = effectsOf(cause).flatMap((effect) => [effect, ...effectsOf(effect)]);
   const ofRings = effects.filter(({ check }) => check === "rings").map(symptomOf);
 
@@ -246,7 +266,10 @@ function incidentOfEffect(
   return incidents.find(({ symptoms }) => symptoms.every(isEffect));
 }
 
-/** Whether the problem's cause is an open incident. The effect then gets its own only if it outlasts that. A merge can last hours. */
+/**
+ * Whether the problem's cause already has an open incident. The problem then gets its own only if it outlasts the
+ * cause. A merge doesn't count as a cause here, because it can last for hours and would hide its effects all that time.
+ */
 function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
   if (explainedBy === undefined || isOrWasMerge(explainedBy)) return false;
   return incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
@@ -268,6 +291,10 @@ function begin(
   return { kind: "opened", incident, problem };
 }
 
+/**
+ * Adds a symptom to an open incident. The event is `worsened` if the symptom does new harm, if a wave has doubled since
+ * the last page, or if the symptom explains a lost source. Otherwise it is `changed`.
+ */
 function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEvent {
   const clients = clientsIn(symptom);
   const hasDoubled = clients !== undefined && clients >= 2 * (known.pagedClients ?? clients);
@@ -276,7 +303,8 @@ function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEve
   const topic = known.topic === "blind" ? symptom.topic : known.topic;
   const kind =
     hasDoubled || topic !== known.topic || isWorse(symptom, known.symptoms) ? "worsened" : "changed";
-  // "Quorum lost" says more than "no leader", but the last server to come back doesn't rename the outage.
+  // An outage that names more members than any symptom before also renames the incident: "Quorum lost" replaces "No
+  // leader". Servers that come back one by one name fewer, and don't.
   const saysMore =
     isOutage(symptom) && known.symptoms.every(({ names }) => names.length < symptom.names.length);
   const label = kind === "worsened" || saysMore ? problem.label : known.label;
@@ -304,7 +332,10 @@ function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
   };
 }
 
-/** Once a leader is back, all that may be left of an outage is that servers are missing. */
+/**
+ * Downgrades an outage to "Too few servers in ams" once ams has a leader again, but some of its servers have vanished
+ * from the lists without coming back.
+ */
 function afterOutage(incident: Incident, report: Report): Incident {
   const placeOf = ({ subject }: Tracked): string => whereIs(subject).join();
   const outage = incident.symptoms.find(
@@ -329,10 +360,13 @@ function afterOutage(incident: Incident, report: Report): Incident {
   };
 }
 
-/** Drops the symptoms that have been good for long enough. One that returns after that is news again. */
+/**
+ * Checks an incident's symptoms against a new report, and drops those that have been gone for long enough (`GOOD_MS`).
+ * A symptom that returns after that counts as new.
+ */
 function readAgain(incident: Incident, report: Report, nowMs: number): Incident {
   const states = incident.symptoms.map((symptom) => recoveryOf(symptom, report));
-  // By now, even an agent that had run throughout would have dropped them.
+  // Stop waiting for vanished members after 72 hours: by then Consul would have dropped them from its list anyway.
   const isExpired = (symptom: Tracked): boolean =>
     nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
   const symptoms = incident.symptoms.flatMap((symptom, at): Tracked | [] => {

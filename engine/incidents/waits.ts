@@ -1,4 +1,13 @@
-/** How long a problem must last before it counts as a part of an incident, and how long it must be gone. */
+/**
+ * The delays that keep incidents from flapping: how long a problem must last before it opens or joins an incident, and
+ * how long it must be gone before it counts as over. `track.ts` applies them.
+ *
+ * For example, a finding that a server is down counts after 5 s. But trouble of members that appears just after an
+ * outage was repaired must last 90 s, because the member lists may still be catching up ("aftermath").
+ *
+ * A "symptom" is what an incident remembers of a problem. A "source" is a pool or an API that Lanekeeper reads, and the
+ * topic `blind` means that one has stopped answering. A "cut" is a network failure between datacenters or members.
+ */
 import { countsServers } from "../view/kinds/findingKinds.ts";
 import type { Problem, Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
@@ -7,28 +16,38 @@ import type { Incident } from "./incident.ts";
 import { recoveryOf } from "./recovery.ts";
 import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts";
 
-/** A detector has already waited out an election or a restart; a bare state hasn't. */
+/**
+ * How long a problem must last. A `finding` waits only briefly, because its detector has already waited out an election
+ * or a restart. A bare `state` from a member list hasn't had such a wait. `silence` is for when no source answers at
+ * all.
+ */
 export const WAIT_MS = {
   merge: 0,
   finding: 5_000,
   state: 20_000,
   silence: 15_000,
   lostSource: 25_000,
-  /** A lost source waits for what may explain it. */
+  /** For a lost source whose cause may be about to be found, so that the two make one incident. */
   cause: 45_000,
   aftermath: 90_000,
 } as const;
 
-/** How long a symptom must be read as good. After a start, some detectors need a minute to find theirs again. */
+/**
+ * How long a symptom must be seen to be gone. One that is `inherited` from an earlier process waits longest, because
+ * after a start, some detectors need a minute to find their trouble again.
+ */
 export const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 
-/** Whether lists that are still catching up could show this. A merge or a new outage never waits. */
+/** Whether the problem could come from member lists that are still catching up. Never true of a merge or an outage. */
 export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
   if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
   return symptom.topic === "members" || symptom.topic === "blind";
 }
 
-/** Whether an outage in the same place has just ended. A cut also leaves its traces in all of the WAN pool, but not in Raft. */
+/**
+ * Whether an outage in the same place has just ended. After a cut, any problem in the WAN pool's gossip counts as in
+ * the same place, except `notFollowing`, which is about Raft.
+ */
 export function followsRepair(
   problem: Problem,
   symptom: Symptom,
@@ -44,12 +63,15 @@ export function followsRepair(
   });
 }
 
-/** What an agent's outdated lists look like: it misses other members, and can't reach other datacenters. */
+/** Whether an agent with outdated lists would report this symptom: members seem down, or other datacenters unreachable. */
 export function mayBeStaleList({ kind }: Symptom): boolean {
   return kind === "serversDown" || kind === "forwardingFails" || isWaveKind(kind);
 }
 
-/** Whether an open incident has the asked agent as cut off. Its lists stay wrong for a minute or two after the repair. */
+/**
+ * Whether an open incident says that the agent whose API we ask is cut off, or doesn't follow the leader. That agent's
+ * lists stay wrong for a minute or two after the repair.
+ */
 export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
   const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
   return incidents
@@ -64,6 +86,7 @@ export function isOfWanGossip({ kind, live }: Problem): boolean {
   return kind === "offWan" || live?.view.info.poolType === "wan";
 }
 
+/** How long the problem must last before it counts, ms. `own` is the open incident that it would join, if any. */
 export function waitFor(
   problem: Problem,
   { topic }: Symptom,
@@ -76,14 +99,18 @@ export function waitFor(
   if (status === "unchecked")
     return topic === "blind" && mayHaveCause(problem, report) ? WAIT_MS.cause : WAIT_MS.lostSource;
 
-  // The WAN pool loses the servers of a dead datacenter one by one, so its first count is too high.
+  // The WAN pool notices the servers of a dead datacenter one by one, so give its count time to settle during an
+  // outage.
   const isRecount =
     own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
   if (isRecount) return WAIT_MS.state;
   return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
 }
 
-/** Whether the source is lost beside a trouble that explains it, or in a datacenter to which requests have begun to fail. */
+/**
+ * Whether a lost source may have a cause in the cluster: another problem explains it, or requests to its datacenter
+ * fail.
+ */
 function mayHaveCause({ explainedBy, subject }: Problem, { survey }: Report): boolean {
   return (
     explainedBy !== undefined ||

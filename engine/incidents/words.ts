@@ -1,4 +1,9 @@
-/** An incident in one line, for a page or a terminal. */
+/**
+ * Words an incident's event as one line, for an alert or for the output of `observe`. For example:
+ *
+ *     In dc1: Server srv-3 (10.1.0.6) is down. ... First safe step: Start srv-3 with its data, or check its network. ...
+ *     Over after 3 min: Quorum lost in fra
+ */
 import { joinMessages, listed, msg, withoutTechnical, type Message } from "../base/message.ts";
 import { utcText } from "../base/time.ts";
 import { durationText } from "../view/text/formatting.ts";
@@ -15,7 +20,10 @@ export function withStep(problem: Problem, report: Report): Message {
   return msg`${sentenceOf(problem)} First safe step: ${stepOf(problem, report)}`;
 }
 
-/** It begins with the place, because the sentence may name only members. */
+/**
+ * The problem's sentence, made fit to be read without the report: it gets its datacenter or label in front where
+ * needed, and loses its technical details.
+ */
 export function sentenceOf(problem: Problem): Message {
   return withoutTechnical(placedSentence(problem));
 }
@@ -23,7 +31,7 @@ export function sentenceOf(problem: Problem): Message {
 function placedSentence({ tone, status, subject, names, label, sentence, cause }: Problem): Message {
   if (status === "unchecked")
     return joinMessages([msg`Lanekeeper may miss an outage.`, sentence, cause?.message ?? ""]);
-  // The sentence of a merge only counts the newcomers.
+  // The sentence of a merge only counts the members that came from the other pool, so add their names.
   if (tone === "merge") return names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
   if (tone === "outage") return msg`${label}. ${sentence}`;
 
@@ -31,6 +39,7 @@ function placedSentence({ tone, status, subject, names, label, sentence, cause }
   return places.length === 0 ? sentence : msg`In ${listed(places)}: ${sentence}`;
 }
 
+/** The advice for a problem as one line, with its commands in backticks, and without alternative steps. */
 export function stepOf(problem: Problem, report: Report): Message {
   if (problem.step === undefined && problem.cause?.advice) return problem.cause.advice;
   const parts = (report.steps.get(problem) ?? []).filter(({ isAlternative }) => isAlternative !== true);

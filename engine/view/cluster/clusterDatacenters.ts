@@ -1,4 +1,8 @@
-/** The datacenters of a cluster, and its name. */
+/**
+ * Groups the members of a cluster by datacenter, for the side bar and the terminal, and names a federation after its
+ * datacenters, such as "ams and fra". The input is a `WholeCluster`, which joins all observed pools into one member
+ * list.
+ */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { listed, series, textOf } from "../../base/message.ts";
 import { ownDatacenter, shownDatacenter, type MemberGroup } from "../members/datacenters.ts";
@@ -9,7 +13,7 @@ import type { WholeCluster } from "./wholeCluster.ts";
 /** `view` and `ids` refer to the datacenter's own LAN pool if that is observed, or else to the pool that lists it. */
 export interface Datacenter extends MemberGroup {
   readonly name: string;
-  /** Its members in the cluster's list. */
+  /** The datacenter's members, as rows of the cluster's combined member list. */
   readonly rows: readonly MemberId[];
 }
 
@@ -37,7 +41,10 @@ function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [
 /** How many characters fit beside the verdict in the sidebar. */
 const NAME_LENGTH_MAX = 20;
 
-/** `ams and fra`, from whichever it is read; undefined unless it has several datacenters. */
+/**
+ * A name such as `ams and fra`, or `ams and 4 more` if that would be too long. It is the same whichever datacenter the
+ * cluster is observed from. Undefined unless there are several datacenters.
+ */
 export function federationName({ own, pools, federated }: WholeCluster): string | undefined {
   const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
   const others = wan

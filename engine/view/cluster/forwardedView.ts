@@ -1,4 +1,10 @@
-/** A view of another datacenter, made from what an agent's API tells of it, so that screens can show it like any pool. */
+/**
+ * Builds a `PoolView` for a Consul datacenter whose gossip pool Lanekeeper doesn't read, so that screens can show it
+ * like any other pool. `wholeCluster.ts` adds its members to the cluster's list.
+ *
+ * For example, Lanekeeper reads the API of an agent in fra, which forwards requests to ams. The view of ams then has
+ * the servers that Autopilot lists there, and the clients that the catalog has as failed. It has no healthy clients.
+ */
 import { ipOf, portIn } from "../../base/hostPort.ts";
 import { CONSUL } from "../../base/products.ts";
 import { allocateColumns } from "../pool/columns.ts";
@@ -20,7 +26,10 @@ interface Row {
   readonly tags: Readonly<Record<string, string>>;
 }
 
-/** `source` is the view of the agent's own pool. Only `wan` knows the servers that Raft had dropped before we began. */
+/**
+ * `source` is the view of the pool whose agent forwarded the requests. `wan` is the WAN pool, if it is observed: it
+ * adds the servers that Raft had already dropped when observing began.
+ */
 export function forwardedView(
   datacenter: FederatedDatacenter,
   source: PoolView,
@@ -50,7 +59,10 @@ export function forwardedView(
   };
 }
 
-/** The WAN pool counts better, since its tags say how many servers there should be. */
+/**
+ * The datacenter's leader and server counts. The WAN pool's counts win, since its tags say how many servers are
+ * expected.
+ */
 function summaryOf(datacenter: FederatedDatacenter, inWan?: Partial<ServerSummary>): ServerSummary {
   const running = runningVoters(datacenter).length;
   const gone = goneServers(datacenter).map(({ node }) => node);
@@ -68,7 +80,7 @@ function summaryOf(datacenter: FederatedDatacenter, inWan?: Partial<ServerSummar
 
 function serverRows({ name, servers, unread }: FederatedDatacenter, wan: PoolView | undefined): Row[] {
   const ofRaft = servers.map(({ node, id, address, state, isDown }): Row => {
-    // Autopilot drops a crashed server as it does one that leaves.
+    // Autopilot removes a crashed server just like one that leaves, so a server that stays away is shown as failed.
     const shown = isDown ? "failed" : state;
     const tags = { role: CONSUL.roles.server, dc: name, id, addr: ipOf(address), port: `${portIn(address)}` };
     return { name: node, state: unread === undefined ? shown : "unknown", tags };
@@ -91,7 +103,7 @@ function clientRows({ name: dc, failedClients, failedAtMs = [] }: FederatedDatac
   }));
 }
 
-/** The rows have no gossip address, so nothing can be sent to them, and no firewall rule made for them. */
+/** Stores the rows in a view's columns. They get no gossip address, so they can't be pinged or put into firewall rules. */
 function tableOf(
   rows: readonly Row[],
   datacenter: string,

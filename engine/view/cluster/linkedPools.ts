@@ -1,4 +1,10 @@
-/** Which observed pools belong together: a WAN pool, and the LAN pools whose servers are in it. */
+/**
+ * Relates the two kinds of gossip pool in Consul: the LAN pool of each datacenter, and the WAN pool of all servers. A
+ * server is in both, for example as srv-1 at 10.1.0.4:8301 and as srv-1.fra at 10.1.0.4:8302.
+ *
+ * Given the view of one pool, these functions find the addresses of the other pools, and tell whether two observed
+ * pools belong to one cluster. That is how `observe/cluster` gets from one address to a whole federation.
+ */
 import type { Address } from "../../base/address.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { hasWanPool, productOfRole } from "../../base/products.ts";
@@ -22,6 +28,7 @@ function serverKey({ name, datacenter, tags, ip }: MemberRow): string {
   return `${wanName} ${tags["id"] ?? ip}`;
 }
 
+/** Whether a WAN pool and a LAN pool have a server in common. */
 export function areLinked(wan: PoolView, lan: PoolView): boolean {
   if (wan.info.poolType !== "wan" || lan.info.poolType !== "lan") return false;
   const keys = new Set(serversOf(wan).map(serverKey));
@@ -41,7 +48,7 @@ export function wanAddressOf(
   return state === "alive" && isPort(wanPort) && wanPort !== port ? { ip, port: wanPort } : undefined;
 }
 
-/** Limited because each observed pool costs a thread and a guest's traffic. */
+/** The most datacenters whose LAN pools are observed. Each observed pool costs a thread and some gossip traffic. */
 export const DATACENTERS_MAX = 20;
 
 /**
@@ -74,6 +81,7 @@ export function isWanOff(view: PoolView): boolean {
   return servers.length > 0 && servers.every(({ tags }) => tags["wan_join_port"] === undefined);
 }
 
+/** Whether all servers are named like `srv-1.fra`, which suggests that the view is of a WAN pool. */
 export function hasWanNames(view: PoolView): boolean {
   return serversOf(view).every(({ name, datacenter }) => name.endsWith(`.${datacenter}`));
 }

@@ -1,4 +1,11 @@
-/** Looks up the ends of a `ClosedPath` in a cluster's lists. The report, the rules and their sheet all ask here. */
+/**
+ * Resolves the names in a `ClosedPath` to members of a cluster. A closed path is traffic that a firewall may be
+ * blocking, with two ends: `at` (the near end) and `to` (the far end). For example, `wan:ams:nyc` resolves to the
+ * servers of ams and the servers of nyc, and `udp:web-2.fra` to web-2 and the members that gossip with it.
+ *
+ * The report, the firewall rules that open a path, and the check whether those rules have worked all use this file, so
+ * they agree on who is meant.
+ */
 import { msg, t, textOf } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -10,7 +17,7 @@ import { fullName } from "../kinds/subject.ts";
 import { addressOf, memberName, stateOf, type MemberId } from "../pool/poolView.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 
-/** Rows of the cluster's list. */
+/** The members at both ends of a path, as rows of the cluster's combined member list. */
 export interface Ends {
   readonly near: readonly MemberId[];
   readonly far: readonly MemberId[];
@@ -19,7 +26,7 @@ export interface Ends {
 export const LACKS_AN_END = msg`For firewall rules that cover both ends, add the URL of a server that lists both.`;
 export const BLOCKED_ON_PURPOSE = msg`You have saved rules that block this traffic. To let it pass again, run their undo, and remove them from the list.`;
 
-/** What a path calls the member in this row. Two datacenters may each have a srv-1. */
+/** The member's name in a path, such as `srv-1.fra`. It includes the datacenter, because two may each have a srv-1. */
 export function endName({ view }: WholeCluster, row: MemberId): string {
   return fullName(memberName(view, row), shownDatacenter(view, row));
 }
@@ -50,6 +57,7 @@ export function endsOf(path: ClosedPath, whole: WholeCluster): Result<Ends, stri
     : ok({ near, far });
 }
 
+/** The members that a name in a path stands for: the servers of that datacenter, or else the members with that name. */
 function rowsAt(name: string, rows: readonly MemberId[], whole: WholeCluster): MemberId[] {
   const { view } = whole;
   const servers = rows.filter(
@@ -60,7 +68,10 @@ function rowsAt(name: string, rows: readonly MemberId[], whole: WholeCluster): M
   return rows.filter((row) => endName(whole, row) === fullName(name, shownDatacenter(view, row)));
 }
 
-/** The living members that exchange the traffic with `near`. An agent that is cut off lists all of those as failed. */
+/**
+ * The far end of a path that names none: the running members that exchange this traffic with `near`. If none is listed
+ * as running, the failed ones are returned, because an agent that is cut off lists all its peers as failed.
+ */
 function peersOf(
   near: readonly MemberId[],
   rows: readonly MemberId[],
@@ -80,16 +91,20 @@ function peersOf(
   return living.length > 0 ? living : peers;
 }
 
-/** Gossip forgets the tags of a failed member, but a WAN pool has only servers. */
+/** Whether the member is a server. Gossip forgets a failed member's tags, but any member of a WAN pool is a server. */
 function isAnyServer(row: MemberId, whole: WholeCluster): boolean {
   return isServer(whole.view, row) || whole.placesOf(row).some(({ view }) => view.info.poolType === "wan");
 }
 
+/** Whether the member has left gracefully. Autopilot also marks a crashed server as left, which doesn't count. */
 function hasLeftInOrder(row: MemberId, { view }: WholeCluster): boolean {
   return stateOf(view.columns.state[row]) === "left" && !hasCrashed(view, row);
 }
 
-/** A server may have another address in the WAN pool. What an agent tells of other datacenters has none. */
+/**
+ * Whether the address that the member uses for this traffic is known. A server may have different addresses in its LAN
+ * pool and the WAN pool, and a member that is known only through another datacenter's API has no address at all.
+ */
 function isAddressKnown(row: MemberId, traffic: PathTraffic, whole: WholeCluster): boolean {
   return whole.placesOf(row).some(({ view, id }) => {
     const { kind, poolType } = view.info;
@@ -98,7 +113,10 @@ function isAddressKnown(row: MemberId, traffic: PathTraffic, whole: WholeCluster
   });
 }
 
-/** Whether opening the path would admit one side of a block to the other. Rules know a host by its addresses. */
+/**
+ * Whether opening the path would let traffic pass between two groups that the user has separated with saved firewall
+ * rules (`blocks`). Members are compared by IP address, as in the rules.
+ */
 export function crossesBlock(
   { near, far }: Ends,
   blocks: readonly SavedBlock[],

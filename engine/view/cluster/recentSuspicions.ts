@@ -1,6 +1,11 @@
 /**
- * The suspicions of the last minute, and what came of each. One lasts only seconds, too short to be read. They are
- * told from the events, and are no part of the report: they change no headline and no alarm.
+ * Lists the members that were suspected within the last minute, and what came of each suspicion. In SWIM a suspicion
+ * lasts only seconds, which is too short for a person to read, so the side bar and the dashboard keep showing it:
+ *
+ *     db-2: suspected by web-1 at 09:12:03, failed 4 s later, came back after 5 s
+ *
+ * The input is the event logs of a cluster's pools. The result is for display only: it is no part of the report, and
+ * changes no headline and no alarm.
  */
 import { t } from "../../base/message.ts";
 import type { EventLog, PoolEvent } from "../pool/event.ts";
@@ -8,18 +13,18 @@ import { clockText, durationText, wholeText } from "../text/formatting.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
 import { stateAt, type WholeCluster } from "./wholeCluster.ts";
 
-/** How long a suspicion is shown after the last thing that came of it. */
+/** How long a suspicion stays on the screen after its outcome. */
 const SHOWN_MS = 60_000;
-/** More than these are told in one line. */
+/** More suspicions than this are summed up in one line. */
 const TOLD_MAX = 3;
 
-/** Such as: web-1 suspected db-2 at 09:12:03; db-2 failed at 09:12:07, and came back at 09:12:12. */
+/** The course of one suspicion: web-1 suspected db-2 at 09:12:03; db-2 failed at 09:12:07, and came back at 09:12:12. */
 interface Course {
-  /** Undefined if only member lists told of it, which don't say who. */
+  /** Who raised the suspicion. Undefined if it was seen only in member lists, which don't say that. */
   readonly accuser: string | undefined;
-  /** Undefined if only its refutation was seen. */
+  /** When the suspicion began. Undefined if only its refutation was seen. */
   readonly fromMs: number | undefined;
-  /** `back`: it failed, and is alive again. */
+  /** `open`: the member is still suspect. `back`: it failed, and is alive again. */
   readonly outcome: "open" | "failed" | "back" | "left" | "refuted";
   readonly failedMs?: number;
   /** When the outcome was seen. */
@@ -27,10 +32,10 @@ interface Course {
 }
 
 export interface RecentSuspicion extends Course {
-  /** In the cluster's list. */
+  /** The suspected member's row in the cluster's combined member list. */
   readonly row: MemberId;
   readonly name: string;
-  /** Only the WAN pool has suspected this server; it is alive in its own. */
+  /** Only the WAN pool has suspected this server; it is alive in its LAN pool. */
   readonly isOverWan: boolean;
 }
 
@@ -41,7 +46,7 @@ export function recentSuspicions(
 ): RecentSuspicion[] {
   const byRow = new Map<MemberId, RecentSuspicion>();
 
-  // The LAN pools come first, and what they saw has priority.
+  // `whole.pools` has the LAN pools first, so a suspicion there wins over one in the WAN pool.
   for (const { view, nowMs, isStale } of whole.pools) {
     const courses = [...coursesIn(logOf(view.info.id)?.events ?? [], nowMs)].filter(
       ([, { outcome, lastMs }]) => (outcome === "open" ? !isStale : nowMs - lastMs < SHOWN_MS),
@@ -53,10 +58,10 @@ export function recentSuspicions(
       const id = ids.get(member);
       const row = id === undefined ? undefined : whole.rowOf({ view, id });
       if (id === undefined || row === undefined || byRow.has(row)) continue;
-      // A new reader of the pool has no event for what ended before its first list.
+      // After a reconnect, the log may lack the event that ended a suspicion, so check the member's current state.
       if (course.outcome === "open" && stateAt({ view, id }) !== "suspect") continue;
 
-      // A WAN pool notices a dead server minutes after its own pool, which is no news by then.
+      // A WAN pool notices a dead server minutes after its LAN pool does. Skip that late suspicion.
       const home = whole.placeOf(row);
       const isOverWan = view.info.poolType === "wan" && home.view.info.poolType === "lan";
       if (isOverWan && stateAt(home) !== "alive") continue;
@@ -70,7 +75,7 @@ export function recentSuspicions(
   return [...byRow.values()].sort((a, b) => (a.fromMs ?? a.lastMs) - (b.fromMs ?? b.lastMs));
 }
 
-/** Gossip may name an accuser after a list has told of the suspicion. */
+/** The member's accuser according to the view. Gossip may name one after a member list has already shown the suspicion. */
 function openAccuser({ accusations }: PoolView, id: MemberId): MemberId | undefined {
   return accusations.find(({ accused }) => accused === id)?.accuser;
 }
@@ -79,7 +84,7 @@ function idsByName(view: PoolView): Map<string, MemberId> {
   return new Map(Array.from({ length: view.count }, (_, id) => [memberName(view, id), id]));
 }
 
-/** By member. A page that shows a past moment also has the events after it. */
+/** The latest suspicion of each member, by name. Events after `nowMs` are skipped, for a page that shows a past moment. */
 function coursesIn(events: readonly PoolEvent[], nowMs: number): Map<string, Course> {
   const courses = new Map<string, Course>();
   for (const event of events) {
@@ -91,6 +96,7 @@ function coursesIn(events: readonly PoolEvent[], nowMs: number): Map<string, Cou
   return courses;
 }
 
+/** Advances a member's suspicion by one event. Undefined means that there is no suspicion to show. */
 function courseAfter(course: Course | undefined, event: PoolEvent): Course | undefined {
   const { kind, atMs: lastMs, by, isAccusation } = event;
   const open =
@@ -104,7 +110,7 @@ function courseAfter(course: Course | undefined, event: PoolEvent): Course | und
   if (kind === "memberRefuted")
     return { accuser: open?.accuser, fromMs: open?.fromMs, outcome: "refuted", lastMs };
 
-  // After a failure whose suspicion wasn't seen, an earlier outcome would mislead.
+  // If the suspicion before this failure wasn't seen, show nothing: an older "refuted" would mislead.
   if (kind === "memberFailed") return open && { ...open, outcome: "failed", failedMs: lastMs, lastMs };
   if (kind === "memberJoined")
     return course?.outcome === "failed" ? { ...course, outcome: "back", lastMs } : undefined;

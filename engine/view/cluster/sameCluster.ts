@@ -1,6 +1,13 @@
 /**
- * Whether an agent's API belongs to the cluster of another view. Names prove nothing, since two clusters may both
- * be dc1, and be built with the same names and addresses.
+ * Decides whether an agent's HTTP API and another observed pool belong to the same cluster, and if so, picks the API's
+ * answers about Raft that apply to that pool. Gossip doesn't show who leads, so `observe/cluster/clusterWatch.ts`
+ * passes those answers on to the pool.
+ *
+ * Names and addresses prove nothing: staging and production may both be dc1, with a srv-1 at 10.0.0.4. So the node id
+ * (the tag `id`) is compared too.
+ *
+ * Throughout, `api` is the view that was read from an API, and `view` is the pool that it is compared with. An API is
+ * "Raft only" while it gives no member list, as in an outage, but servers still say who leads.
  */
 import type { RingReadings } from "../pool/ringCopy.ts";
 import { formatAddress } from "../../base/address.ts";
@@ -15,19 +22,19 @@ import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft
 
 /** What the APIs of a cluster last said about Raft. */
 export interface SharedRaft {
-  /** With IDs and votes, and the time of reading. */
+  /** Raft's configurations, with each peer's ID and vote, and the time of reading. */
   readonly configurations: readonly ReportedRaft[];
   readonly answers: readonly RaftAnswer[];
-  /** A cluster without Raft shares its rings instead. */
+  /** For Loki, Mimir and Tempo, which have no Raft: the hash rings that the cluster's other sources have read. */
   readonly rings?: RingReadings;
 }
 
 /**
- * The view's row of the agent whose API is asked: the one with its name, address and node id. If the token may not ask
- * who answers, any server that runs stands for that agent.
+ * Finds the agent behind `api` among the members of `view`, by its name, address and node id. If the ACL token may not
+ * ask which agent answers, any running server in the API's list stands in for it.
  */
 function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
-  // Nomad has one pool, which its API calls a WAN pool.
+  // Nomad has only one pool, but its API calls that a WAN pool, so the types needn't match there.
   const isSameType = api.info.poolType === view.info.poolType || PRODUCTS[api.info.kind].onlyServersGossip;
   if (api.info.attach !== "api" || !isSameType) return undefined;
   if (api.count === 0) return peerIn(view, api) ?? hostIn(view, api);
@@ -40,12 +47,15 @@ function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
     const row = id === undefined ? undefined : memberRow(view, id);
     return row?.address === agent.address && row.tags["id"] === agent.tags["id"] ? row : [];
   });
-  // Once that agent is gone, the servers that are asked in its place stand for it.
+  // If the agent is gone, other servers are asked about Raft in its place, and one of them stands in for it.
   const standIn = isRaftOnly(api) ? peerIn(view, api) : undefined;
   return rows.find(({ state }) => isActive(state)) ?? standIn ?? rows[0];
 }
 
-/** An API that gives no member list has only addresses to go by: those of Raft's peers, and its own. */
+/**
+ * For an API that gives no member list: a running server of `view` whose address is among the API's Raft peers or, if
+ * the API names no peers, is the API's own host.
+ */
 function peerIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | undefined {
   return serversOf(view).find(({ state, ip, tags }) => {
     const rpc = formatAddress({ ip, port: Number(tags["port"]) });
@@ -55,7 +65,7 @@ function peerIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | und
   });
 }
 
-/** A client that reaches no server names no peers either. */
+/** For the API of a client that reaches no server, and so names no Raft peers: the running member at the API's host. */
 function hostIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | undefined {
   const host = raftAnswers.find(({ hasOnlyProof }) => hasOnlyProof)?.apiHost;
   if (host === undefined) return undefined;
@@ -64,7 +74,7 @@ function hostIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | und
   return rows.find(({ state, ip }) => isActive(state) && ip === host);
 }
 
-/** Whether the API says who it is, and the view doesn't list that agent. */
+/** Whether the API is known to belong to another cluster: its agent can be identified, and `view` doesn't list it. */
 export function isStrangerTo(view: PoolView, api: PoolView): boolean {
   const isIdentified = api.reporters[0]?.member !== undefined || serversOf(api).length > 0;
   return isIdentified && agentIn(view, api) === undefined;
@@ -82,8 +92,8 @@ export function isApiOf(view: PoolView, api: PoolView): boolean {
 }
 
 /**
- * Whether two ways that are said to lead into one pool do so. Unlike `isApiOf`, it holds while the API's agent restarts,
- * and for members without node ids.
+ * Whether two sources that are supposed to show one pool really do: one is the other's API, or they have a running
+ * member in common. Unlike `isApiOf`, this holds while the API's agent restarts, and for members without node ids.
  */
 export function showSamePool(a: PoolView, b: PoolView): boolean {
   if (isApiOf(a, b) || isApiOf(b, a)) return true;
@@ -98,7 +108,10 @@ const runningIn = memoize((view: PoolView) => {
   return new Set(running.map(({ name, address, tags }) => `${name} ${address} ${tags["id"] ?? ""}`));
 });
 
-/** The latest answers of the APIs whose agents run in this pool, and of the servers that are asked in their place. */
+/**
+ * What the APIs of this pool's agents last said about Raft, including the servers asked in place of an agent that is
+ * gone.
+ */
 export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
   const configurations: ReportedRaft[] = [];
   const answers: RaftAnswer[] = [];
@@ -116,7 +129,10 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
   return { configurations, answers };
 }
 
-/** For an API whose agent knows no leader: the answers of other APIs of the same Raft that reach one. */
+/**
+ * Here `view` is itself read from an API. If its agent knows no leader, returns the answers of the other APIs that do
+ * reach a leader among the same Raft peers. They show that only this agent has lost the leader.
+ */
 export function leadersFor(view: PoolView, apis: readonly PoolView[]): RaftAnswer[] {
   const [own] = view.raftAnswers ?? [];
   if (own?.leader !== "") return [];
@@ -129,7 +145,10 @@ export function leadersFor(view: PoolView, apis: readonly PoolView[]): RaftAnswe
     .filter((answer) => answer.proof?.outcome === "reached" && isOfSameRaft(answer));
 }
 
-/** An API that isn't shown has no other way to say that it has stopped answering. */
+/**
+ * If the API has stopped answering although its agent is running, returns that failure as an answer about Raft. It is
+ * for an API that is read only for Raft, which has no place of its own on the screen to show the failure.
+ */
 export function failureFor(view: PoolView, api: PoolView): RaftAnswer[] {
   const agent = agentIn(view, api);
   const { address, problem } = api.reporters[0] ?? {};
@@ -150,8 +169,8 @@ export function failureFor(view: PoolView, api: PoolView): RaftAnswer[] {
 }
 
 /**
- * What an API in another datacenter has heard from the servers that this pool lists. Only together do they show that
- * ams has no leader, and which of its servers are down.
+ * The answers that an API in another datacenter has fetched from the servers of `view`. For example, an agent in fra
+ * learns that ams has no leader, and the pool of ams shows which of its servers are down.
  */
 export function forwardedFor(view: PoolView, api: PoolView): RaftAnswer[] {
   const servers = serversOf(view);
@@ -161,6 +180,6 @@ export function forwardedFor(view: PoolView, api: PoolView): RaftAnswer[] {
         datacenter === forwardedTo && peers.some(({ address }) => address === rpcAddressOf(view, id)),
     );
   const answers = isAnswering(api) ? (api.raftAnswers ?? []).filter(isListed) : [];
-  // The path to them begins at the API's agent, so its own pool reports on that.
+  // Drop `proof`, which says whether the request got through. The pool of the API's own agent reports on that.
   return answers.map(({ proof: _proof, ...answer }) => answer);
 }

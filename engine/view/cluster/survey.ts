@@ -1,4 +1,15 @@
-/** What a source has looked at, and what it has counted there. */
+/**
+ * A survey says what Lanekeeper has read of a cluster, and what it has counted there. For example: "the LAN pool of fra
+ * and the WAN pool were read; 41 members are alive and web-7 is failed; srv-2 leads fra; no logs were given".
+ *
+ * Findings say what is wrong. The report needs the survey to tell "healthy" from "not checked".
+ * `judge/gather/surveyPools.ts` makes the survey of a live cluster, and `diagnose/examine/examine.ts` that of pasted
+ * text or of a health check's pings.
+ *
+ * In field names, a `cluster` is one datacenter of Consul or one region of Nomad. A "watch" is a run that keeps reading
+ * a live cluster. To "accept" something is the user's way to say that it is known and needs no alarm. A "leftover" is a
+ * client that failed long ago, or at an unknown time, and is still listed.
+ */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, type PoolKind, type PoolType } from "../../base/products.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
@@ -7,80 +18,93 @@ import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
 
 export interface Survey {
   readonly kind: PoolKind;
-  /** The pools of which it has a member list. */
+  /** The types of the pools whose member lists were read. */
   readonly poolTypes: readonly PoolType[];
-  /** In a watch, those of its lists that are current. */
+  /** Only in a watch: the member lists that are up to date. */
   readonly lists?: readonly CurrentList[];
-  /** The datacenters or regions whose members it lists, and those of which it knows only servers. */
+  /** The datacenters or regions whose members were listed. */
   readonly clusters: readonly string[];
+  /** The datacenters or regions of which only the servers are known, for example from the WAN pool. */
   readonly remote: readonly string[];
-  /** Those of `clusters` that the user has named. By default all of them. */
+  /** Those of `clusters` that the user pointed Lanekeeper at, as opposed to those that it discovered. Defaults to all. */
   readonly home?: readonly string[] | undefined;
   /** The datacenters of a watched WAN pool whose LAN pools aren't watched. */
   readonly withoutClients?: readonly string[] | undefined;
+  /** What an agent's API says about Consul's other datacenters. */
   readonly federated?: Federated | undefined;
-  /** The API that gave no list, and so no name of a datacenter. */
+  /** The address of an API that gave no member list. Texts name the cluster by it, since no datacenter name is known. */
   readonly unlistedAt?: string | undefined;
   /** The members are those of one admin partition of Consul Enterprise. */
   readonly isOnePartition?: boolean;
   readonly alive: number;
   readonly down: readonly DownMember[];
-  /** Each datacenter or region has a Raft of its own. One may have several entries, from several member lists. */
+  /**
+   * The leader and the server counts of each datacenter or region. One datacenter may have several entries, from
+   * several member lists; `leadershipOf` combines them.
+   */
   readonly servers: readonly Leadership[];
   /** The datacenter of each missing server whose absence is accepted. `servers` still counts it as missing. */
   readonly acceptedServers?: readonly string[];
-  /** The failed clients that an accepted number of leftovers covers. */
+  /** The names of the failed clients that are covered by an acceptance such as `leftovers=20`. */
   readonly acceptedLeftovers?: readonly string[];
-  /** They would be an error, and nothing shows that they are old. */
+  /**
+   * Set if the `acceptedLeftovers` are so many that they would be an error, and a single check can't show that they
+   * failed long ago. They may be a fresh mass failure (a "wave").
+   */
   readonly isWaveAccepted?: boolean;
   /** The datacenters that are left out, because their absence is accepted. */
   readonly acceptedDatacenters?: readonly string[];
+  /** Whether the hash rings of Loki, Mimir or Tempo were read. `none`: the product has no rings. */
   readonly rings: "none" | "unread" | "read";
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
-  /** In a live pool without Raft: how many of the running members the user has named, and how many not. */
+  /** In a live pool without Raft: how many running members are at addresses that the user gave, and how many aren't. */
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
-  /** Mimir or Tempo, whose data may be in partitions of Kafka. No source reads who owns those. */
+  /** The product may be Mimir or Tempo, which can keep data in Kafka partitions. Who owns those isn't checked. */
   readonly mayHavePartitions?: boolean;
   /** The ring has one ingester, and the replication factor is unknown. */
   readonly hasLoneIngester?: boolean | undefined;
-  /** A pasted table without the servers' tags. */
+  /** The input is a pasted member table without tags, such as `consul members` prints without `-detailed`. */
   readonly lacksTags?: boolean;
+  /** Whether the members were pinged. */
   readonly hasProbes: boolean;
-  /** What a check has proved, if all its pings were answered. */
+  /** The text for the report's Network row. Set only if all pings of a health check were answered. */
   readonly pinged?: Message | undefined;
-  /** The members of a LAN pool whose hosts have neither answered a check, nor refused it. */
+  /** The members of a LAN pool whose hosts neither answered a health check nor refused it, as behind a firewall. */
   readonly silent?: readonly string[] | undefined;
+  /** How many links between datacenters there are, and on how many of them pings pass or fail. */
   readonly links?: LinkCount | undefined;
-  /** Only in a watch whose WAN pool answers. */
+  /** What the WAN pool shows. Only in a watch, and only while that pool answers. */
   readonly wan?: CurrentWan | undefined;
   readonly hasLogs: boolean;
 }
 
 interface CurrentWan {
-  /** The datacenters of which it lists a server as alive. */
+  /** The datacenters that have an alive server in the WAN pool. */
   readonly alive: readonly string[];
-  /** The links on which the last ping was answered. */
+  /** The pairs of datacenters between which the last ping was answered. */
   readonly passing: readonly (readonly [string, string])[];
 }
 
 interface CurrentList {
   readonly poolType: PoolType;
   readonly datacenter: string;
+  /** False if members may be missing from the list, for example because ACLs filter it. */
   readonly isWhole: boolean;
+  /** The list was read on the gossip port, and not from an API. */
   readonly isByGossip: boolean;
 }
 
 export interface DownMember {
   readonly name: string;
   readonly state: "failed" | "suspect";
-  /** "" if gossip has forgotten its tags. */
+  /** The member's datacenter; "" if gossip has forgotten its tags. */
   readonly cluster: string;
   readonly isServer: boolean;
   /** Its tags say that it is a client. A member without tags is neither. */
   readonly isClient?: boolean;
   readonly isLeftover?: boolean;
-  /** The asked agent has forgotten it, and so refuses a force-leave. */
+  /** Only Consul's catalog still has the member. The agent that we ask has forgotten it, and would refuse a force-leave. */
   readonly isOnlyInCatalog?: boolean;
 }
 
@@ -98,7 +122,7 @@ export const EMPTY_SURVEY: Survey = {
   hasLogs: false,
 };
 
-/** Sorts the names of datacenters into `clusters` and `remote`. `listed` are known to have members in the list. */
+/** Divides datacenters into a survey's `clusters` (those in `listed`) and `remote` (the others that `servers` has). */
 export function placesOf(
   listed: readonly string[],
   servers: readonly Leadership[],
@@ -109,32 +133,41 @@ export function placesOf(
   return { clusters: named(listed), remote: named(remote) };
 }
 
+/** What a sentence calls the surveyed cluster, such as "ams and fra" or "this pool". */
 export function placeOf({ clusters, unlistedAt }: Pick<Survey, "clusters" | "unlistedAt">): Message {
   if (clusters.length > 0) return listed(clusters);
   return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
 }
 
-/** Serf remembers its dead, so one address is enough there, and only several are taken for a list of its members. */
+/**
+ * The value of `Survey.peers`. In a pool that forgets failed members, the addresses that the user gave are the only
+ * record of who should be there. Products with Raft need no such record. Serf keeps listing failed members, so there
+ * the addresses count as a list of members only if the user gave several.
+ */
 export function peerCount(kind: PoolKind, named: number, unnamed: number): Survey["peers"] {
   return hasRaft(kind) || (hasForceLeave(kind) && named < 2) ? undefined : { named, unnamed };
 }
 
-/** Whether the running members are exactly those that the user has named. One address names no cluster. */
+/** Whether the user gave the address of every running member. A single address is only a way in, and doesn't count. */
 export function areAllNamed({ peers }: Survey): boolean {
   return peers !== undefined && peers.named > 1 && peers.unnamed === 0;
 }
 
+/** The leader and the server counts of each datacenter in `survey.clusters`. */
 export function ownServers(survey: Survey): Leadership[] {
   return (survey.clusters.length === 0 ? [""] : survey.clusters).map((cluster) =>
     leadershipOf(cluster, survey),
   );
 }
 
-/** One list may have the leader, and another the count. */
+/**
+ * Combines the survey's entries about the servers of one datacenter: one entry may have the leader, and another the
+ * counts. If entries disagree, the one that says "no leader" wins.
+ */
 export function leadershipOf(cluster: string, { servers }: Survey): Leadership {
   const all = servers.filter((each) => each.cluster === cluster);
   const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
-  // An answer that was forwarded has the number of peers, but no list that shows which of them run.
+  // Prefer an entry that knows which servers run. An answer forwarded from another datacenter has only their number.
   const counts = [best, ...all].filter((each) => each?.size);
   const {
     size = 0,
@@ -146,7 +179,10 @@ export function leadershipOf(cluster: string, { servers }: Survey): Leadership {
   return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running, gone };
 }
 
-/** Gossip, the RPC port and pasted text may name a leader. Only an API shows that an agent's requests reach it. */
+/**
+ * Whether some datacenter has a known leader to which no request was tried. Gossip, the RPC port and pasted text can
+ * name a leader, but only an API shows that an agent's requests reach it.
+ */
 export function hasUntriedLeader(survey: Survey): boolean {
   const tried = survey.servers.filter(({ proof = "unchecked" }) => proof !== "unchecked");
   return ownServers(survey).some(
@@ -154,7 +190,7 @@ export function hasUntriedLeader(survey: Survey): boolean {
   );
 }
 
-/** Whether only a leader was asked to reach itself, although other agents depend on reaching it. */
+/** Whether the only agent seen to reach the leader is the leader itself, which proves nothing for the other agents. */
 export function isLeaderOwnWitness(survey: Survey): boolean {
   return (
     survey.alive > 1 &&
@@ -162,7 +198,10 @@ export function isLeaderOwnWitness(survey: Survey): boolean {
   );
 }
 
-/** Gossip forgets a failed member's tags. It is still a client if every server of its datacenter is accounted for. */
+/**
+ * Whether a member that is down is known to be a client. Gossip forgets a failed member's tags, so a member without
+ * tags counts as a client if all servers of its datacenter are accounted for.
+ */
 export function isKnownClient(
   { cluster: datacenter, isClient, isServer }: Omit<DownMember, "name" | "state">,
   survey: Survey,

@@ -1,6 +1,14 @@
 /**
- * The pools of one cluster as one list of members, which every screen shows. A member's own LAN
- * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
+ * Joins the observed pools of one cluster into one combined member list, which the report and every screen use.
+ *
+ * For example, Lanekeeper observes the LAN pool of fra and the WAN pool. The server that they list as srv-1 and
+ * srv-1.fra becomes one row, and the servers of ams, which only the WAN pool lists, are appended. If pools disagree
+ * about a member's state, its own LAN pool wins (see `RANKS`).
+ *
+ * - A "row" is a member's id in the combined list.
+ * - A "place" (`MemberRef`) is the same member in the view of one pool. Firewall rules, runbooks and commands are made
+ *   from the view of one pool, which `placeOf` finds for a row.
+ * - `own` is the cluster's main pool, from which the others were found.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
@@ -37,18 +45,18 @@ import {
 
 export interface ObservedPool {
   readonly view: PoolView;
-  /** By default the time of the view. */
+  /** The current time on the pool's clock, ms since 1970. Defaults to the time of the view. */
   readonly nowMs?: number;
   /** The pool is no longer asked, or a problem keeps the observer from asking. */
   readonly isFailing?: boolean;
   /** The merges and questions that the user has answered with "they are meant to be one pool". */
   readonly meant?: readonly MeantPool[];
-  /** What comparing it with other observed pools has shown, such as that they are one. */
+  /** Findings that come from comparing this pool with other observed pools, such as that two of them are really one. */
   readonly compared?: readonly FindingRow[];
 }
 
 export interface ClusterPool extends Required<ObservedPool> {
-  /** Its member list is out of date: it gives none any more, or is no longer observed. */
+  /** The pool's member list is out of date: the pool has stopped answering with a list, or is no longer observed. */
   readonly isStale: boolean;
 }
 
@@ -62,7 +70,7 @@ export interface MemberRef {
 export interface PoolFinding {
   readonly view: PoolView;
   readonly finding: FindingRow;
-  /** The same, with the rows of the combined list as its members. */
+  /** The same finding, with its members translated to rows of the combined list. */
   readonly shown: FindingRow;
 }
 
@@ -76,13 +84,19 @@ export class WholeCluster {
   readonly own: PoolView;
   /** The first is `own`. */
   readonly pools: readonly ClusterPool[];
-  /** What an API tells of Consul's other datacenters. Undefined if none was asked for that. */
+  /** What an agent's API says about Consul's other datacenters. Undefined if no API was asked about them. */
   readonly federated: Federated | undefined;
-  /** A view for each of those whose own pool isn't read. Their members are in the combined list too. */
+  /**
+   * A view for each datacenter in `federated` whose LAN pool isn't observed. Their members are in the combined list
+   * too.
+   */
   readonly forwarded: readonly PoolView[];
   /** The combined member list. Members of `own` keep their ids; members of other pools are appended with new ids. */
   readonly view: PoolView;
-  /** Those of all pools, so one trouble may have several. The report says which count. */
+  /**
+   * The findings of all pools. Several pools may each have a finding about the same trouble; the report removes
+   * duplicates.
+   */
   readonly findings: readonly PoolFinding[];
   /** The servers that are alive in their LAN pool, but not in the WAN pool. */
   readonly offWan: readonly MemberId[];
@@ -112,12 +126,13 @@ export class WholeCluster {
     return this.places.get(row) ?? [this.placeOf(row)];
   }
 
-  /** The same member in the pools that know its state better. */
+  /** The same member in the pools that rank better than that of `place` (see `RANKS`). */
   betterPlaces(place: MemberRef): MemberRef[] {
     const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
     return all.filter((other) => this.rankOf(other) < this.rankOf(place));
   }
 
+  /** The member in the pool that decides its state. */
   placeOf(row: MemberId): MemberRef {
     return this.places.get(row)?.[0] ?? { view: this.own, id: row };
   }
@@ -142,7 +157,10 @@ export class WholeCluster {
     return view.columns.state.map((code, id) => state[this.rowOf({ view, id }) ?? -1] ?? code);
   }
 
-  /** The pool, with the addresses and tags that only another source of the same pool still has. Gossip forgets those of the dead. */
+  /**
+   * The view, with missing addresses and tags filled in from other sources of the same pool. Gossip forgets those of a
+   * failed member, but an API may still have them.
+   */
   completed(view: PoolView): PoolView {
     const others = this.pools.filter(
       ({ view: { info } }) => info.id !== view.info.id && info.poolType === view.info.poolType,
@@ -160,13 +178,14 @@ export class WholeCluster {
     }, view);
   }
 
+  /** For a finding of the combined view: the pool that it comes from, and the original finding there. */
   sourceOf(shown: FindingRow): PoolFinding {
     return this.findings.find((each) => each.shown === shown) ?? { view: this.own, finding: shown, shown };
   }
 
   /**
-   * Combines the logs, taking each member's events from the pool that decides its state. What else the WAN pool saw of a
-   * server keeps its name there, `name.datacenter`. `logs` is by pool id.
+   * Combines the pools' event logs, taking each member's events from the pool that decides its state. Changes of a
+   * server that only the WAN pool saw are added under its WAN name, such as srv-1.fra. `logs` is by pool id.
    */
   log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
     if (this.pools.length === 1) return own;
@@ -195,7 +214,10 @@ export class WholeCluster {
     return { ...own, events: all.sort((a, b) => a.atMs - b.atMs), before: [...before, ...wan.before] };
   }
 
-  /** The changes in the WAN pool that don't just follow one of the same server in `told`. */
+  /**
+   * The WAN pool's state changes, without those that only echo a change of the same server in `told` (see
+   * `WAN_LAG_MS`).
+   */
   private onlyInWan(told: readonly PoolEvent[], logs: Readonly<Record<string, EventLog>>): EventUpdate {
     const view = this.pools.slice(1).find((pool) => pool.view.info.poolType === "wan")?.view;
     const log = view && logs[view.info.id];
@@ -215,6 +237,7 @@ export class WholeCluster {
     };
   }
 
+  /** Builds the combined list, and fills `places` and `rows` on the way. */
   private joinMembers(): PoolView {
     const { own } = this;
     const byName = new Map(listedIn(own).map(({ fullName, id }) => [fullName, id]));
@@ -237,7 +260,7 @@ export class WholeCluster {
           continue;
         }
 
-        // Datacenters are often built with the same names.
+        // Datacenters often reuse names. If fra already has a web-1, that of ams is shown as web-1.ams.
         const name = takenNames.has(memberName(view, id)) ? fullName : memberName(view, id);
         takenNames.add(name);
         byName.set(fullName, count);
@@ -262,7 +285,10 @@ export class WholeCluster {
     return withKnownNames(this.withoutOutdated(combined), own);
   }
 
-  /** Adds a place to a row, and returns whether it now decides the state. If the pools agree, the first still does. */
+  /**
+   * Adds a place to a row, and returns whether the new place now decides the member's state. It does if it ranks best,
+   * and either has another state than the deciding place or replaces a stale one.
+   */
   private addPlace(row: MemberId, place: MemberRef): boolean {
     const known = this.placeOf(row);
     const all = this.places.get(row) ?? [known];
@@ -285,11 +311,12 @@ export class WholeCluster {
     return this.pools.every(({ isStale }) => isStale);
   }
 
-  /** Whether the pool is silent while another one answers. */
+  /** Whether this pool's list is out of date while another pool still answers. */
   isOutdated(view: PoolView): boolean {
     return this.pools.some((pool) => pool.view === view && pool.isStale) && !this.isOld;
   }
 
+  /** Sets the state of a running member to `unknown` if it comes from an outdated pool. */
   private withoutOutdated(view: PoolView): PoolView {
     if (!this.pools.some(({ isStale }) => isStale)) return view;
     const state = view.columns.state.map((code, row) =>
@@ -300,7 +327,8 @@ export class WholeCluster {
 
   private isOffWan(row: MemberId): boolean {
     const [place, ...others] = this.places.get(row) ?? [];
-    // A server that restarts just after Autopilot's force-leave stays "leaving" there. Out of reach, it would be "left".
+    // "leaving" doesn't count: a server that restarts just after Autopilot's force-leave stays "leaving" in the WAN
+    // pool. If it were unreachable, it would be "left".
     const isOff = (other: MemberRef): boolean =>
       this.rankOf(other) === RANKS.wan && !["alive", "leaving"].includes(stateAt(other));
     return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
@@ -324,6 +352,7 @@ function toClusterPool(pool: ObservedPool): ClusterPool {
   return { view, nowMs, isFailing, meant, compared, isStale };
 }
 
+/** Views of the datacenters that only `source`'s API describes. If the API couldn't read one, the WAN pool is preferred. */
 function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolView[] {
   const views = pools.map(({ view }) => view);
   const read = views.filter(({ info }) => info.poolType === "lan").map(ownDatacenter);
@@ -347,7 +376,7 @@ function mayBeSame(a: MemberRef, b: MemberRef): boolean {
   const idB = tagRecord(b.view, b.id)["id"];
   if (idA !== undefined && idB !== undefined) return idA === idB;
 
-  // Nothing else tells them apart across LAN and WAN. Within one type of pool, the address does.
+  // Without ids, the name must do between a LAN and a WAN pool. Between pools of one type, compare the addresses.
   if (a.view.info.poolType !== b.view.info.poolType) return true;
   const addressA = addressOf(a.view, a.id);
   const addressB = addressOf(b.view, b.id);
@@ -358,16 +387,19 @@ export function stateAt({ view, id }: MemberRef): MemberState {
   return stateOf(view.columns.state[id]);
 }
 
-/** The member `id` of another pool, with the row and the name that it gets. */
+/** A member to copy into the combined list: its `id` in its own pool, and the `row` and `name` that it gets. */
 interface Copy {
   readonly id: MemberId;
   readonly row: MemberId;
   readonly name: string;
-  /** Otherwise it only fills in what the row lacks. */
+  /** If false, the copy only fills in the `FACTS` that the row lacks. */
   readonly decidesState: boolean;
 }
 
-/** The columns that any source may fill. Gossip keeps only the name of a member that failed long ago, but an API has more. */
+/**
+ * The columns that any source may fill in. Gossip keeps only the name of a member that failed long ago, but an API has
+ * more.
+ */
 const FACTS = ["ip", "port", "tags", "datacenter", "versions", "release", "pod"] as const;
 type Fact = (typeof FACTS)[number];
 
@@ -392,7 +424,10 @@ function keepsValue(
   return !lacks(view, row, fact) && (!decidesState || lacks(other, id, fact));
 }
 
-/** Copies members of `other` into `view`. Its strings and tag sets are appended, so their ids shift. */
+/**
+ * Copies members of `other` into `view`, which then has `count` rows. The strings and tag sets of `other` are appended
+ * to those of `view`, so their ids shift.
+ */
 function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], count: number): PoolView {
   if (copies.length === 0) return view;
 

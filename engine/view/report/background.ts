@@ -1,13 +1,28 @@
-/** What is known about a cluster, and so is no news: clients that failed long ago, and what the user has accepted. */
+/**
+ * The "background" is what is already known about a cluster. `makeReport` takes it as an input, to tell new trouble
+ * from old. It comes from the user's `--accept` options and from the open incidents (`incidents/track.ts`).
+ *
+ * - To "accept" a condition is to say that it is known and needs no alarm, as in `--accept web-7`.
+ * - A "leftover" is a client that failed over ten minutes ago, or at an unknown time, and is still listed. Autoscaling
+ *   leaves many of them, so they aren't treated as new trouble.
+ * - A "wave" is a mass failure of clients (see `isWave`). Its clients don't become leftovers while its incident is
+ *   open.
+ */
 import { looksLikeIp, withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 
 export interface Background {
   readonly accepted: readonly Condition[];
-  /** The clients of open waves, as `name.datacenter`. They aren't leftovers, even if this process didn't see them fail. */
+  /**
+   * The clients of waves whose incident is open, as `name.datacenter`. They aren't leftovers, even if this process
+   * didn't see them fail.
+   */
   readonly inWaves: readonly string[];
-  /** Those of them that stand for a larger wave, of which an alert has kept only the first names. */
+  /**
+   * Those of `inWaves` that are only a sample of their wave: it was restored from an alert, which keeps only the first
+   * names.
+   */
   readonly samples?: readonly string[];
 }
 
@@ -22,12 +37,15 @@ export type Condition =
   /** `ams:nyc`: two datacenters don't reach each other. */
   | { readonly kind: "link"; readonly between: readonly [string, string] };
 
-/** A failure is news for this long. An accepted absence lapses when its subject has been back for as long. */
+/** A failure counts as new for this long. An accepted absence also expires once its subject has been back for this long. */
 export const NEWS_MS = 600_000;
 
 const WAVE_CLIENTS_MIN = 5;
 
-/** Whether so many clients have failed that it is an error: a third of them, and more than autoscaling leaves by chance. */
+/**
+ * Whether so many clients have failed that it is an error: at least a third of them, and at least five, which is more
+ * than autoscaling leaves behind by chance.
+ */
 export function isWave(failed: number, running: number): boolean {
   return failed >= WAVE_CLIENTS_MIN && 2 * failed >= running;
 }
@@ -40,7 +58,7 @@ export function parseCondition(text: string): Result<Condition, string> {
       : ok({ kind: "leftovers", max: Number(max) });
   }
 
-  // An Alertmanager goes by its address.
+  // An Alertmanager peer is named by its address, such as am-1:9094. Don't take that for a link between datacenters.
   if (looksLikeIp(withoutPort(text)) || /^[\w.-]+:\d{4,5}$/.test(text))
     return ok({ kind: "name", name: text });
 

@@ -1,4 +1,12 @@
-/** What a source hands to `makeReport`. None of it is ranked yet. */
+/**
+ * The inputs of `judge/makeReport.ts`: what was found in a cluster, what couldn't be read, and hints for wording the
+ * advice. Nothing here is rated or ranked yet.
+ *
+ * `Examined` comes from a one-time examination, such as that of pasted `consul members` output. `LiveReadings` come
+ * from a cluster that is being observed. A "finding" is something that a detector has found, such as "ams has no
+ * leader". A "gap" is something that keeps the report from saying "healthy" without being a finding, such as "the WAN
+ * pool didn't answer".
+ */
 import type { Message } from "../../base/message.ts";
 import type { Background } from "./background.ts";
 import type { SavedBlock } from "../kinds/closedPath.ts";
@@ -14,37 +22,40 @@ import type { TestClusterInfo } from "../pool/testClusterInfo.ts";
 /** A finding with its members by name. */
 export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
   readonly members: readonly string[];
-  /** Only the names or networks of the members suggest it. */
+  /** Set if only the names or networks of the members suggest the finding. */
   readonly isByLooks?: boolean | undefined;
   /** A log shows that something failed, but not why. */
   readonly isEffect?: boolean | undefined;
-  /** Its log line has a cause on the agent's own host, such as a full disk. */
+  /** The finding's log line names a cause on the agent's own host, such as a full disk. */
   readonly isLocal?: boolean | undefined;
-  /** The pasted text whose log lines are its evidence. */
+  /** The name of the pasted text whose log lines are the finding's evidence. */
   readonly loggedIn?: string | undefined;
 }
 
-/** What rules out an all-clear without a finding: mostly something that wasn't read, or a question to the user. */
+/** A reason not to call the cluster healthy that isn't a finding: mostly something unread, or a question to the user. */
 export interface Gap {
   readonly kind: ProblemKind;
   readonly sentence: Message;
-  /** A few words for it, if its kind has none. */
+  /** A short label, for a kind that has no label of its own. */
   readonly label?: Message;
-  /** By default the source itself. */
+  /** What the gap is about. Defaults to Lanekeeper's own source of data. */
   readonly subject?: Subject;
-  /** Its row in the report, if its kind doesn't say. With the status `ok` it is only a note. */
+  /**
+   * The report's row and status for this gap, instead of those of its kind. With the status `ok`, the gap is only a
+   * note.
+   */
   readonly effect?: Effect;
-  /** Set on a note that only says why these failed members weren't reached. */
+  /** On a note that only says why some failed members weren't reached: their names. */
   readonly aboutFailed?: readonly string[];
-  /** Set if nothing answers at this address, where a peer may be missing. */
+  /** An address that the user gave and at which nothing answers, so that a peer may be missing there. */
   readonly named?: Pick<NamedHost, "host" | "port">;
-  /** Set if it refuses our label or key instead. */
+  /** Set if something does run at that address, but refuses our gossip label or key. */
   readonly refuses?: Refused;
-  /** What to do about it. For a question, what protects data while it is open. */
+  /** What to do about the gap. For a question: how to protect the data until it is answered. */
   readonly step?: Step | undefined;
 }
 
-/** What one look has shown: pasted text, or the pings of one pool. */
+/** The result of a one-time examination: of pasted text, or of the pings of one pool. */
 export interface Examined {
   /** In the order in which to act on them. */
   readonly findings: readonly PlainFinding[];
@@ -57,25 +68,29 @@ export interface Examined {
 export interface PastedSummary {
   /** Without a member list, the text shows only what single agents saw. */
   readonly hasList: boolean;
-  /** What the text proves if it has no problem: `Nothing wrong in these 80 lines.` */
+  /** The sentence to show if the text has no problem, such as `Nothing wrong in these 80 lines.` */
   readonly allClear: Message;
-  /** The sentence of the gap that says what a log line means. */
+  /** The sentence of the gap that explains a log line. A headline shows it as it is, without "Can't tell:" in front. */
   readonly clue: Message | undefined;
 }
 
-/** What the sources of a live cluster show. `ClusterWatch.read` builds it for the command line, the editor and the dashboard. */
+/**
+ * What the sources of a live cluster show. `ClusterWatch.read` builds it for the command line, the editor and the
+ * dashboard.
+ */
 export interface LiveReadings {
   /** The sources that have answered. Undefined before the first answer. */
   readonly cluster?: WholeCluster | undefined;
-  /** The sources that are awaited, or have failed. */
+  /** One gap for each source that hasn't answered yet, or has failed. */
   readonly gaps?: readonly Gap[] | undefined;
   readonly background?: Background | undefined;
   /** There has been no answer, and a problem keeps the observer from asking. */
   readonly isFailing?: boolean | undefined;
+  /** The problem behind `isFailing`, such as a wrong gossip key. */
   readonly cause?: PoolProblem | undefined;
 }
 
-/** A health check of a cluster that has been watched since. */
+/** The results of an earlier health check, which pinged the members of a cluster that is still being observed. */
 export interface EarlierPings {
   /** When the check ended, ms since 1970. */
   readonly atMs: number;
@@ -86,24 +101,37 @@ export interface EarlierPings {
 
 /** Words and commands that depend on how the user reached the cluster. They never change a status. */
 export interface Hints {
-  /** What would check these rows, where the caller knows better than the general advice. */
+  /**
+   * For the rows Leader, WAN and Network: how the user can get the row checked, such as "add the URL of an agent". They
+   * replace the general advice.
+   */
   readonly leader?: Message | undefined;
   readonly wan?: Message | undefined;
   readonly network?: Message | undefined;
-  /** The arguments that reach the cluster, or name the pasted files. */
+  /**
+   * The command-line arguments that reach the cluster or name the pasted files, for the commands that the report
+   * suggests.
+   */
   readonly source?: string;
-  /** The two sides of a merge or a question, and the command that goes on with them. */
+  /** The names of the two sides of a merge, or of the groups about which the user is asked "one pool or two?". */
   readonly sides?: readonly string[] | undefined;
+  /** The command that starts to separate those sides. */
   readonly separate?: string | undefined;
   /** The command that declares all members to be one pool. */
   readonly onePool?: string;
   /** The command that removes all failed members. */
   readonly leaveAll?: string | undefined;
-  /** The command that writes the rules that open ports; "" on a page, which has a button. Without it, none are offered. */
+  /**
+   * The command that writes firewall rules to open ports; "" on a page, which has a button. If absent, no rules are
+   * offered.
+   */
   readonly openPorts?: string | undefined;
-  /** None are offered across these. */
+  /**
+   * The groups that the user has separated with saved firewall rules. The report never offers to open ports between
+   * them.
+   */
   readonly blocks?: readonly SavedBlock[] | undefined;
-  /** It is a single check, which can't tell when a member failed. */
+  /** Set for a single check, such as `check-pool`. Unlike continuous observing, it can't tell when a member failed. */
   readonly isOneLook?: boolean;
   /** What to do if something couldn't be read. */
   readonly toSettle?: Step;

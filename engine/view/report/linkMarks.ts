@@ -1,4 +1,10 @@
-/** What the report says about the link between two datacenters. A link is good only if something was seen to cross it. */
+/**
+ * Derives from the report how to show the link between two datacenters: a colour (`tone`) and a word, such as "broken"
+ * for fra and ams. The dashboard's picture and the side bar use it.
+ *
+ * A link is "good" only if something was seen to cross it. Without a problem and without such proof, it is "not
+ * checked".
+ */
 import { t } from "../../base/message.ts";
 import { hasNature } from "../kinds/problemKinds.ts";
 import { leadershipOf, type Survey } from "../cluster/survey.ts";
@@ -46,6 +52,10 @@ function wordFor(problems: readonly Problem[]): string {
   return worst.status === "error" ? t`broken` : t`broken?`;
 }
 
+/**
+ * What was seen to cross the link: a ping between servers at its two ends, a request from the observed datacenter to
+ * the leader of the other one, or gossip that keeps the servers of both alive in the WAN pool.
+ */
 function proofsOf(survey: Survey, ends: Ends): LinkMark["proofs"] {
   const { wan, home = [] } = survey;
   const far = ends.filter((name) => !home.includes(name));

@@ -1,4 +1,16 @@
-/** How each member looks on every screen: its state in the lists, coloured and worded by what the report says about it. */
+/**
+ * Decides how each member is shown in the side bar and the dashboard. A member's "mark" is a `look` (shape and colour)
+ * and a word. It starts from the member's gossip state, which the report's problems then refine:
+ *
+ *     gossip state   the report says                  look     word
+ *     failed         web-7 has failed                 failed   failed
+ *     failed         web-7 runs, but is cut off       warned   cut off
+ *     failed         web-7 is a leftover              known    leftover
+ *     alive          nothing about web-7              (no mark)
+ *
+ * A "leftover" is a client that failed long ago, or at an unknown time, and is still listed. A "row" is a member's id
+ * in the cluster's combined member list.
+ */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { t, textOf } from "../../base/message.ts";
 import { shownDatacenter } from "../members/datacenters.ts";
@@ -31,8 +43,10 @@ import {
 } from "./report.ts";
 
 /**
- * Each look has a shape and a colour. `warned`: the member runs, but a problem names it.
- * `known`: it is down, but that is no news, as for a leftover.
+ * Each look has a shape and a colour. Besides the gossip states, there are:
+ * - `warned`: the member runs, but a problem names it.
+ * - `recovering`: the member's trouble has just ended.
+ * - `known`: the member is down, but that needs no attention, as with a leftover.
  */
 export type Look = MemberState | "warned" | "recovering" | "known";
 
@@ -48,13 +62,16 @@ export interface MemberMark {
 export interface MemberMarks {
   /** By row of the cluster's list. Members that are alive and well have no entry. */
   readonly members: ReadonlyMap<MemberId, MemberMark>;
-  /** The state of each server in the WAN pool. It has no entry if that isn't known. */
+  /** By row: the colour for each server's state in the WAN pool. A server has no entry if that state isn't known. */
   readonly wan: ReadonlyMap<MemberId, Tone>;
 }
 
-/** The members of these findings run, whatever the lists say at the moment. */
+/** Kinds of finding whose members are running, even while gossip lists them as suspect or failed. */
 const RUNNING = ["cutOff", "flapping", "slowMember"] as const;
-/** These name a whole side, or all servers of a datacenter. A link or a box shows them. */
+/**
+ * Kinds of finding that name a whole side of a split, or all servers of a datacenter. The picture shows them on a link
+ * or on the group's box, so they don't mark each running member.
+ */
 const OF_GROUPS = ["split", "notJoined", "federation", "newFederation", "noLeader"] as const;
 
 const ALIVE = stateCode("alive");
@@ -67,7 +84,10 @@ export function memberMarks(whole: WholeCluster, report: Report): MemberMarks {
   return cached(whole)(report);
 }
 
-/** Which firewall rules a member's menu offers. A healthy member's has none. */
+/**
+ * Which firewall rules a member's context menu offers: `block` during a suspected merge, for a member that is in
+ * trouble or from the other pool; otherwise `open` for a member in trouble, if opening ports is safe.
+ */
 export function rulesOffered(
   row: MemberId,
   whole: WholeCluster,
@@ -108,7 +128,8 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
     if (retired.has(row)) return { look: "known", word: t`retired` };
     if (accepted.has(row)) return { look: "known", word: t`accepted` };
 
-    // A datacenter that is cut off accuses all others. The report believes only what is said about that one.
+    // The member's state may be the effect of another problem. If ams is cut off, its servers list all others as
+    // failed. So a member keeps its state only in the datacenter where the cause is, and is `unknown` elsewhere.
     const [effect] = explained.get(row) ?? [];
     if (effect?.explainedBy === undefined) return { look: "known", word: stateWord(state) };
     const look = whereIs(effect.explainedBy.subject).includes(shownDatacenter(view, row)) ? state : "unknown";
@@ -126,6 +147,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
 
 const halvesOf = memoize((view: PoolView) => opposingReporters(view, view.atMs) ?? []);
 
+/** Whether either half of a split pool lists the member as alive. */
 function runsOnItsSide({ view, id }: MemberRef): boolean {
   return halvesOf(view).some(({ states }) => states[id] === ALIVE);
 }
@@ -150,6 +172,7 @@ function ofDown(state: MemberState, problems: readonly Problem[]): MemberMark {
     : { look: state, word: stateWord(state) };
 }
 
+/** Computes `MemberMarks.wan`. */
 function inWan(whole: WholeCluster, { problems }: Report): Map<MemberId, Tone> {
   const tones = new Map<MemberId, Tone>();
   const view = whole.pools.find((pool) => pool.view.info.poolType === "wan" && !pool.isStale)?.view;
@@ -160,7 +183,7 @@ function inWan(whole: WholeCluster, { problems }: Report): Map<MemberId, Tone> {
     const row = whole.rowOf({ view, id });
     if (row === undefined) continue;
 
-    // Gossip goes around a single cut link, so that leaves a server in the pool.
+    // A broken link doesn't mark a server that is alive in the WAN pool: gossip reaches it through other datacenters.
     const isAlive = stateAt({ view, id }) === "alive";
     const own = (named.get(row) ?? []).filter(
       (each) => !isAlive || (isOfWan(each) && each.subject.kind !== "link"),
@@ -185,15 +208,16 @@ function isOfGroup(problem: Problem): boolean {
   return isKind(problem, ...OF_GROUPS) || (problem.finding !== undefined && hasTwoSides(problem.finding));
 }
 
+/** The word for a running member that a problem names. */
 function warningWord({ kind, finding, label }: Problem): string {
-  // The labels of these kinds are no words for a member, or repeat its name.
+  // These kinds need words of their own, because their labels don't describe a member, or repeat its name.
   if (kind === "unsteady") return t`unsteady`;
   if (kind === "oneApart") return t`apart`;
   if (kind === "gap" || kind === "serverUnready" || (finding !== undefined && countsServers(finding)))
     return t`not ready`;
   if (finding === undefined) return textOf(label);
 
-  // "Cut off" goes on in a line, but "UDP blocked" keeps its capitals.
+  // Lowercase the title ("Cut off" becomes "cut off"), unless it begins with an acronym ("UDP blocked").
   return textOf(titleOf(finding.kind)).replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase());
 }
 
@@ -201,7 +225,7 @@ function stateWord(state: MemberState): string {
   return textOf(STATE_NAMES[state]);
 }
 
-/** A peer that the report misses, but that its pool has forgotten. No list has a row for it. */
+/** A peer that the report says is missing, and that its pool has already forgotten, so that no list has a row for it. */
 export interface ForgottenPeer extends MemberMark {
   readonly name: string;
   /** `unknown` while it may only be restarting. */
@@ -245,7 +269,7 @@ export function marksAt(members: MemberMarks["members"], rows: readonly MemberId
   return rows.filter((row) => members.has(row)).flatMap((row) => members.get(row) ?? []);
 }
 
-/** Whether a server with this state in the WAN pool is out of reach there. */
+/** Whether a value of `MemberMarks.wan` means that the WAN pool can't reach the server. */
 export function isOffWan(tone: Tone | undefined): boolean {
   return tone === "outage" || tone === "trouble";
 }

@@ -1,4 +1,11 @@
-/** Whether a path that was closed is open again, by what the report says about its ends. Good news needs a source that would show the trouble. */
+/**
+ * Tells the user whether opening a firewall port has worked. The dashboard shows the result above the rules that open a
+ * `ClosedPath`, which is traffic that a firewall seemed to block. For UDP gossip to web-2, the text goes from "Waiting
+ * until the members reach web-2" to "It has worked: the members reach web-2 again".
+ *
+ * A report without problems isn't enough for the good news. Lanekeeper must also be reading something that would show
+ * the trouble if it were still there. The "near" end of a path is its `at`, here web-2.
+ */
 import { listed, t } from "../../base/message.ts";
 import { HERE, type ClosedPath } from "../kinds/closedPath.ts";
 import { endsOf, type Ends } from "../cluster/pathEnds.ts";
@@ -14,12 +21,12 @@ import { placesOf, rowsNamedBy } from "./places.ts";
 import { isOnlyMissedHere, type Problem, type Report } from "./report.ts";
 
 export interface PathMark {
-  /** `recovering`: it is read as open, but hasn't been for long. */
+  /** `recovering`: the traffic passes again, but hasn't for long. */
   readonly state: "closed" | "recovering" | "open" | "unknown";
   readonly text: string;
 }
 
-/** `report` is the one that the screens show, so it has what is unread or recovering. */
+/** `report` must come from `incidents/shownReport.ts`, which adds the problems that are recovering or can't be checked. */
 export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report): PathMark {
   const ends = endsOf(path, whole);
   if (!ends.ok || whole.isOld) return { state: "unknown", text: t`Can't tell whether it has worked` };
@@ -46,7 +53,10 @@ export function pathMark(path: ClosedPath, whole: WholeCluster, report: Report):
     : { state: "unknown", text: t`Can't tell yet whether ${who} ${whom}` };
 }
 
-/** The trouble may go on under another name, such as a failure or flapping, or a source that we have lost. */
+/**
+ * Whether a problem may mean that the path is still closed. Any problem at the near end counts, since a blocked port
+ * can also show as a failed or flapping member. So does a source that Lanekeeper can no longer read.
+ */
 function concerns(
   problem: Problem,
   { at }: ClosedPath,
@@ -62,13 +72,15 @@ function concerns(
   return placesOf(subject).some((name) => datacenters.includes(name));
 }
 
+/** Whether the problem is only the aftermath of a trouble that has ended. */
 function isPassing(problem: Problem): boolean {
   return problem.tone === "recovering" || problem.kind === "returned";
 }
 
 /**
- * Whether a quiet report means anything for this traffic. A member stays alive without UDP or RPC, so a list isn't enough.
- * Our pings don't test TCP or the way between two members. They only show that a guest is watching the member.
+ * Whether Lanekeeper would notice if this traffic were still blocked. A member stays alive without UDP or RPC, so a
+ * member list isn't enough. Our own pings test neither TCP nor the route between two members; an answer only shows that
+ * Lanekeeper is watching the member on its gossip port.
  */
 function isWatched(path: ClosedPath, ends: Ends, whole: WholeCluster, report: Report): boolean {
   const { traffic, to } = path;
@@ -90,6 +102,10 @@ function hasAnsweredOurPing(row: MemberId, whole: WholeCluster): boolean {
     );
 }
 
+/**
+ * Whether the report notes, for each member at the near end, that the other members reach it although this machine
+ * doesn't.
+ */
 function arePingedByMembers({ at }: ClosedPath, { notes }: Report): boolean {
   const reached = notes.filter(isOnlyMissedHere).flatMap(({ closed }) => closed?.at ?? []);
   return at.length > 0 && at.every((name) => reached.includes(name));

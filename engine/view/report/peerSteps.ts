@@ -1,4 +1,10 @@
-/** The steps for peers that are missing or apart, whether one pool shows that, or only several lists together. */
+/**
+ * The advice (a `Step`) for peers that are missing from a pool, or that run but don't reach the others. For example:
+ * "Start ingester-2 again, or check its network." In each function, `who` names the peers concerned.
+ *
+ * Two callers share it, so that they word it alike: `diagnose/steps/healthSteps.ts`, which sees the trouble in one
+ * pool, and `judge/gather`, which sees it by comparing the member lists of several peers.
+ */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { familyOf, hasForceLeave, PRODUCTS, type ProductId } from "../../base/products.ts";
 import { CLI, withValues } from "../text/commandWords.ts";
@@ -12,7 +18,10 @@ export function startPeer(who: Message): Step {
   ];
 }
 
-/** In a pool that forgets its dead, a cut looks like a peer that never joined. */
+/**
+ * For peers that run, but don't list each other. It advises checking both the network and the settings, because in a
+ * pool that forgets failed members, a network cut looks like a peer that never joined.
+ */
 export function reconnectPeers(product: ProductId, who: Message, port = 0): Step {
   const { join, label } = PRODUCTS[product].settings;
   const check = msg`Check routes and firewalls between ${who} and the others, for ${transportsOf(product)} on ${gossipPort(port)}.`;
@@ -23,6 +32,7 @@ export function reconnectPeers(product: ProductId, who: Message, port = 0): Step
   return [{ text }, ...keepMembers(product)];
 }
 
+/** For a peer that refuses the gossip key or the label that the other peers accept. */
 export function compareSecret(product: ProductId, who: Message, refuses: Refused): Step {
   const { label } = PRODUCTS[product].settings;
   const setting = label === undefined ? msg`label` : msg`\`${label}\``;
@@ -33,6 +43,7 @@ export function compareSecret(product: ProductId, who: Message, refuses: Refused
   ];
 }
 
+/** A caution not to remove members that look dead, but are running. */
 function keepMembers(product: ProductId): Step {
   if (hasForceLeave(product))
     return [{ text: msg`Don't force-leave the failed members: they are running.`, caution: "always" }];

@@ -1,4 +1,11 @@
-/** Where screens show the problems of a report: at which datacenter, link and member. All keep the report's order. */
+/**
+ * Finds where a report's problems belong on a screen: at which datacenter, pool, member, or row of the report. For
+ * example, "Quorum lost in ams" goes on the box of ams in the dashboard's picture, and on the node of ams in the side
+ * bar.
+ *
+ * The place follows from a problem's `subject`: members, a datacenter, a link between two datacenters, the sides of a
+ * merge, or Lanekeeper's own source of data. Nothing here ranks problems; each selection keeps the report's order.
+ */
 import { ownDatacenter } from "../members/datacenters.ts";
 import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, whereIs, type Subject } from "../kinds/subject.ts";
@@ -7,7 +14,11 @@ import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { Check } from "../kinds/reportParts.ts";
 import { divisionsIn, problemsIn, shareOf, type Problem, type Report } from "./report.ts";
 
-/** The problems of a datacenter, and then what is unread of `view`, the pool that lists its members. */
+/**
+ * The problems to show at a datacenter, whose members `view` lists. First come its own, then the reasons why its list
+ * wasn't read, then broken links that hide it, and last what the user has accepted there. Problems without a datacenter
+ * are included if the cluster has only one, or if `datacenter` is "".
+ */
 export function problemsAt(report: Report, datacenter: string, view: PoolView): Problem[] {
   const { clusters, remote } = report.survey;
   const takesUnplaced = datacenter === "" || clusters.length + remote.length <= 1;
@@ -20,7 +31,7 @@ export function problemsAt(report: Report, datacenter: string, view: PoolView): 
   ];
 }
 
-/** What is accepted is no news, but it doesn't make its datacenter well. */
+/** The accepted problems of a datacenter, with the tone `known`: they raise no alarm, but it must not look healthy. */
 function acceptedAt({ accepted }: Report, datacenter: string): Problem[] {
   return accepted
     .flatMap((each) =>
@@ -31,7 +42,10 @@ function acceptedAt({ accepted }: Report, datacenter: string): Problem[] {
     .map((problem) => ({ ...problem, tone: "known" }));
 }
 
-/** A LAN pool that hasn't answered belongs to its own datacenter, whichever pool has led to it. */
+/**
+ * The problems that say why the datacenter's members weren't read. If the LAN pool of ams was found through fra and
+ * hasn't answered, that is shown at ams, not at fra.
+ */
 function unreadAt(report: Report, datacenter: string, view: PoolView): Problem[] {
   const isOfOtherPool = ({ kind, subject }: Problem): boolean =>
     (kind === "awaited" || kind === "unreached") && whereIs(subject).length > 0;
@@ -41,7 +55,10 @@ function unreadAt(report: Report, datacenter: string, view: PoolView): Problem[]
   ];
 }
 
-/** A link blames neither end. But a datacenter that is known only through that link isn't known to be well. */
+/**
+ * The broken links that lead to a datacenter, with the tone `doubt`. A broken link isn't the fault of either end, but a
+ * datacenter that is seen only across it can't be shown as healthy.
+ */
 function cutsBefore({ problems }: Report, datacenter: string): Problem[] {
   return problems
     .filter(({ subject }) => subject.kind === "link" && subject.between[1] === datacenter)
@@ -63,14 +80,20 @@ export function unreadIn(report: Report, view: PoolView): Problem[] {
   );
 }
 
-/** Trouble with the servers of a datacenter that this one is only federated with stands in the WAN row. */
+/**
+ * The report's row for a problem. That is `check`, except that trouble with the members, servers or leader of a remote
+ * datacenter (one of which only the servers are known) goes into the WAN row.
+ */
 export function rowFor(check: Check, subject: Subject | undefined, { remote }: Survey): Check {
   const places = subject === undefined ? [] : datacentersIn(subject);
   const isElsewhere = places.length > 0 && places.every((name) => remote.includes(name));
   return isElsewhere && ["members", "servers", "leader"].includes(check) ? "wan" : check;
 }
 
-/** The first sign of a merge or a split that concerns these members of a pool. `datacenter` is theirs, as far as known. */
+/**
+ * The first sign of a merge or a split that concerns the pool `view`. A force-leave checks this, because failed members
+ * may then still be running. `datacenter` is that of the members to be removed, if known.
+ */
 export function divisionAt(report: Report, view: PoolView, datacenter = ""): Problem | undefined {
   const here = [datacenter, ownDatacenter(view)].filter((name) => name !== "");
   return divisionsIn(report).find((problem) => {
@@ -86,7 +109,7 @@ export function divisionAt(report: Report, view: PoolView, datacenter = ""): Pro
   });
 }
 
-/** Its datacenters, or the ends of its link. */
+/** The datacenters that a subject involves; for a link, both ends. */
 export function placesOf(subject: Subject): readonly string[] {
   return subject.kind === "link" ? subject.between : datacentersIn(subject);
 }
@@ -107,18 +130,24 @@ export function rowsNamedBy(
 
 export type LiveProblem = Problem & { readonly live: PoolFinding };
 
-/** Those that are findings of a watched pool. */
+/** The problems that are findings of a pool that is observed live. */
 export function liveAmong(problems: readonly Problem[]): LiveProblem[] {
   return problems.filter((problem): problem is LiveProblem => problem.live !== undefined);
 }
 
-/** The findings besides the headline's. Those that another explains, or that follow a repair, stay under their checks. */
+/**
+ * The live findings that the overview lists in addition to the one in the headline. Findings that another problem
+ * explains, or that are recovering, are left out: they appear only under their rows.
+ */
 export function otherFindings({ problems: [, ...rest], notes }: Report): LiveProblem[] {
   const others = rest.filter(({ explainedBy, tone }) => explainedBy === undefined && tone !== "recovering");
   return liveAmong([...others, ...notes]);
 }
 
-/** Whether it comes from comparing two observed pools. Then it has no sides, and no command can look it up. */
+/**
+ * Whether the finding comes from comparing two observed pools, and so isn't in the view of either. Such a finding has
+ * no sides, and no command can look it up by its id.
+ */
 export function isCompared({ view, finding }: Pick<PoolFinding, "view" | "finding">): boolean {
   return finding.members.length === 0 && !view.findings.some(({ id }) => id === finding.id);
 }

@@ -1,6 +1,10 @@
 /**
- * The report in the words and numbers that scripts rely on: JSON's values, exit codes, and the piped `Verdict:` line.
- * They are released, so they keep their meaning. An error isn't "can't tell", but for the one question of `diagnose`.
+ * Translates a report into the values that scripts rely on: JSON fields, exit codes, and the `Verdict:` line of piped
+ * output. These are part of the released interface, so their spelling and meaning must not change.
+ *
+ * Each command has its own scale. For example, a datacenter without a leader has the outcome `trouble`, and makes
+ * `check-pool` exit with 1. A problem with the status `error` is never reported as "can't tell", with one exception: in
+ * `diagnose`, a merge that only the members' names or networks suggest.
  */
 import { t, type Message } from "../../base/message.ts";
 import { isOnlyInformation } from "../kinds/findingKinds.ts";
@@ -25,7 +29,7 @@ export type Outcome = (typeof OUTCOMES)[number];
 export function outcomeOf(report: Report): Outcome {
   if (hasMerge(report)) return "merged";
 
-  // A server that has just left may be restarting.
+  // `serverLeft` isn't trouble yet, because a server that has just left may only be restarting.
   const isTrouble = report.problems.some(
     ({ kind, tone }) => ["trouble", "known"].includes(tone) && kind !== "serverLeft",
   );
@@ -47,8 +51,9 @@ export function verdictLine(outcome: Outcome): string {
 /** The report as the JSON of every command has it. */
 export interface Assessment {
   readonly outcome: Outcome;
-  /** Kinds of findings and of other problems. */
+  /** The public names of the kinds of all problems and notes, each once. */
   readonly reasons: readonly string[];
+  /** What wasn't checked, such as `raft` or `logs`. `unchecked.ts` has all values. */
   readonly unchecked: readonly string[];
   readonly uncheckedText: Message;
   readonly status: Report["status"];
@@ -75,7 +80,7 @@ export function toAssessment(report: Report): Assessment {
   };
 }
 
-/** The two fields of `observe` and `replay`. */
+/** The fields `verdict` and `assessment` in the JSON of `observe` and `replay`. */
 export function verdictJson(report: Report): object {
   const reasons = reasonsOf(report).map((each) => ({ kind: releasedKind(each), sentence: each.sentence }));
   return { verdict: { outcome: outcomeOf(report), reasons }, assessment: toAssessment(report) };
@@ -91,7 +96,7 @@ function kindsOf(problems: readonly Problem[]): string[] {
   return [...new Set(problems.map(releasedName))];
 }
 
-/** The `gaps` of `check-pool`: all that is neither a finding nor a member's state. */
+/** The field `gaps` in the JSON of `check-pool`: the problems and notes that are neither a finding nor a member's state. */
 export function gapsIn(report: Report): Problem[] {
   const known: readonly ReleasedKind[] = ["split", "problem", "offWan", "serverCrashed", "failed", "suspect"];
   return reasonsOf(report).filter(
@@ -122,11 +127,14 @@ export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "me
   if (verdict !== "problem" && isWanUnreached(report)) return OBSERVE_CODES.unread;
   if (verdict !== undefined) return OBSERVE_CODES[verdict];
 
-  // In an outage, an API may say who leads, but give no members.
+  // In an outage, an API may say who leads but give no member list. That counts as unread.
   return report.survey.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;
 }
 
-/** Whether the federation was asked for, and neither the WAN pool nor all its datacenters have answered. */
+/**
+ * Whether the user asked for the whole federation, and it couldn't be read: the WAN pool never answered, or there is no
+ * list of the WAN pool and some datacenter wasn't read through the API either.
+ */
 export function isWanUnreached({ problems, survey: { federated, poolTypes } }: Report): boolean {
   const isAnyUnread = federated?.areClientsCounted && federated.datacenters.some(({ unread }) => unread);
   if (isAnyUnread && !poolTypes.includes("wan")) return true;
@@ -136,7 +144,10 @@ export function isWanUnreached({ problems, survey: { federated, poolTypes } }: R
 export const DIAGNOSE_CODES = { apart: 0, mix: 1, problem: 1, unknown: 2 } as const;
 export type DiagnoseVerdict = keyof typeof DIAGNOSE_CODES;
 
-/** The verdict of `diagnose`. A few failed members are no problem there, and a merge by looks alone is a question. */
+/**
+ * The verdict of `diagnose`: `mix` is a merge, and `apart` means that nothing was found. A few failed members still
+ * give `apart`. A merge that only the members' names or networks suggest (`isByLooks`) gives `unknown`.
+ */
 export function toDiagnoseVerdict(report: Report): DiagnoseVerdict {
   const reasons = reasonsOf(report);
   const found = reasons.filter(({ finding }) => finding && !finding.isByLooks && !isOnlyInformation(finding));

@@ -1,10 +1,16 @@
 /**
- * What is wrong with a cluster, and where: a headline, the same rows every time, and one next step. `judge/` makes it,
- * and every output only shows it.
+ * The type of the report, which says what is wrong with a cluster and where, and the functions that query it.
+ * `judge/makeReport.ts` makes the report. The terminal, the dashboard, the side bar and JSON only show it.
+ *
+ * A report has a headline, a fixed set of rows (one per "check", such as Members or Leader), and one next step:
  *
  *     ! Client web-7 of fra has failed; all else is healthy
  *       ! Members   41 alive; web-7 failed
  *       ✔ Leader    fra-server-2
+ *
+ * A "problem" is anything that stands in the way of "healthy": a detector's finding, a member that is down, or
+ * something that couldn't be read. A "merge" is two pools that have become one by accident, and a "split" is one pool
+ * whose parts don't reach each other. A "leftover" is a client that failed long ago and is still listed.
  */
 import {
   command,
@@ -33,37 +39,46 @@ import type { Check, Effect, Step } from "../kinds/reportParts.ts";
 const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
 
 export interface Report {
-  /** It can be `ok` while the WAN or the network weren't checked. */
+  /** The overall status. It can be `ok` even if the WAN and Network rows weren't checked. */
   readonly status: Mark;
   readonly headline: Message;
   readonly rows: readonly CheckRow[];
-  /** The worst first. The headline and the step are about that one. */
+  /** The worst first. The headline and `step` are about the first problem. */
   readonly problems: readonly Problem[];
-  /** What marks no row, because it is harmless or out of date. */
+  /** Problems that affect no row's status, because they are harmless or out of date. */
   readonly notes: readonly Problem[];
-  /** What marks no row, because the problem in its `explainedBy` says it all. */
+  /** Problems that affect no row's status, because they are only effects of the problem in their `explainedBy`. */
   readonly explained: readonly Problem[];
-  /** What the user has accepted. It marks no row. */
+  /**
+   * The conditions that the user has accepted as known, with the problems that they cover. Those affect no row's
+   * status.
+   */
   readonly accepted: readonly Accepted[];
-  /** What the old name of a rebuilt server causes. It marks no row. */
+  /** Problems caused by the old name of a server that was rebuilt under a new one. They affect no row's status. */
   readonly retired: readonly Problem[];
-  /** A line is "" if there is nothing to say. */
+  /** Extra lines below the rows, such as "Accepted: the absence of web-7." A line is "" if there is nothing to say. */
   readonly backgroundLines: Readonly<Record<(typeof BACKGROUND_LINES)[number], Message>>;
+  /** What the user should do next. */
   readonly step: Step;
-  /** For each problem, the step as it would be if that one came first. It keeps the cautions of the others. */
+  /** For each problem, what `step` would be if that problem came first. It includes the cautions of the other problems. */
   readonly steps: ReadonlyMap<Problem, Step>;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
+  /** What was read, and what was counted there. */
   readonly survey: Survey;
-  /** The lists of a live cluster, in which an incident looks up its members. */
+  /** Only for a live cluster: its member lists. Incident tracking looks up there what has become of a member. */
   readonly whole?: WholeCluster;
-  /** For a cluster of several pools, the part of this report that concerns each, by its id. */
+  /** For a cluster of several pools: the part of this report that concerns each pool, by pool id. */
   readonly shares: ReadonlyMap<string, Report>;
 }
 
 /**
- * The colour and the icon of a problem on every screen. Clusters are listed in this order, since a merge can last hours.
- * `known` is no news, like a few leftovers. Only `incidents/shownReport.ts` says `recovering`.
+ * A tone selects the colour and the icon of a problem on every screen. Lists of clusters are sorted in this order; an
+ * outage comes before a merge, since a merge can last for hours.
+ * - `silent`: no source of the cluster answers.
+ * - `doubt`: something may be wrong, or wasn't checked.
+ * - `recovering`: the trouble has just ended. Only `incidents/shownReport.ts` sets this tone.
+ * - `known`: it needs no attention, like a few leftovers.
  */
 export const TONES = [
   "outage",
@@ -91,13 +106,13 @@ export interface Problem extends Effect {
   readonly failedForMs?: number;
   /** Why a source gives no answer. */
   readonly cause?: PoolProblem | undefined;
-  /** Its evidence, if a detector has found it. */
+  /** The finding behind the problem, with its evidence, if a detector has found it. */
   readonly finding?: PlainFinding;
-  /** The same finding in the pool that shows it, if that is watched. Buttons and alarms need it. */
+  /** The same finding with the view of its pool, if that pool is observed live. Buttons and alarms need it. */
   readonly live?: PoolFinding;
   /** The problem that causes this one, by the table in `judge/explain/explanations.ts`. */
   readonly explainedBy?: Problem;
-  /** Where a firewall may cause it. */
+  /** The traffic that a firewall may be blocking, if that could be the cause. */
   readonly closed?: ClosedPath;
   /** What the user would have to accept to set this problem aside. Absent if it can't be accepted. */
   readonly toAccept?: readonly Condition[];
@@ -105,14 +120,21 @@ export interface Problem extends Effect {
 
 export interface Accepted {
   readonly condition: Condition;
-  /** `back`: its subject was read as present. `unknown`: no list has that name. `home`: it names the datacenter that is asked. */
+  /**
+   * - `applies`: the condition is in effect.
+   * - `back`: the accepted member, datacenter or link was seen to work again.
+   * - `unknown`: no list has that name.
+   * - `home`: it names the datacenter that Lanekeeper asks, whose absence can't be accepted.
+   * - `exceeded`: there are more leftovers than the accepted number.
+   */
   readonly state: "applies" | "back" | "unknown" | "home" | "exceeded";
-  /** The datacenter that is out of sight because of it. The report says nothing about that one. */
+  /** The datacenter that can't be seen because of the accepted absence or broken link. The report says nothing about it. */
   readonly datacenter?: string | undefined;
   readonly problems: readonly Problem[];
 }
 
 export interface CheckRow extends Effect {
+  /** The row's text, such as `41 alive; web-7 failed`. */
   readonly facts: Message;
   /** The part of `facts` that is not from a problem; "" if there is none. */
   readonly ownFacts: Message;
@@ -141,7 +163,8 @@ const STATUS_TONES = { error: "outage", warning: "trouble", unchecked: "doubt", 
 
 /** The tone of a whole report or row, on every screen. Without a problem, it is `well` only if it was checked. */
 export function overallTone({ problems, status }: Report | CheckRow): Tone {
-  // A row's own facts can be worse than its problems: there is no leader, and one API doesn't answer.
+  // The status can be worse than all problems: a row says that there is no leader, and its only problem is a silent
+  // API.
   const isOwnError = status === "error" && problems.every((problem) => problem.status !== "error");
   return problems.length === 0 || isOwnError ? STATUS_TONES[status] : toneOf(problems);
 }
@@ -151,7 +174,7 @@ export function toneOf(problems: readonly Pick<Problem, "tone">[]): Tone {
   const [first] = problems;
   if (first?.tone === "merge") return "merge";
 
-  // News may rank before an old outage or old failures, but doesn't make them look better.
+  // Take the worst tone, not the first: a new, minor problem may be ranked before an old outage.
   return TONES.find((tone) => tone !== "merge" && problems.some((each) => each.tone === tone)) ?? "well";
 }
 
@@ -162,7 +185,7 @@ export function hasProblem(
   return problems.some(({ kind }) => kinds.includes(kind));
 }
 
-/** The members reach one that this machine doesn't, so it is no trouble of the pool. */
+/** Whether the problem is only that this machine can't reach a member which the other members do reach. */
 export function isOnlyMissedHere({ kind, status }: Problem): boolean {
   return kind === "thisMachine" && status === "ok";
 }
@@ -181,7 +204,10 @@ export function mergesIn({ problems, notes }: Report): Problem[] {
   return [...problems, ...notes].filter(isOrWasMerge);
 }
 
-/** Any sign that the cluster has another one's members: a merge, what it left behind, a doubt, or an open question. */
+/**
+ * The first sign that the cluster has members of another one: a merge of any certainty, members left behind by a past
+ * merge, or an unanswered "one pool or two?".
+ */
 export function suspectedMerge({
   problems,
   notes = [],
@@ -192,7 +218,10 @@ export function suspectedMerge({
   );
 }
 
-/** Why no port may be opened: a merge, what it has left behind, or a split, which may be a separation. */
+/**
+ * The problem that makes it unsafe to offer rules that open ports, if any: a sign of a merge, or a split. A split may
+ * be a deliberate separation, which open ports would undo.
+ */
 export function forbidsOpening({
   problems,
   notes,
@@ -206,8 +235,8 @@ export function suspectedSplit({ problems }: Pick<Report, "problems">): Problem 
 }
 
 /**
- * Any sign that members which are listed as failed may be running on another side. A guard minds those that are explained,
- * accepted or out of date too.
+ * All signs that members which are listed as failed may be running on the other side of a merge or a split. The checks
+ * before a force-leave rely on this, so it includes problems that are explained, accepted or out of date.
  */
 export function divisionsIn({ problems, notes, explained, accepted }: Report): Problem[] {
   return [...problems, ...notes, ...explained, ...accepted.flatMap((each) => each.problems)].filter(
@@ -219,11 +248,12 @@ export function problemsIn({ problems }: Report, datacenter: string): Problem[] 
   return problems.filter(({ subject }) => datacentersIn(subject).includes(datacenter));
 }
 
-/** The findings that count, each once however many pools show it. */
+/** The findings behind the report's problems and notes, each once however many pools show it. */
 export function findingsIn({ problems, notes }: Report): PlainFinding[] {
   return [...problems, ...notes].flatMap(({ finding }) => finding ?? []);
 }
 
+/** The part of the report that concerns one pool; the whole report if the cluster has only that pool. */
 export function shareOf(report: Report, { info }: PoolView): Report {
   return report.shares.get(info.id) ?? report;
 }

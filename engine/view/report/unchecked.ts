@@ -1,4 +1,11 @@
-/** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
+/**
+ * Lists what Lanekeeper couldn't check with the input that it had, so that nobody reads "healthy" as covering it. The
+ * input is the report's `Survey`, the record of what was read. The result is a list of keys, such as `["probes",
+ * "logs"]`, and a sentence: "Not checked: blocked ports and the logs."
+ *
+ * The keys are a released part of the JSON output (`released.ts`), and must not change. People mostly learn the same
+ * from the report's rows.
+ */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { areAllNamed, hasUntriedLeader, isLeaderOwnWitness, type Survey } from "../cluster/survey.ts";
@@ -14,7 +21,10 @@ function unreadLeaders({ kind, servers }: Survey): Message | false {
   return unread.length > 0 && msg`Raft's leader in ${listed(unread)} (\`${command}\` there)`;
 }
 
-/** The words for each part, or false if it was checked or the product has none. JSON has the keys. */
+/**
+ * For each part of a cluster: the words for what wasn't checked, or false if it was checked or the product has no such
+ * part.
+ */
 const PARTS = {
   members: ({ poolTypes }) => poolTypes.length === 0 && msg`who is in the pool`,
   raft: unreadLeaders,
@@ -52,7 +62,7 @@ export const UNCHECKED_PARTS = Object.keys(PARTS);
 
 export interface Unchecked {
   readonly parts: readonly string[];
-  /** "" without parts. */
+  /** "" if `parts` is empty. */
   readonly sentence: Message;
 }
 

@@ -1,8 +1,14 @@
-/** Commands for the user to run, grouped by where they run. A terminal and the dashboard show the same sheet. */
+/**
+ * A "sheet" is a list of shell commands for the user to run, grouped by the host on which they run. For example: "In
+ * fra, on fra-1 (10.1.0.4)", followed by `consul force-leave web-7`.
+ *
+ * `engine/remediate` makes sheets for removing failed members and for opening firewall ports. A terminal and the
+ * dashboard show the same sheet.
+ */
 import type { ClosedPath } from "../kinds/closedPath.ts";
 
 export interface CommandSheet {
-  /** The answer in a sentence or two. If there are no commands, it says why. */
+  /** What the commands do, in a sentence or two. If there are no commands, it says why. */
   readonly summary: string;
   /** What to know before running anything. */
   readonly warnings: readonly string[];
@@ -15,16 +21,16 @@ export interface CommandGroup {
   /** Such as `In fra, on fra-1 (10.1.0.4)`. */
   readonly where: string;
   readonly lines: readonly string[];
-  /** So many of the last lines only check the result. */
+  /** How many lines at the end of `lines` change nothing, and only check the result. */
   readonly checkLength?: number;
   readonly undo?: readonly string[];
-  /** What the lines do in a test cluster, so that a page that steers it can do that instead. */
+  /** The force-leave that `lines` describe, as data. A page that controls a test cluster can carry it out directly. */
   readonly forceLeave?: { readonly agent: string; readonly members: readonly string[] };
-  /** It is needed only if the groups before it don't help. */
+  /** Set if this group is needed only when the groups before it don't help. */
   readonly isFallback?: true;
 }
 
-/** A member by the id of its pool, as a page or a menu names it. */
+/** The member that the user has picked on a page or in a menu: the id of its pool, and its id in that pool's view. */
 export interface ChosenMember {
   readonly poolId: string;
   readonly member: number;
@@ -34,21 +40,22 @@ export function refusedSheet(why: string): CommandSheet {
   return { summary: why, warnings: [], groups: [], notes: [] };
 }
 
-/** The firewalls for which there are rules that open ports. */
+/** The firewalls for which Lanekeeper can write rules that open ports. */
 export const ALLOW_FORMATS = ["nftables", "iptables", "ufw", "firewalld"] as const;
 export type AllowFormat = (typeof ALLOW_FORMATS)[number];
 
+/** A request for a sheet with the firewall rules that open a cluster's ports. */
 export interface PortsRequest {
-  /** The failed members that are admitted too, and `HERE` for this machine. */
+  /** Whom the rules admit besides the running members: names of failed members, and `HERE` for Lanekeeper's machine. */
   readonly members: readonly string[];
-  /** Without it, the rules are for the whole cluster. */
+  /** The one path to open, such as UDP gossip to web-2. If absent, the rules are for the whole cluster. */
   readonly only?: ClosedPath;
-  /** By default the one that was chosen last. */
+  /** Defaults to the format that the user chose last. */
   readonly format?: AllowFormat;
 }
 
 export interface PortsSheet extends CommandSheet {
   readonly format: AllowFormat;
-  /** Where this machine's pings come from, if it sends any. */
+  /** The address from which Lanekeeper's own pings come, if it sends any. */
   readonly ownAddress?: string;
 }

@@ -1,12 +1,18 @@
-/** Groups of members that look like two pools, but that the user has declared to be one. */
+/**
+ * Applies the user's statement that two groups of members, which look like two merged pools, are meant to be one pool.
+ *
+ * For example, a pool has the members blue-1 to blue-5 and green-1 to green-5. Lanekeeper either reports a possible
+ * merge, or its census (the members grouped by tags, names or networks) asks "one pool or two?". Once the user has
+ * answered "one pool", the functions here hide that finding or question from the report and the screens.
+ */
 import type { CensusQuestion } from "../pool/census.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
 import { edgeOfFinding } from "./mergedPool.ts";
 import type { FindingRow, PoolView } from "../pool/poolView.ts";
 
-/** Two sides that are meant to be one pool. */
+/** The user's statement that two groups of members are meant to be one pool. */
 export interface MeantPool {
-  /** Id of the finding about them. */
+  /** The id of the merge finding that the user has dismissed, or of the census question that they have answered. */
   readonly finding: string;
   readonly sides: readonly string[];
 }

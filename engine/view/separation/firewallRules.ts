@@ -1,4 +1,11 @@
-/** Firewall rules as a page previews them. `remediate/firewall/rulesView.ts` makes them. */
+/**
+ * The data for the dashboard's preview of firewall rules that cut two merged pools apart. The two groups of members are
+ * the "sides", `a` and `b`.
+ *
+ * `remediate/firewall/rulesView.ts` makes the preview, and `RulesPreview.svelte` shows it. If safe rules can't be
+ * written yet, the preview has a question instead of a file, such as "Choose the side of web-7". The page then asks for
+ * a new preview with the user's answer.
+ */
 import type { MemberId } from "../pool/poolView.ts";
 
 /** What is blocked between the two sides: the gossip ports, the servers' RPC port too, or whole addresses. */
@@ -7,7 +14,9 @@ export type RuleScope = (typeof RULE_SCOPES)[number];
 
 /** The user's answers to a `RulesQuestion`. */
 export interface RulesAnswers {
+  /** Members that the user has assigned to a side. `apart` means to neither side. */
   readonly placed?: readonly { readonly members: readonly MemberId[]; readonly to: "a" | "b" | "apart" }[];
+  /** The user has checked on every server that the two sides don't share a Raft cluster. */
   readonly raftIsApart?: boolean;
 }
 
@@ -15,12 +24,13 @@ export interface RulesView {
   readonly sides: readonly [RulesSide, RulesSide];
   /** The id of the format that `file` is in. */
   readonly format: string;
+  /** The firewall formats that the user can choose from. */
   readonly formats: readonly { readonly id: string; readonly title: string; readonly isTested: boolean }[];
   readonly scope: RuleScope;
-  /** Why the rules must not be applied yet; "" if isolating is the next step. */
+  /** What the user must do before applying the rules; "" if cutting the sides apart is the next step. */
   readonly caution: string;
   readonly warnings: readonly string[];
-  /** The file to apply; absent if the rules are refused. `bare`: its rules without the script around them. */
+  /** The file to apply; absent if there is a `refusal`. `bare` has only the rules, without the script around them. */
   readonly file?: { readonly name: string; readonly text: string; readonly bare: string };
   /** How to apply the file, in order. */
   readonly steps: readonly string[];
@@ -29,14 +39,15 @@ export interface RulesView {
 
 export interface RulesSide {
   readonly name: string;
+  /** The number of members on this side. */
   readonly count: number;
-  /** The first few names. */
+  /** The names of the first few members, as one text. */
   readonly members: string;
-  /** What its hosts drop, such as `tcp+udp to port 8301 from 10.2.0.0/24`. */
+  /** The traffic that the hosts of this side will drop, such as `tcp+udp to port 8301 from 10.2.0.0/24`. */
   readonly drops: readonly string[];
 }
 
-/** Why there are no rules, and the answers that would lead to some. */
+/** Why no rules were written, and the answers that the user can give to get them. Each answer is a button. */
 export interface RulesQuestion {
   readonly text: string;
   readonly answers: readonly (RulesAnswers & { readonly label: string })[];

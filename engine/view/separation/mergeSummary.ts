@@ -1,4 +1,13 @@
-/** Summarizes a merge as text to paste: a status update during the incident, and the report afterwards. */
+/**
+ * Writes a Markdown summary of a merge (two gossip pools that have become one), to paste into a chat during the
+ * incident or into a postmortem. The dashboard and `observe/recording/incidentReport.ts` use it. It has lines such as:
+ *
+ *     First contact: 2026-03-02 09:12:03Z, stage-1 (10.2.0.4:8301)
+ *     Joined through: probably stage-1
+ *     Members of the other side: 5 at the peak, 0 alive in this pool now
+ *
+ * "The other side" are the members that came from the other pool, which the merge's finding lists.
+ */
 import { literal, section, subtitle, title, type Document } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { utcText } from "../../base/time.ts";
@@ -10,16 +19,17 @@ import type { JoinLine } from "./mergedPool.ts";
 import { idsWith, memberRow, stateOf, type FindingRow, type PoolView } from "../pool/poolView.ts";
 import { CERTAINTY_TEXTS } from "../text/formatting.ts";
 
+/** How the other side first appeared in the pool. */
 export interface FirstContact {
   /** The first member of the other side; undefined if several appeared together. */
   readonly member: { readonly name: string; readonly address: string } | undefined;
-  /** ms since 1970; undefined if it was there before observing began. */
+  /** When it appeared, ms since 1970; undefined if the other side was there before observing began. */
   readonly atMs: number | undefined;
-  /** The member whose join merged the pools, if the pool's clock points to exactly one. */
+  /** The member whose join merged the pools, if Serf's Lamport clock points to exactly one. */
   readonly through: string | undefined;
 }
 
-/** Times are ms since 1970. */
+/** The course of one merge. Times are ms since 1970. */
 export interface MergeHistory {
   /** The view and the finding at the peak, when most members of the other side were alive in the pool. */
   readonly view: PoolView;
@@ -35,7 +45,7 @@ export interface MergeHistory {
   readonly last: { readonly atMs: number; readonly alive: number; readonly merge: FindingRow | undefined };
 }
 
-/** What was done about an incident. */
+/** What was done about the merge: the runbook that separates the pools, and the config lines found to join them. */
 export interface Response {
   readonly runbook: RunbookView | undefined;
   readonly lines: readonly JoinLine[];
@@ -43,7 +53,10 @@ export interface Response {
   readonly isRedacted: boolean;
 }
 
-/** When the first members of the finding were seen; undefined if it has none. */
+/**
+ * The first contact of the merge that the finding is about; undefined if it lists no members. Observing began at
+ * `fromMs`.
+ */
 export function firstContact(
   view: PoolView,
   { members }: FindingRow,
@@ -58,6 +71,7 @@ export function firstContact(
   const named = new Set(members);
   const bridge = ORIGINS.indexOf("bridge");
   const inviter = ORIGINS.indexOf("inviter");
+  // The join came either from a member of the other side (origin `bridge`), or from one of this side (`inviter`).
   const [joiner, ...more] = [
     ...members.filter((each) => origin[each] === bridge),
     ...idsWith(view, origin, inviter).filter((each) => !named.has(each)),
@@ -110,7 +124,10 @@ function contactLines({ contact, fromMs }: MergeHistory): string[] {
   return [t`First contact: ${utcText(atMs)}, ${member.name} (${member.address})`, joined];
 }
 
-/** Only a finished runbook proves that the pools are separate, and only while the view shows no merge. */
+/**
+ * The summary's first sentence: how far the separation has come. It calls the pools separate only if a runbook has
+ * finished and the view shows no merge.
+ */
 function stateText({ last }: MergeHistory, runbook: RunbookView | undefined, isRedacted: boolean): string {
   if (runbook?.now !== undefined) {
     const { steps, now, alarm } = runbook;

@@ -1,4 +1,12 @@
-/** A merged pool: who is on which side, when they met, and the lines in a workspace's configs that join them. */
+/**
+ * Describes a pool into which another pool has merged: which members are on which side, when the sides met, and which
+ * config lines made them join. The dashboard shows this, and `lint/editor/joinLines.ts` takes the sides to find those
+ * lines in the workspace.
+ *
+ * The input is the view's `edges`. An edge records that members of one datacenter are in the pool of another. For
+ * example, `{ from: "fra", to: "ams", expected: false }` has the members of ams that have turned up in the LAN pool of
+ * fra. Only the contact between servers in a WAN pool is `expected`.
+ */
 import { isAboutHealth } from "../kinds/findingKinds.ts";
 import { t } from "../../base/message.ts";
 import { ORIGINS } from "../pool/columns.ts";
@@ -22,13 +30,14 @@ export interface MergedSide {
   readonly members: readonly Pick<MemberRow, "name" | "ip" | "port" | "datacenter">[];
 }
 
+/** A line of an agent's config, such as an entry of `retry_join`, whose address belongs to a member of the other side. */
 export interface JoinLine {
   readonly path: string;
   /** Counted from 1. */
   readonly line: number;
-  /** As in the file. */
+  /** The join address, spelled as in the file. */
   readonly address: string;
-  /** Which setting joins which side to which member. */
+  /** Such as "retry_join of web-7 has 10.2.0.4, which is srv-1 of ams." */
   readonly sentence: string;
   readonly isRemovable: boolean;
 }
@@ -46,13 +55,17 @@ export interface JoinLines<Line extends JoinLine = JoinLine> {
   readonly unseenSides: readonly string[];
 }
 
-/** Undefined unless members of another pool are in this one. Members whose side is unclear are left out. */
+/**
+ * The sides of a merged pool, with the pool's own side first. Undefined unless members of another pool are in this one.
+ * Members whose side is unclear are left out.
+ */
 export function mergedPool(view: PoolView): MergedPool | undefined {
   const edges = view.edges.filter(({ expected }) => !expected);
   const [first] = edges;
   if (first === undefined) return undefined;
 
   const others = new Set(edges.flatMap(({ members }) => members));
+  // If both pools have the same datacenter name, only a member's origin (how it came into the pool) shows its side.
   const isNamesake = edges.some(({ from, to }) => from === to);
   const isOwn = ({ id, datacenter }: MemberRow): boolean => {
     const origin = ORIGINS[view.columns.origin[id] ?? 0];
@@ -72,8 +85,8 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
 }
 
 /**
- * When an edge's members and the rest of the pool were first seen together, ms since 1970, and the member
- * whose arrival showed it. Undefined if the first list had both: then the time and the cause are unknown.
+ * When the merge began: the time (ms since 1970) at which both sides were first seen in the pool, and the member whose
+ * arrival showed it. Undefined if the very first member list had both sides, because time and cause are then unknown.
  */
 export function mergeStart(
   { columns: { firstSeenMs }, count }: PoolView,

@@ -1,22 +1,30 @@
 /**
- * What the views show about separating pools: a runbook as plain data (made in
- * `remediate/runbook/screens/runbookView.ts`), the join lines behind a merge, and which remedies are safe to offer.
- * All texts are printable, including foreign names.
+ * A runbook as plain data, for the dashboard to show. A runbook is the ordered list of steps that separates two merged
+ * pools, which are called its "sides". The user runs the commands of each step, and Lanekeeper checks the result before
+ * it moves on. `remediate/runbook/screens/runbookView.ts` makes this data.
+ *
+ * There are two main procedures:
+ * - The firewall runbook blocks the traffic between the sides ("isolation"). A "verification" tests that, by asking
+ *   members of one side to ping members of the other.
+ * - The "short cure" is for two clusters that share one Raft cluster. One side leaves, starts empty, and is restored
+ *   from a snapshot. It needs no firewall.
+ *
+ * All texts are safe to print, including names that came from the network.
  */
 import type { SavedBlock } from "../kinds/closedPath.ts";
 import type { JoinLines } from "./mergedPool.ts";
 
-/** The runbooks that separate one pool. */
+/** All that the dashboard shows about separating one pool. */
 export interface Remediation {
   /** Some pool of the cluster has an unfinished runbook. */
   readonly isSeparating?: boolean;
-  /** The rule sets that were written for the cluster's pools. */
+  /** For each set of blocking rules that the user has saved for the cluster's pools: the members on its two sides. */
   readonly blocks?: readonly SavedBlock[];
   /** Newest first. */
   readonly runbooks: readonly RunbookView[];
   /**
-   * `runbook` is the id of the runbook whose sides were compared, or "" for the sides in the view. Absent if
-   * there is no merge or no config.
+   * The lines in the workspace's configs that make one side join the other. Absent if there is no merge or no config.
+   * `runbook` is the id of the runbook from which the sides were taken, or "" if they come from the pool's view.
    */
   readonly joinLines?: (JoinLines & { readonly runbook: string }) | undefined;
 }
@@ -25,26 +33,26 @@ export const NO_REMEDIATION: Remediation = { runbooks: [] };
 
 export interface RunbookView {
   readonly id: string;
-  /** `dc1 | dc2`. */
+  /** Usually the names of the two sides, such as `dc1 | dc2`. */
   readonly title: string;
   /** A `MergeKind`, and its title. */
   readonly kind: string;
   readonly kindTitle: string;
   readonly certainty: string;
-  /** Whether the pool is attached. Otherwise nothing can be observed. */
+  /** Whether Lanekeeper is connected to the pool. If it isn't, it can't observe the progress of a step. */
   readonly isAttached: boolean;
-  /** `Read through dc1 LAN (10.1.0.4:8301).`; "" if nothing was read. */
+  /** Which pools were read, such as `Read through dc1 LAN (10.1.0.4:8301).`; "" if none was. */
   readonly through: string;
-  /** The short cure reads nothing by itself: the user pastes what the servers print. */
+  /** In the short cure, Lanekeeper reads nothing by itself: the user pastes what the servers print. */
   readonly isShortCure: boolean;
-  /** Undefined for a ring, and for the short cure. */
+  /** Undefined in the short cure, and for a pool of Loki, Mimir or Tempo. */
   readonly readings: ReadingsView | undefined;
-  /** Whose data each side held: `prod: its own; stage: mixed`. "" if no server has reported that. */
+  /** Whose Raft data each side held, such as `prod: its own; stage: mixed`. "" until the servers have reported that. */
   readonly data: string;
-  /** Why the only safe action now is to go back; "" if all is well. */
+  /** Why the runbook has stopped, and the only safe action is to undo a step; "" if all is well. */
   readonly alarm: string;
   readonly steps: readonly StepView[];
-  /** The open step; undefined once all are done. */
+  /** The progress of the current step; undefined once all steps are done. */
   readonly now: NowView | undefined;
   /** What is left to do once all steps are done, and the commands for it under their `title`. */
   readonly remaining:
@@ -55,9 +63,9 @@ export interface RunbookView {
         readonly lines: readonly string[];
       }
     | undefined;
-  /** Undefined if the runbook isolates nothing. */
+  /** Undefined if the runbook has no step that blocks traffic. */
   readonly isolation: IsolationView | undefined;
-  /** The last lines of the runbook's record, newest first. */
+  /** The last lines of the runbook's log of what was done, newest first. */
   readonly record: readonly { readonly atMs: number; readonly text: string }[];
 }
 
@@ -65,26 +73,31 @@ export interface StepView {
   readonly id: string;
   readonly title: string;
   readonly state: "done" | "current" | "ahead";
-  /** ms since 1970; 0 unless done. */
+  /** When the step was found to be done, ms since 1970; 0 until then. */
   readonly verifiedAtMs: number;
   readonly why: string;
   readonly instruction: string;
   /** Who loses service by this step; "" if there is no outage. */
   readonly outage: string;
   readonly doneWhen: string;
+  /** What to do if the step fails. */
   readonly otherwise: string;
+  /** How to undo the step. */
   readonly goBack: string;
-  /** `12 s to 1 min 3 s`, "" where it can't be computed. */
+  /** How long the step takes, such as `12 s to 1 min 3 s`; "" if that can't be computed. */
   readonly takes: string;
 }
 
 /**
- * `done`: the step is done. `kept`: the rules stay. `firewall`: the firewall runbook replaces the short cure.
- * `unwanted`: a stray server's data isn't wanted.
+ * What the user can tell a runbook, because Lanekeeper can't observe it:
+ * - `done`: the step is done.
+ * - `kept`: the firewall rules stay in place.
+ * - `firewall`: switch from the short cure to the firewall runbook.
+ * - `unwanted`: the data of a server that has strayed into the cluster needn't be kept.
  */
 export type RunbookAnswer = "done" | "kept" | "firewall" | "unwanted";
 
-/** The step that is open. */
+/** The progress of the current step. */
 export interface NowView {
   readonly step: string;
   readonly sinceMs: number;
@@ -92,24 +105,26 @@ export interface NowView {
   readonly progress: string;
   /** The progress of each side, in steps that count agents. */
   readonly sides: readonly SideProgress[];
+  /** What is still missing for the step to be done, one sentence each. */
   readonly missing: readonly string[];
-  /** The sentence of `missing` that only a person can confirm; "" if there is none. */
+  /** What is missing too, but only the user can confirm; "" if there is nothing of that kind. */
   readonly confirm: string;
   /** The step is not done before this time, ms since 1970; 0 if it has no waiting time. */
   readonly untilMs: number;
   /** Computed duration of the step, ms; 0 if it can't be computed. */
   readonly shortestMs: number;
   readonly longestMs: number;
-  /** Actions that may be run now. Their commands are shown on request, and the record notes this. */
+  /** What the user may do now. An action's commands are shown only on request, which the runbook's log records. */
   readonly actions: readonly ActionView[];
   /** The commands that were shown in this window and are still allowed. */
   readonly commands: readonly CommandsView[];
-  /** What a person may confirm now. */
+  /** The answers that the user may give now. */
   readonly statements: readonly RunbookAnswer[];
-  /** Whether the step waits for the output of its commands. */
+  /** Whether the step waits for the user to paste the output of its commands. */
   readonly needsOutput: boolean;
-  /** Whether `missing` forbids going on. */
+  /** Whether something in `missing` is so serious that the user must not go on. */
   readonly isStopped: boolean;
+  /** Whether the user may start a verification of the isolation now. */
   readonly canVerify: boolean;
   readonly missingAccess: MissingAccess | undefined;
 }
@@ -122,7 +137,7 @@ export interface MissingAccess {
   readonly ranges?: readonly string[];
 }
 
-/** The latest readings of a runbook. Times are ms since 1970, and 0 for what was never read. */
+/** When each agent's member list and Raft configuration were last read. Times are ms since 1970, and 0 for never. */
 export interface ReadingsView {
   readonly lists: ReadingCount;
   readonly raft: ReadingCount;
@@ -133,18 +148,21 @@ export interface ReadingsView {
     readonly listAtMs: number;
     /** Undefined if the runbook needs no Raft configuration of this agent. */
     readonly raftAtMs: number | undefined;
+    /** Why the agent's Raft configuration can't be read; "" if there is no known reason. */
     readonly problem: string;
   }[];
-  /** The commands whose output can be pasted. */
+  /** The commands whose output the user can paste in place of a reading, as one text. */
   readonly commands: string;
 }
 
+/** `read` of `of` agents have been read, and the oldest of those readings is from `oldestAtMs`. */
 export interface ReadingCount {
   readonly read: number;
   readonly of: number;
   readonly oldestAtMs: number;
 }
 
+/** On the side `name`, `good` of `of` agents meet the step's condition. */
 export interface SideProgress {
   readonly name: string;
   readonly good: number;
@@ -152,9 +170,9 @@ export interface SideProgress {
 }
 
 export interface ActionView {
-  /** The id of its commands. */
+  /** The `CommandsView.id` that this action's commands have. */
   readonly id: string;
-  /** Whether its commands are among those of `NowView`. */
+  /** Whether the user has asked for the commands, so that they are in `NowView.commands`. */
   readonly isShown: boolean;
   readonly key: string;
   readonly title: string;
@@ -165,9 +183,9 @@ export interface ActionView {
 
 export interface CommandsView {
   readonly id: string;
-  /** The key of their action. */
+  /** The `ActionView.key` of the action that these commands carry out. */
   readonly action: string;
-  /** Whether a click can apply them to a test cluster. */
+  /** Whether a click can apply these commands to a test cluster. */
   readonly canPractice: boolean;
   readonly title: string;
   readonly where: string;
@@ -184,7 +202,10 @@ export interface CommandBlock {
   readonly lines: readonly string[];
 }
 
-/** A line that begins with `#` names the hosts for the lines below it. */
+/**
+ * Splits commands into one block per group of hosts. A line that begins with `# ` names the hosts for the lines below
+ * it.
+ */
 export function commandBlocks(lines: readonly string[]): CommandBlock[] {
   const blocks: { hosts: string; lines: string[] }[] = [];
   for (const line of lines) {
@@ -195,15 +216,19 @@ export function commandBlocks(lines: readonly string[]): CommandBlock[] {
   return blocks;
 }
 
-/** A pair of members that a verification tests, or will test. Ids are those of `IsolationView.members`. */
+/**
+ * One test of a verification: `helper` is asked to ping `target`, which is on the other side. Both are ids in
+ * `IsolationView.members`. The verdict `open` means that the ping got through.
+ */
 export interface PairView {
   readonly helper: number;
   readonly target: number;
   readonly verdict: "blocked" | "open" | "unknown" | "notAsked";
-  /** "" unless unknown. */
+  /** Why the verdict is `unknown`; "" for any other verdict. */
   readonly reason: string;
 }
 
+/** Whether the firewall rules really keep the two sides apart, according to the latest verification. */
 export interface IsolationView {
   readonly sides: { readonly a: string; readonly b: string };
   readonly members: readonly {
@@ -221,16 +246,18 @@ export interface IsolationView {
   readonly atMs: number;
   /** How many rounds of a running verification are answered; -1 if none is running. */
   readonly answered: number;
-  /** Why blocked pairs prove nothing; "" if they do. */
+  /** Why the result doesn't count, for example because the rules weren't confirmed on every host first; "" if it counts. */
   readonly voidReason: string;
   readonly summary: string;
-  /** The gaps in the isolation, by name. */
+  /** What the open pairs show to be wrong with the rules, one sentence each. */
   readonly holes: readonly string[];
+  /** What pings can't prove, and which check can. */
   readonly unproven: readonly string[];
   /** The nine ways in which an isolation can look right but not hold; empty before the first verification. */
   readonly faults: readonly IsolationFaultView[];
 }
 
+/** A typical mistake in firewall rules, such as covering only IPv4, and whether the verification shows or excludes it. */
 export interface IsolationFaultView {
   readonly name: string;
   readonly standing: "shown" | "possible" | "excluded" | "unknown";

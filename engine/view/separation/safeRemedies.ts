@@ -1,4 +1,12 @@
-/** Whether firewall rules or a force-leave are safe to offer now, and if not, why. */
+/**
+ * Decides whether firewall rules or a force-leave are safe to offer for a pool right now, and words the refusal if they
+ * aren't. The dashboard's buttons and `engine/remediate` both ask here.
+ *
+ * For example, a force-leave of web-7 is refused with "web-7 is still alive. Stop or isolate it first." Both remedies
+ * are dangerous if the servers of two merged pools may share one Raft cluster (`forbidsCut`).
+ *
+ * A "reporter" is an agent that Lanekeeper has asked for its member list, together with its latest answer.
+ */
 import { forbidsCut } from "../kinds/findingKinds.ts";
 import { joinMessages, t, textOf } from "../../base/message.ts";
 import { isGone, STATE_NAMES } from "../members/memberStates.ts";
@@ -17,16 +25,17 @@ import { isIncomplete } from "../members/poolFacts.ts";
 import { reportedState } from "../members/beliefs.ts";
 
 /**
- * Whether to offer firewall rules as the next step. A filtered list isn't enough, since it may hide members that
- * keep the pools together.
+ * Whether to offer firewall rules as the next step for a merge. That takes a complete member list: one that is
+ * filtered, for example by ACLs, may hide members that keep the pools together.
  */
 export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
   return finding.mayCut === true && !isIncomplete(view);
 }
 
 /**
- * Whether a finding gets a button for firewall rules. Rings never do, because labels separate them. Test clusters don't
- * need `mayCut`, because they have no Raft to read.
+ * Whether a finding gets a button for firewall rules. Pools of Loki, Mimir or Tempo (rings) never do, because they are
+ * separated with gossip labels. A merge of two pools needs `mayCut`, which says that cutting is the first step, except
+ * in built-in test clusters, which have no Raft to read.
  */
 export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
   if (isRingView(view) || view.findings.some(forbidsCut)) return false;
@@ -34,8 +43,9 @@ export function offersRules(view: PoolView, finding: FindingRow | undefined): bo
 }
 
 /**
- * The view without the lists that are behind on a member that is gone. Those were read before it went down, or
- * still have the suspicion that ended in its failure. A large pool takes minutes to refresh them.
+ * The view without the reporters whose lists are out of date about the member `id`, which has failed or left. Such a
+ * list was read before the member went down, or still has the suspicion that ended in its failure. A large pool takes
+ * minutes to refresh all lists, and until then they would block a force-leave.
  */
 export function withCurrentLists(view: PoolView, id: MemberId): PoolView {
   const { state, stateSinceMs, incarnation } = view.columns;
@@ -50,7 +60,7 @@ export function withCurrentLists(view: PoolView, id: MemberId): PoolView {
 /** Why these members can't be force-left now; "" if they can. */
 export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[]): string {
   const chosen = new Set(members);
-  // Isolated members still report each other as alive, so only the lists of the others count.
+  // The chosen members' own lists don't count: once isolated, they still list each other as alive.
   const lists = view.reporters.filter(
     ({ member = -1, answeredAtMs, problem }) =>
       !chosen.has(member) && answeredAtMs > 0 && problem === undefined,
@@ -86,7 +96,10 @@ export function serverLeaveRisk(findings: readonly Pick<FindingRow, "kind">[]): 
   return findings.some(forbidsCut) ? t`Force-leaving a server now can cost the quorum.` : "";
 }
 
-/** Short advice to copy Raft's folder, for places too small for the command; "" unless the servers may share Raft. */
+/**
+ * Short advice to back up Raft's data folder, for places that are too small for the command. "" unless the servers of
+ * two merged pools may share one Raft cluster.
+ */
 export function copyNotice({ findings }: PoolView): string {
   return findings.some(({ kind }) => kind === "raft")
     ? t`Copy Raft's folder on every server, now: minutes count. The overview has the command.`

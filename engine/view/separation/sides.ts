@@ -1,4 +1,14 @@
-/** The sides that a pool is shown in: those of a merge, the halves of a split, or the groups of an open question. */
+/**
+ * Divides the members of a pool into the "sides" that the dashboard's picture draws as separate groups
+ * (`webview/overview/picture/groups.ts`). A pool has sides in three cases:
+ * - A merge: two pools have become one, such as prod-1 to prod-5 and stage-1 to stage-3, which all call themselves dc1.
+ * - A split: one pool has fallen into two halves that list each other as failed, or that never joined each other.
+ * - An open question: the census (the members grouped by tags, names or networks) has found groups that could each be a
+ *   cluster, and the user hasn't said whether they belong together.
+ *
+ * An "edge" of a view records that members of one datacenter are in the pool of another. Its `from` and `to` are equal
+ * if two pools with the same datacenter name have merged.
+ */
 import { t, textOf } from "../../base/message.ts";
 import { ORIGINS } from "../pool/columns.ts";
 import { groupNames, nameSides } from "../text/groupNames.ts";
@@ -15,18 +25,22 @@ import {
 } from "../pool/poolView.ts";
 
 export interface ShownSide {
+  /** The groups of an open question count as `merge`. */
   readonly by: "merge" | "split";
   readonly title: string;
-  /** Its members have nothing in common that could name it. */
+  /** Set if the members' names and tags suggest no title, so that the title is just "the other pool". */
   readonly isUnnamed?: boolean;
   readonly ids: readonly MemberId[];
-  /** State codes by member. A half of a split has its own, because the other half lists it as failed. */
+  /**
+   * Only for a half of a split: the state codes by member id, as that half sees them. The other half lists these
+   * members as failed.
+   */
   readonly states?: Uint8Array;
 }
 
 /**
  * The sides that a datacenter is divided into; empty if it is undivided. Sides may include members of other
- * datacenters.
+ * datacenters. `meant` are the groups that the user has declared to be one pool.
  */
 export function sidesIn(view: PoolView, datacenter: string, meant: readonly MeantPool[]): ShownSide[] {
   const question = unansweredQuestion(view, meant);
@@ -38,6 +52,7 @@ export function sidesIn(view: PoolView, datacenter: string, meant: readonly Mean
   return named(view, ofMerge ?? censusGroups(view));
 }
 
+/** Replaces a title that is a pattern or an address range with a name where possible: `prod-*` becomes `prod`. */
 function named(view: PoolView, sides: readonly ShownSide[]): ShownSide[] {
   const names = nameSides(
     sides.map(({ title, ids }) => ({ selector: title, members: ids.map((id) => memberName(view, id)) })),
@@ -45,7 +60,7 @@ function named(view: PoolView, sides: readonly ShownSide[]): ShownSide[] {
   return sides.map((side, at) => ({ ...side, title: names[at] ?? side.title }));
 }
 
-/** The side of the member that was asked comes first, whichever side a finding names. */
+/** The sides that firewall rules and runbooks propose for a merge. The side of the member that we asked comes first. */
 function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined {
   const asked = reporters[0]?.member ?? -1;
   return census?.proposed
@@ -53,7 +68,10 @@ function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined
     .sort((a, b) => Number(b.ids.includes(asked)) - Number(a.ids.includes(asked)));
 }
 
-/** The two ends of an edge as sides, for a view without proposed sides, such as a recorded one. */
+/**
+ * The sides of a merge, for a view without proposed sides, such as a recorded one: this pool's own members, and those
+ * that came from the other pool. Members whose origin is unclear are on neither side.
+ */
 function endsOf(view: PoolView, { members, to }: EdgeRow): ShownSide[] {
   const came = new Set(members);
   const isPlaced = (id: MemberId): boolean =>
@@ -84,6 +102,7 @@ function titlesOf(view: PoolView, sides: readonly (readonly MemberId[])[]): read
   return groupNames(sides.map((side) => side.map((id) => memberName(view, id)))) ?? [];
 }
 
+/** The halves of a split, from the member lists of one member of each half. Empty if the pool isn't split. */
 function halvesOf(view: PoolView): ShownSide[] {
   const isUnjoined = view.findings.some(({ kind }) => kind === "notJoined");
   const reporters = isUnjoined ? unjoinedReporters(view.reporters) : opposingReporters(view, view.atMs);
