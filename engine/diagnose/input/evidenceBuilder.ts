@@ -1,4 +1,11 @@
-/** Puts together what the blocks of a text say: which rows are one list, and whose list or log it is. */
+/**
+ * Assembles the evidence of one text from the blocks and log messages that `parser.ts` finds in it. A block is one or
+ * more lines that a reader recognized: table rows, a JSON value, a typed command, a heading.
+ *
+ * The builder remembers the context that a single block lacks, and so decides which rows form one list, and which agent
+ * a list or a log comes from. For example, after the line `ops@srv-1:~$ consul members -wan`, the next table becomes a
+ * list of the WAN pool with srv-1 as its reporter (the agent that was asked).
+ */
 import type { RaftPeer } from "../../view/pool/poolView.ts";
 import {
   NO_EVIDENCE,
@@ -33,16 +40,22 @@ import { deployedPeers } from "./lists/podTable.ts";
 const LISTS_MAX = 128;
 
 export class EvidenceBuilder {
+  /** The last typed command above the current line. */
   command: TypedCommand = NO_COMMAND;
+  /** Lists were dropped because the text has more than `LISTS_MAX`. */
   hasMoreLists = false;
+  /** The agent that the current lines come from, as a prompt, a command or `/v1/agent/self` named it; "" if unknown. */
   private agent = "";
+  /** The output of `command` has been read or has ended, so a further list isn't that command's. */
   private hasListOfCommand = false;
   private heading: string | undefined;
+  /** The table that is being read. At most one of `members` and `peers` is set. */
   private members: OpenTable<Member> | undefined;
   private peers: OpenTable<RaftPeer> | undefined;
   readonly logs = new AgentLogs();
   private readonly lists: MemberList[] = [];
   private readonly raft: RaftConfiguration[] = [];
+  /** The contents of kept lists as JSON, by which `keepIn` recognizes duplicates. */
   private readonly kept = new Set<string>();
   private readonly counts: MemberCount[] = [];
   private readonly stores: SeenStore[] = [];
@@ -51,7 +64,7 @@ export class EvidenceBuilder {
 
   constructor(
     private readonly from: string,
-    /** Reads an output that stands inside of a value. */
+    /** Reads a command's output that is embedded in the text, such as the `stdout` string in Ansible's JSON. */
     private readonly readOutput: (text: string, from: string) => Evidence,
   ) {}
 
@@ -60,7 +73,7 @@ export class EvidenceBuilder {
     return this.members ?? this.peers;
   }
 
-  /** The heading and the prompt's host above the current line. */
+  /** Identifies the current section of the text by its heading and its agent. Different sections are different agents. */
   get section(): string {
     return (this.heading ?? "") + this.agent;
   }
@@ -88,7 +101,7 @@ export class EvidenceBuilder {
       case "config":
       case "prompt":
         this.closeTable();
-        // Whatever follows, the command above has ended.
+        // The output of the last command ends here, so a filter such as `grep ERROR` doesn't apply to later log lines.
         this.hasListOfCommand = true;
         if (!this.command.isMembers) this.command = { ...this.command, isPartial: false };
         break;
@@ -122,7 +135,10 @@ export class EvidenceBuilder {
     this.logs.add(message, parsed, cursor, this.agent, this.command.isPartial);
   }
 
-  /** A line that no reader knows: it may be a row of the open table, or the first row of a list. */
+  /**
+   * Handles a line that no reader recognized. It may end the open table, be a damaged row of that table, or be the
+   * damaged first row of a new member list.
+   */
   addUnread(cursor: PartCursor, text: string): void {
     const table = this.members ?? this.peers;
     const isEnd = isOtherHead(text) || (/:$/.test(text) && !hasColumns(text));
@@ -134,7 +150,7 @@ export class EvidenceBuilder {
     }
   }
 
-  /** Adds what was read of one of several interleaved outputs. */
+  /** Adds the evidence of one output that `cleanup/separateOutputs.ts` took out, such as one host's answer to pdsh. */
   addOutput({ host, isPartial }: Output, { lists, raft, counts, failures }: Evidence): void {
     for (const list of lists) this.keep({ ...list, reporter: host, isPartial: list.isPartial || isPartial });
     for (const one of raft) this.keepRaft(one);
@@ -150,7 +166,10 @@ export class EvidenceBuilder {
     return { ...NO_EVIDENCE, lists, raft, logs: this.logs.end(this.from), counts, stores, pods, failures };
   }
 
-  /** A heading in the middle of a table or log is only a remark, unless the lines above had a heading too. */
+  /**
+   * Starts a new section at a heading such as `--- ams ---`. A heading between two rows or two log lines is taken for a
+   * person's comment instead, unless the text has had a heading before.
+   */
   private addHeading({ name, isInside }: ParsedBlock & { kind: "heading" }, cursor: PartCursor): void {
     if (isInside && this.heading === undefined) {
       this.members?.addEmpty(cursor);
@@ -158,7 +177,7 @@ export class EvidenceBuilder {
       return;
     }
     this.closeTable();
-    // The next file of one log, or the same remark again.
+    // The same heading again starts no new section if it is a repeated comment, or the next file of a rotated log.
     if (name === this.heading && (isInside || name.endsWith(".log"))) return;
     this.heading = name;
     this.command = NO_COMMAND;
@@ -166,6 +185,7 @@ export class EvidenceBuilder {
     this.logs.close();
   }
 
+  /** Adds the lists, Raft configurations and counts that were found in JSON, YAML, a status page or the like. */
   private addFound(
     { lists, raft, counts, stores, hasNoLeader, next, unreadAt }: ParsedBlock & { kind: "found" },
     cursor: PartCursor,
@@ -234,6 +254,7 @@ export class EvidenceBuilder {
     }
   }
 
+  /** Adds rows to the open table if they continue it. Otherwise, and at a repeated member name, a new table begins. */
   private addMembers(table: ParsedRows<Member>, cursor: PartCursor): void {
     if (this.members?.continuesWith(table, cursor) === true) this.members.adopt(table, cursor);
     else this.begin(table, cursor);
@@ -266,7 +287,12 @@ export class EvidenceBuilder {
     }
   }
 
-  /** The first list after a command is its output. Loose rows that begin with a known list are two lists. */
+  /**
+   * Ends the open table, and keeps it as a member list or a Raft configuration.
+   *
+   * Rows are known to be one agent's list if they have a header of their own, or are the first list after a command.
+   * Other rows are "loose": they may be several agents' lists in a row, so `splitAtKnown` tries to separate them.
+   */
   private closeTable(): void {
     const { members, peers } = this;
     this.members = undefined;
@@ -312,6 +338,7 @@ export class EvidenceBuilder {
     this.keepIn(this.raft, raft, [raft.peers, raft.coverage]);
   }
 
+  /** Appends `one` to `kept`, within the limits that `LISTS_MAX` describes. Duplicates have the same `content`. */
   private keepIn<Kept>(kept: Kept[], one: Kept, content: unknown): void {
     if (kept.length >= LISTS_MAX / 2) {
       const key = JSON.stringify(content);

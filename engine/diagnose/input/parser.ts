@@ -1,4 +1,11 @@
-/** The last stage of reading a text: gives each line to the first reader that knows it, and collects the results. */
+/**
+ * The last stage of `paste.ts`: walks through the cleaned-up lines of a text, and builds the result, a `Paste`.
+ *
+ * A line that earlier stages have recognized as a log line is read as a log message. Any other line is offered to the
+ * readers in `createReaders`, and the first one that recognizes it returns a block: one or more lines that belong
+ * together. For example, `srv-1$ consul members` is a `command` block, and the table below it is a `members` block.
+ * `EvidenceBuilder` turns blocks and messages into evidence, and `MessageCounter` counts the messages by kind.
+ */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import { leaderOf } from "../evidence/raft.ts";
 import type { ParsedBlock, BlockReader } from "./text/block.ts";
@@ -17,23 +24,28 @@ import { readRingPage } from "./lists/ringPages.ts";
 import { readJoinedRows, readMembers, readPeers } from "./lists/tables.ts";
 import { valueReader } from "./lists/values.ts";
 
+/** Everything that was read from one text, whether it was pasted or came from a file. */
 export interface Paste {
   readonly evidence: Evidence;
-  /** Its log messages, and the lines that may be some. */
+  /** The text's log messages, grouped by kind. Unrecognized lines are included, since they may be messages too. */
   readonly messages: MessageSummary;
+  /** The number of lines in the text. */
   readonly lines: number;
   /** The first lines that were not understood; `unreadCount` counts all of them. */
   readonly unread: readonly TextLine[];
   readonly unreadCount: number;
-  /** The first line of an agent's config in the text, and whether the text is nothing else. */
+  /** Set if the text contains an agent's config: the line where it begins, and whether the text has nothing else. */
   readonly config?: { readonly line: number; readonly isWhole: boolean } | undefined;
-  /** The text has more lines or lists than are read. */
+  /** The text exceeded a limit on its size or on the number of lists, so some of it is missing from this result. */
   readonly isCutOff: boolean;
-  /** A debug archive, which people take for a picture of the whole cluster. */
+  /** The text came from a debug archive. It shows one agent's view, though people take it for the whole cluster's. */
   readonly isArchive?: true;
 }
 
-/** The order matters: root's prompt `#` looks like a heading, and a remark such as `--- snip ---` too. */
+/**
+ * The readers, in the order in which they are tried. `readHeading` must come late, because root's prompt
+ * (`# consul members`) and a note such as `--- snip ---` also look like headings.
+ */
 function createReaders(): readonly BlockReader[] {
   return [
     configReader(),
@@ -51,7 +63,7 @@ function createReaders(): readonly BlockReader[] {
   ];
 }
 
-/** Most unread lines that are shown. */
+/** The maximum number of unread lines that are kept for display. */
 const UNREAD_MAX = 20;
 
 export class Parser {
@@ -59,16 +71,20 @@ export class Parser {
   readonly counter: MessageCounter;
   private readonly unread: TextLine[] = [];
   private unreadCount = 0;
+  /** How many lines the earlier calls of `parse` have had. A long log is parsed in several parts. */
   private offset = 0;
   private configLine: number | undefined;
   /** The text has more than a config and comments. */
   private hasOther = false;
-  /** What the text has of `/v1/status/leader`. A leader that any server names wins. */
+  /** The pasted answer to `/v1/status/leader`: an address, or "" for no leader. The first address wins over any "". */
   private leader: string | undefined;
   /** The index of the first line that is not part of a counted message. */
   private uncounted = 0;
 
-  /** `readNested` reads an output that stands inside of a value. */
+  /**
+   * `from` is the text's name for people. `readNested` reads a command's output that is embedded in the text, such as
+   * the `stdout` string in Ansible's JSON.
+   */
   constructor(
     private readonly from: string,
     readNested: (text: string, from: string) => { readonly evidence: Evidence },
@@ -96,7 +112,8 @@ export class Parser {
         else this.countBareLine(cursor, block);
         this.hasOther ||= block?.kind !== "config" && !/^\s*(?:#|\/\/|$)/.test(cursor.line.text);
         at = block?.next ?? at + 1;
-        // The rest is shorter than its line was, so the loop ends.
+        // The block ended in the middle of a line, so read the rest of that line next. The rest is shorter than the
+        // line, so the loop terminates.
         if (block?.rest !== undefined) texts[at] = block.rest;
       }
     }
@@ -128,7 +145,11 @@ export class Parser {
     };
   }
 
-  /** It completes the answer to `/v1/status/peers`. curl ends it without a line break, so a prompt may follow. */
+  /**
+   * Reads the line below `curl …/v1/status/leader`, such as `"10.1.0.1:8300"`. `end` adds this leader to Raft
+   * configurations that name none, like the answer to `/v1/status/peers`. curl prints no final line break, so the next
+   * prompt may follow on the same line.
+   */
   private readLeader(texts: readonly string[], at: number): ParsedBlock | undefined {
     if (texts[at - 1]?.includes("/v1/status/leader") !== true) return undefined;
     const [, leader] = /^"([^"\s]+:\d+|)"/.exec(texts[at] ?? "") ?? [];
@@ -150,7 +171,7 @@ export class Parser {
     return undefined;
   }
 
-  /** Returns where the next message begins. */
+  /** Reads the messages of a log line, with their continuation lines. Returns the index of the first line after them. */
   private parseLogLine(cursor: PartCursor): number {
     const below = readContinuation(cursor.part.lines, cursor.at);
     for (const first of cursor.line.messages) {
@@ -162,6 +183,7 @@ export class Parser {
     return cursor.at + 1 + below.length;
   }
 
+  /** Handles a line that no reader recognized: it is either a log line in an unknown format, or is recorded as unread. */
   private parseUnknownLine(cursor: PartCursor, text: string): void {
     const read = readUnknownLine(text);
     if (read !== undefined) return this.builder.addMessage(read.message, read.parsed, cursor);
@@ -170,7 +192,12 @@ export class Parser {
     this.builder.addUnread(cursor, text);
   }
 
-  /** People paste messages without time and level. Tables, prompts and headings are no messages. */
+  /**
+   * Counts a line without a time and a level as a log message, because people often paste only the message, such as
+   * `No cluster leader`. A line that a reader took for a row, a prompt or a heading counts only if the catalog of known
+   * log lines matches it. If the line is a person's sentence that quotes known messages, the quotes are counted
+   * instead.
+   */
   private countBareLine(cursor: PartCursor, block: ParsedBlock | undefined): void {
     const { line, part, at, index } = cursor;
     const isMultiLineBlock = block !== undefined && block.next !== at + 1;
@@ -195,6 +222,7 @@ export class Parser {
   }
 }
 
+/** A line that systemd or journalctl wrote, such as `systemd[1]: Started Consul.` or `-- Reboot --`. */
 const SYSTEMD_LINE = /\bsystemd\[\d+\]: |^-- (?:Logs|Journal|Boot|Reboot|No entries)|^[●×○] \S+\.service\b/;
 
 /** The banner that an agent prints at its start. `==>` alone isn't enough: fatal errors begin with it too. */

@@ -1,16 +1,22 @@
 /**
- * Reads a pasted text or a log of any size, in one pass. Each part of it goes through the same stages:
+ * The entry point for reading text. A "paste" is any text that a user gives us: a terminal session, a ticket, or a log
+ * file of any size. The result, a `Paste`, has the evidence for the detectors (member lists, Raft peers, facts from
+ * logs) and a summary of the log messages. For example, the output of `consul members` gives one member list, even if a
+ * mail quoted and wrapped it.
  *
- *     decode          colors, curly quotes, a mail's source                      decode.ts
- *     skim            frequent routine lines, from the second part on            skim.ts
- *     separate        the sides of a diff, the outputs of several hosts          outputs.ts
- *     strip quotes    a mail's `>`                                               stripPrefixes.ts
- *     unwrap logs     lines that a screen wrapped or truncated                   unwrapLogs.ts
- *     classify        log lines, out of their envelopes                          logLine.ts
- *     clean tables    other lines: numbers, frames, prompts, wrapping            unwrapTables.ts and others
- *     parse           lists, Raft's peers, commands, log messages                parser.ts
+ * The text is read in one pass. A long log is split into parts, and each part goes through the same stages:
  *
- * A new shape of input belongs into one of them. What none understands is reported as unread. Never throws.
+ *     decode          removes colors, curly quotes and a mail's encoding           `cleanup/decode.ts`
+ *     skim            only counts frequent routine lines, from the second part on  `logs/skim.ts`
+ *     separate        takes apart the sides of a diff, or several hosts' outputs   `cleanup/separateOutputs.ts`
+ *     strip quotes    removes a mail's `>`                                         `cleanup/stripPrefixes.ts`
+ *     unwrap logs     joins wrapped log lines, and marks truncated ones            `cleanup/unwrapLogs.ts`
+ *     classify        finds the log lines, also behind syslog's prefix or in JSON  `logs/logLine.ts`
+ *     clean tables    undoes numbering, frames and wrapping in the other lines     `cleanup/unwrapTables.ts` and others
+ *     parse           reads member lists, Raft peers, commands and log messages    `parser.ts`
+ *
+ * Support for a new shape of input belongs in one of these stages. A line that no stage understands is reported as
+ * unread. Reading never throws.
  */
 import { RepeatedSecrets } from "../../base/repeatedSecrets.ts";
 import type { Clues } from "../evidence/evidence.ts";
@@ -37,21 +43,27 @@ export function readPaste(text: string, from: string): Paste {
   return stream.end();
 }
 
-/** Only a text longer than any paste is split, so the stages see all of a paste together. */
+/** The size of the first part. It exceeds anything pasted by hand, so the stages see such a text all at once. */
 const FIRST_PART_CHARS = 2_000_000;
-/** Small parts keep garbage collection cheap. */
+/** The size of later parts. Small parts keep garbage collection cheap. */
 const PART_CHARS = 60_000;
-/** Most characters of a text that is no log, which is read as a whole. */
+/** Only a log can be split into parts. Any other text is read as a whole, and is given up beyond this size. */
 const WHOLE_CHARS_MAX = 256_000_000;
 
-/** Reads a text that comes in pieces. Of a log, only the facts and the groups of messages stay in memory. */
+/**
+ * Reads a text that arrives in chunks, such as a large file. Of a log, only the extracted facts and the message counts
+ * stay in memory.
+ */
 export class PasteStream {
   private readonly classify = createClassifier();
   private readonly parser: Parser;
   private readonly secrets = new RepeatedSecrets();
-  /** What has come and is not read yet. */
+  /** The text that has arrived but hasn't been read yet. */
   private pending = "";
-  /** Doubles while no part can end, so that a long text that is no log isn't searched again and again. */
+  /**
+   * The size of the next part. It doubles whenever no place to split is found, so that a long text that isn't a log
+   * isn't searched again for every chunk.
+   */
   private partChars = FIRST_PART_CHARS;
   private readonly clues: Clues[] = [];
   private lineCount = 0;
@@ -110,6 +122,7 @@ export class PasteStream {
     for (const [entry, count] of skimmed?.repeats ?? []) this.parser.counter.addRepeats(entry, count);
   }
 
+  /** Runs the stages from "strip quotes" to "clean tables". The last one sees only lines without a log message. */
   private prepare(lines: readonly Line[]): readonly Line[] {
     const classified = this.classify(unwrapLogs(stripQuotes(lines)));
     return mapRuns(
@@ -120,12 +133,15 @@ export class PasteStream {
   }
 }
 
-/** A line of any program's log. A machine's journal has an agent's lines among many others. */
+/** Matches a log line of any program by its time of day. A machine's journal has the agent's lines among many others. */
 const TIMED = /^[^\s"{[].{0,100}\d\d:\d\d:\d\d/;
 /** How far back from its limit a part may end, in lines. */
 const BOUNDARY_LINES = 100;
 
-/** Where a log can be split: between two of its messages. Undefined in any other text. */
+/**
+ * Finds an index at or before `limit` where the text can be split safely: between two log lines. Undefined if there is
+ * no such place nearby, as in a table or a JSON document.
+ */
 function findPartEnd(text: string, limit: number): number | undefined {
   let end = text.lastIndexOf("\n", limit) + 1;
   for (let count = 0; end > 0 && count < BOUNDARY_LINES; count += 1) {

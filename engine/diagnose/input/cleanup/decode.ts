@@ -1,12 +1,19 @@
-/** The first stage: splits a text into lines, and undoes what terminals, mail and chats did to it. */
+/**
+ * The first stage of `../paste.ts`: splits a text into numbered lines, and undoes what terminals, mail and chat
+ * programs did to its characters. It removes color codes (`^[[31m`), straightens curly quotes, replaces no-break
+ * spaces, and decodes the quoted-printable source of a mail (`dc=3Dfra` becomes `dc=fra`).
+ */
 import { joinLines, newLine, type Line } from "../text/line.ts";
 
-/** Most lines that are read at once. A log is read in parts, so this limits only other texts. */
+/** The maximum number of lines that are read at once. A log is read in parts, so this limits only other texts. */
 export const LINES_MAX = 300_000;
 /** Enough for `/v1/agent/members`, which lists 100,000 members with their tags in one line. */
 const LINE_CHARS_MAX = 64_000_000;
 
-/** Undefined if the text has too many lines, or too long a line. A newline at its end starts no line. */
+/**
+ * Returns the text's lines, numbered from `firstNumber`; undefined if there are too many, or one is too long. A final
+ * newline doesn't add an empty line.
+ */
 export function decode(whole: string, firstNumber: number): readonly Line[] | undefined {
   const text = plainCharacters(removeColors(whole));
   const hasOnlyReturns = /^[^\n]*\r[^\r\n]/.test(text) && !text.trimEnd().includes("\n");
@@ -23,11 +30,11 @@ export function decode(whole: string, firstNumber: number): readonly Line[] | un
 }
 
 const CONTROL_SEQUENCE = /\u001b\[[\d;?]*[A-Za-z]/g;
-/** A color whose escape character a pager, syslog or JSON wrote out. */
+/** A color code whose escape character a pager, syslog or JSON has spelled out: `^[[31m`, `#033[31m`. */
 const WRITTEN_OUT = /(?:\^\[|#033|\\u001b|\\x1b|\\033)\[[\d;]*m/g;
-/** A color that lost its escape character. `[5m]` is a duration, and `[main]` a word. */
+/** A color code that has lost its escape character: `[31m`. It doesn't match the duration `[5m]`, or `[main]`. */
 const UNESCAPED = /\[\d{1,3}(?:;\d{1,3})*m(?!\])/g;
-/** Only colored text has the code that ends a color. */
+/** The code that resets the color, such as `[0m`. `UNESCAPED` codes are removed only from a text that has one. */
 const UNESCAPED_RESET = /\[(?:0{1,2}|39|0;\d\d?)m(?!\])/;
 
 /** A time of day, or a level. */
@@ -38,14 +45,15 @@ export function removeColors(text: string): string {
   const shown = text.replace(CONTROL_SEQUENCE, "");
   const hasReset = UNESCAPED_RESET.test(shown.replace(WRITTEN_OUT, ""));
   return shown.replace(/[^\n]+/g, (line) => {
-    // In a member's JSON these characters are part of its name, which commands must repeat exactly.
+    // In a member's JSON, text that looks like a color code may be part of the name. Keep it, because the commands that
+    // we suggest must spell the name exactly.
     if (/"name"\s*:/i.test(line) && !LIKE_LOG.test(line)) return line;
     const plain = line.replace(WRITTEN_OUT, "");
     return hasReset ? plain.replace(UNESCAPED, "") : plain;
   });
 }
 
-/** In a long log, `indexOf` finds the brackets several times as fast as a pattern. */
+/** Whether the text has something like `[31m`. In a long log, `indexOf` is several times as fast as a regex search. */
 function hasColorCode(text: string): boolean {
   const code = /[\d;]*m/y;
   for (let at = text.indexOf("["); at >= 0; at = text.indexOf("[", at + 1)) {
@@ -61,7 +69,10 @@ function plainCharacters(text: string): string {
   return plain.includes("\u00a0") ? plain.replace(/[^\n]+/g, plainSpaces) : plain;
 }
 
-/** A single no-break space is part of a member's name, unless the line has no other spaces or is of a log. */
+/**
+ * Replaces the no-break spaces of a line by plain ones. A lone one between two words is kept, since it may be part of a
+ * member's name, unless the line is a log line or has no plain spaces at all.
+ */
 function plainSpaces(line: string): string {
   const keepsSingle = line.trim().includes(" ") && !LIKE_LOG.test(line);
   return line.replace(keepsSingle ? /^\u00a0|\u00a0(?=[ \u00a0])|(?<=[ \u00a0])\u00a0/g : /\u00a0/g, " ");
@@ -70,11 +81,15 @@ function plainSpaces(line: string): string {
 /** The longest line in the source of a mail. Source: RFC 2045 §6.7. */
 const MAIL_WIDTH = 76;
 
-/** Whether a line ends with the continuation mark `=`. It may be two characters short, since `=3D` isn't split. */
+/**
+ * Whether the line ends with `=`, quoted-printable's mark that it continues below. Such a line may be up to two
+ * characters shorter than `MAIL_WIDTH`, because an escape such as `=3D` is never split.
+ */
 function hasSoftBreak({ text }: Line): boolean {
   return text.length >= MAIL_WIDTH - 2 && text.endsWith("=");
 }
 
+/** Decodes the lines if they look like a mail's source: none is too wide, and at least two end in a soft break. */
 function decodeQuotedPrintable(lines: readonly Line[]): readonly Line[] {
   if (lines.some(({ width }) => width > MAIL_WIDTH) || lines.filter(hasSoftBreak).length < 2) return lines;
   const decoded: Line[] = [];

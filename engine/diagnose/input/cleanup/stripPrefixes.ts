@@ -1,4 +1,8 @@
-/** Strips what quotes, comments, editors, spreadsheets and Markdown put around a command's output. */
+/**
+ * Two stages of `../paste.ts` that remove what was added to a command's output on its way to us: a mail's `>`, line
+ * numbers, CSV separators, table frames and comment signs. For example, the Markdown row
+ * `| web-7 | 10.1.0.7:8301 | alive |` becomes a row whose cells are separated by spaces only.
+ */
 import { mapRuns, type Line } from "../text/line.ts";
 import {
   hasPrefixLike,
@@ -10,7 +14,7 @@ import {
   TABLE_ROW,
 } from "../text/tokens.ts";
 
-/** One or two lines that begin with `>` may be prompts. */
+/** Fewer consecutive lines with `>` may be shell prompts. They are stripped only if they have a row or a log message. */
 const QUOTE_LINES_MIN = 3;
 
 /** Strips the `>` of a mail or a chat. */
@@ -33,11 +37,14 @@ export function stripTableMarks(lines: readonly Line[]): readonly Line[] {
 
 /** The number of a line, as editors, pages, `cat -n` and `grep -n` write it. */
 const NUMBER = /^\s{0,40}(\d{1,6})(?::|[.)|│](?=\s|$)|(?=\s|$))/;
-/** Fewer numbers on lines of their own may be anything. */
+/** Numbers on lines of their own count as line numbers only if there are this many in sequence. */
 const LONE_NUMBERS_MIN = 3;
 const ADDRESS = new RegExp(String.raw`^(?:\S*:\d{1,5}|${IPV4})\s`);
 
-/** Strips line numbers: before each line, or alone on every line or every second line. */
+/**
+ * Strips ascending line numbers. They may begin each line of a table, or be on lines of their own, as when code is
+ * copied from a web page: either all together, or alternating with the text.
+ */
 function stripLineNumbers(lines: readonly Line[]): readonly Line[] {
   const numbers = lines.map(({ text }) => Number(NUMBER.exec(text)?.[1]));
   const stripped = new Map<number, string>();
@@ -64,7 +71,10 @@ function stripLineNumbers(lines: readonly Line[]): readonly Line[] {
   return lines.map((line, at) => withText(line, stripped.get(at)));
 }
 
-/** Whether this is a header or a row even without the number: members may be called `1`, `2` and `3`. */
+/**
+ * Whether a line is still a header or a complete row once its leading number is removed. If it then begins with an
+ * address, the number was the member's name: members may be called `1`, `2` and `3`.
+ */
 function isWholeRow(rest: string): boolean {
   const row = rest.slice(0, HEAD_CHARS).trimStart();
   return TABLE_HEADER.test(row) || (TABLE_ROW.test(row) && !ADDRESS.test(row));
@@ -74,7 +84,7 @@ function isWholeRow(rest: string): boolean {
 const SEPARATED_HEADER =
   /^(?=.*\b(?:node|name)\b)(?=.*\baddress\b)"?[\w ]{1,20}"? ?([,;&|])(?: ?"?\w+(?: \w+)?"? ?(?:\1|$)){2}/i;
 
-/** Makes columns of a table that a spreadsheet saved. The commas of tags stand between quotes. */
+/** Converts a table that was saved as CSV to tab-separated columns. A quoted cell, such as the tags, keeps its commas. */
 function stripSeparators(lines: readonly Line[]): readonly Line[] {
   let separator: string | undefined;
   return lines.map((line) => {
@@ -86,15 +96,15 @@ function stripSeparators(lines: readonly Line[]): readonly Line[] {
   });
 }
 
-/** A spreadsheet or a word processor begins each cell with a capital. */
+/** Cells that a spreadsheet or a word processor has capitalized: `:8301  Alive  Server`. */
 const CAPITALIZED = /:\d{1,5}\s+(?:Alive|Leaving|Left|Failed)\s+(?:[Ss]erver|[Cc]lient)\b/;
-/** What Ansible writes before a task's result. */
+/** What Ansible writes before a task's JSON result: `ok: [srv-1] => `. */
 const TASK_RESULT = /^[a-z]+: \[[^\]]{1,200}\](?:: \w+!)? => (?=[[{])/;
 const BARS = /[|│┃║]/g;
-/** What a page's source or a wiki has at the end of each line. */
+/** Markup that HTML or a wiki has at the end of each row, such as `<br>`, `</td>` or `\n`. */
 const ENDING = /(?:\s{0,40}(?:<br ?\/?>|<\/\w+>|\||\\n|\\|¶)){1,20}$/i;
 
-/** Strips the bars between the cells of a row, or what follows the row. */
+/** Strips the bars between a row's cells, or else the markup at its end. Also undoes `TASK_RESULT` and `CAPITALIZED`. */
 function stripFrame(line: Line): Line {
   const text = line.text.replace(TASK_RESULT, "").replace(CAPITALIZED, (cells) => cells.toLowerCase());
   const head = text.slice(0, HEAD_CHARS);
@@ -104,13 +114,16 @@ function stripFrame(line: Line): Line {
   return withText(line, ENDING.test(head) ? text.replace(ENDING, "") : text);
 }
 
-/** The signs of comments and lists, and the time at which a recorder saw the line. */
+/** What may precede each row: a comment sign (`# `, `// `), a bullet, or a timestamp that a session recorder added. */
 const ROW_PREFIX = new RegExp(
   String.raw`^\s*(?:\/\/+|#+|\*|--|;+|\+|-|>+|REM|[|│┃]|` +
     String.raw`(?:\[?\d{4}-\d\d-\d\d[T ]|(?:[A-Z][a-z]{2} [ \d]\d )?\[?)\d\d:\d\d:\d\d\S*)\s+(?=\S)`,
 );
 
-/** The prefix of a header (any text) or a row; "" if none. A JSON string's opening quote isn't a prefix. */
+/**
+ * The prefix of a table line; "" if it has none. Before a header any text counts, and before a row only a `ROW_PREFIX`.
+ * The opening quote of a JSON string isn't a prefix.
+ */
 function prefixOf(text: string): string {
   const head = text.slice(0, HEAD_CHARS);
   const header = head.search(TABLE_HEADER);
@@ -129,7 +142,7 @@ function stripCommonPrefix(lines: readonly Line[]): readonly Line[] {
     let next = at + 1;
     while (hasPrefix(result[first - 1])) first -= 1;
     while (hasPrefix(lines[next])) next += 1;
-    // A single row may be of a member whose name begins like that.
+    // Strip the prefix only if several lines have it. In a single row, it may be the start of the member's name.
     const length = next - first > 1 ? prefix.length : 0;
     for (const line of [...result.splice(first), ...lines.slice(at, next)])
       result.push(length === 0 ? line : { ...line, text: line.text.slice(length), prefix });

@@ -1,4 +1,12 @@
-/** Joins log lines that a terminal, an editor or a mail wrapped, and marks those that a screen truncated. */
+/**
+ * A stage of `../paste.ts` that joins log lines which a terminal, an editor or a mail program wrapped, and marks those
+ * that a screen cut off. Without it, a line that was broken inside `EventMemberJoin: web-7 10.1.0.17` could lose the
+ * member, or give it the wrong address.
+ *
+ * The screen's width is inferred from the longest lines. Mail programs and editors wrap between words (`joinAtWords`),
+ * and terminals at their last column, even inside a word (`joinAtWidth`). The "rest" of a line is the piece that was
+ * wrapped onto the next one.
+ */
 import { joinLines, type Line } from "../text/line.ts";
 import { hasOpenQuote, isDated, SCREEN_WIDTH_MIN, startsMessage } from "../text/tokens.ts";
 
@@ -7,7 +15,7 @@ export function unwrapLogs(given: readonly Line[]): readonly Line[] {
   return joinAtWords(lines) ?? joinAtWidth(lines);
 }
 
-/** Joins each line with as many below it as `countAt` says; 1 leaves it alone. */
+/** Joins groups of lines. `countAt` gives the size of the group that begins at a line; 1 leaves the line alone. */
 function joinEach(
   lines: readonly Line[],
   countAt: (line: Line, at: number) => number,
@@ -23,7 +31,7 @@ function joinEach(
   return joined;
 }
 
-/** Most lines of one message that `jq` printed. */
+/** The maximum number of lines of one JSON log message that `jq` has pretty-printed. */
 const JSON_LINES_MAX = 60;
 
 function opensObject(line: Line | undefined): boolean {
@@ -36,7 +44,7 @@ function joinMarked(lines: readonly Line[]): readonly Line[] {
     const texts = lines.slice(at, at + JSON_LINES_MAX).map(({ text }) => text);
     const count = texts.findIndex((text) => text.replace(/,$/, "") === opening.replace("{", "}")) + 1;
     const has = (field: RegExp): boolean => texts.slice(0, count).some((text) => field.test(text));
-    // Inside of a list, other objects have a `msg` too.
+    // An indented object is nested, and need not be a log message even if it has a `msg`. It must have a level too.
     return has(/^\s+"(?:@message|msg)":/) && (opening === "{" || has(/^\s+"@?level":/)) ? count : 1;
   };
 
@@ -68,23 +76,28 @@ const WRAP_MARK = /^[+↪⤷↳](?! \S+ › )/;
 /** No mail or editor wraps at a larger width. */
 const WORD_WRAP_WIDTH_MAX = 160;
 /**
- * A terminal wraps every line at its last column, a mail mostly before it. Lines count as wrapped between
- * words if this many, and this share of them, end early: a single short line above a remark proves nothing.
+ * A terminal wraps every line at its last column, while a mail program mostly breaks it earlier, between words. Lines
+ * count as wrapped between words only if this many breaks, and this share of all breaks, come early. One alone may just
+ * be a short log line with a person's comment below it.
  */
 const EARLY_BREAKS_MIN = 3;
 const EARLY_SHARE_MIN = 0.25;
 
-/** The first fields of logfmt, or an item of a join's error. */
+/** The first fields of a logfmt line, or an item in a failed join's list of errors: `* Failed to join 10.1.0.3: …`. */
 const UNDATED_BEGINNING = /^(?:level=\w+ ts=|(?:ts|time)="?\d{4}-|\s*\* Failed to )/;
 
+/** Whether the text is the beginning of a log line, and so can't be the rest of the line above. */
 function beginsLine(text: string): boolean {
   return isDated(text) || UNDATED_BEGINNING.test(text);
 }
 
-/** Joins what was wrapped between words, where the next word had no room. Undefined if nothing was. */
+/**
+ * Joins lines that were wrapped between words. A line continues the one above if its first word wouldn't have fit
+ * there. Undefined if too few lines were wrapped like that.
+ */
 function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
   let width = SCREEN_WIDTH_MIN;
-  // A single word may be longer.
+  // Ignore lines with a single word: it can't be wrapped, so it may exceed the width.
   for (const line of lines) if (line.width > width && /\S\s+\S/.test(line.text)) width = line.width;
   if (width > WORD_WRAP_WIDTH_MAX) return undefined;
 
@@ -114,13 +127,16 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
     (parts) => parts.map((part, at) => (at === 0 ? part.text : wordsOf(part))).join(" "),
   );
 
-  // Where every line is full, a terminal may have wrapped inside of a word.
+  // Without enough early breaks, a terminal may have wrapped inside of words, and joining with a space would be wrong.
   const isEnough =
     earlyBreaks >= (isProved ? 1 : EARLY_BREAKS_MIN) && earlyBreaks >= EARLY_SHARE_MIN * breaks;
   return isEnough || (isProved && breaks === 1) ? joined : undefined;
 }
 
-/** Whether the parts are surely one message: the rest closes a quote, starts with a field, or is in a join's error. */
+/**
+ * Whether the lines are surely one message: a later one closes a quote or begins with `key=`, or they belong to a
+ * failed join's list of errors.
+ */
 function isOneMessage(parts: readonly Line[]): boolean {
   const texts = parts.map(({ text }) => text);
   const closesQuote = texts.some(hasOpenQuote) && !hasOpenQuote(texts.join(""));
@@ -128,19 +144,22 @@ function isOneMessage(parts: readonly Line[]): boolean {
   return closesQuote || /^\w+=|\boccurred:$/.test(rest) || (rest !== "" && /^\s*\* /.test(texts[0] ?? ""));
 }
 
-/** Docker puts the container's name before each line of a message. */
+/** Whether both lines have the same Compose prefix, such as `consul-1 | `. A wrapped rest wouldn't repeat the prefix. */
 function haveOnePrefix({ text }: Line, below: Line | undefined): boolean {
   const prefix = /^\S+ +\| /.exec(text)?.[0];
   return prefix !== undefined && below?.text.startsWith(prefix) === true;
 }
 
-/** Whether the line may continue the one above: it is no message, heading or item of an error. */
+/** Whether the line may be the rest of the one above: it isn't blank, indented, a new message, a prompt or a bullet. */
 function mayBeRest(line: Line | undefined): boolean {
   if (line === undefined || startsMessage(line.text)) return false;
   return !/^(?: ?[#$*]|==>| ?\t| {2}|$)/.test(line.text.replace(WRAP_MARK, ""));
 }
 
-/** Joins what a terminal wrapped: of the longest lines, at least two and at least half continue below. */
+/**
+ * Joins lines that a terminal wrapped at its last column. That is assumed if at least two, and at least half, of the
+ * longest lines continue below. Otherwise the longest lines may have been cut off, which `markTruncated` checks.
+ */
 function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   let width = SCREEN_WIDTH_MIN;
   for (const line of lines) if (line.width > width) width = line.width - (line.text.startsWith("+") ? 1 : 0);
@@ -163,14 +182,18 @@ function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   );
 }
 
-/** Messages of one kind often have the same length. If this many kinds do, they were truncated. */
+/**
+ * Messages of one kind often have the same length. But if this many different kinds all have the greatest length in the
+ * text, a screen has cut them off there.
+ */
 const TRUNCATED_KINDS_MIN = 3;
-/** Among thousands of lines, a few share the greatest length by chance. */
+/** The longest lines must also be this share of all lines: among thousands, a few have the greatest length by chance. */
 const TRUNCATED_SHARE_MIN = 0.01;
 
 /** The kinds are looked for in this many of the longest lines. */
 const TRUNCATED_SAMPLE = 30;
 
+/** Sets `isTruncated` on the longest log lines, if the limits above show that a screen cut them off. */
 function markTruncated(lines: readonly Line[], longest: readonly Line[]): readonly Line[] {
   if (longest.length < TRUNCATED_SHARE_MIN * lines.length) return lines;
   const sample = longest.slice(0, TRUNCATED_SAMPLE).filter(({ text }) => isDated(text));

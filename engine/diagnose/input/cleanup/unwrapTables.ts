@@ -1,4 +1,15 @@
-/** Joins table rows that a terminal or a mail wrapped. A line that may be a row is never joined. */
+/**
+ * A stage of `../paste.ts` that joins the rows of member and Raft tables which a terminal or a mail program wrapped.
+ * For example, these four lines become a header and one row:
+ *
+ *     Node   Address        Status  Type    Build
+ *     Protocol  DC
+ *     web-7  10.1.0.7:8301  alive   client  1.16.0
+ *     2         fra
+ *
+ * The "rest" of a row is the piece that was wrapped onto the next line. A line that may itself begin a row is never
+ * joined to the one above, because that would hide a member.
+ */
 import { cellsOf, hasColumns, mayBeRow } from "../text/cells.ts";
 import { isLeftOut, readCommand } from "../text/commandLine.ts";
 import { joinLines, type Line } from "../text/line.ts";
@@ -29,7 +40,7 @@ export function unwrapTables(given: readonly Line[]): readonly Line[] {
   return parts.flat();
 }
 
-/** `consul info` prints Raft's configuration in one long line, which ends with its bracket. */
+/** Joins the long line `latest_configuration = [{Suffrage:Voter ID:… Address:…}]` of `consul info`, up to its `]`. */
 function joinRaftConfigurations(lines: readonly Line[]): readonly Line[] {
   const joined: Line[] = [];
   for (const line of lines) {
@@ -37,7 +48,7 @@ function joinRaftConfigurations(lines: readonly Line[]): readonly Line[] {
     const isOpen = above !== undefined && /^\s*latest_configuration = \[.{0,4000}[^\]]$/.test(above.text);
     const continuesAbove = isOpen && /^[^=]*(?:\}|\]$|:\d)[^=]*$/.test(line.text.slice(0, HEAD_CHARS));
     if (continuesAbove) {
-      // A space at the break is lost, and only a field's name needs it back.
+      // A space at the line break was trimmed. It matters only before a field's name, so put it back there.
       const rest = line.text.replace(/^(?=ID:|Address:)/, " ");
       joined[joined.length - 1] = joinLines([above, line], above.text + rest);
     } else joined.push(line);
@@ -49,6 +60,7 @@ function endsTable(text = ""): boolean {
   return text === "" || HEADER.test(text) || readCommand([text], 0) !== undefined;
 }
 
+/** Tries the three ways in which a table gets wrapped. The longest line is taken for the width of the screen. */
 function unwrapTable(table: readonly Line[], hasHeader: boolean): readonly Line[] {
   const width = table.reduce((most, { text }) => Math.max(most, text.length), 0);
   if (width < SCREEN_WIDTH_MIN) return table;
@@ -74,7 +86,10 @@ function groupRows(lines: readonly Line[]): RowLines[] {
 
 /** An address, or the ID of a Raft peer. */
 const ADDRESS_OR_ID = new RegExp(String.raw`\s${IPV4}|:\d{1,5}\s|\s[0-9a-f]{8}-[0-9a-f]{4}-`, "i");
-/** The end of a type, a release and a protocol, which only look like a name and half an address. */
+/**
+ * The rest of a row that was wrapped in its Type column, such as `ent  1.16.0  2`. It only looks like a new row with a
+ * name and the beginning of an IP address.
+ */
 const BUILD_COLUMN = /^[a-z]{1,7} +\d\.\d+\.\d+(?:[+-]\w+)? +\d(?: |$)/;
 
 function startsRow({ text }: Line): boolean {
@@ -85,7 +100,10 @@ function joinCells(parts: readonly Line[]): Line {
   return joinLines(parts, parts.map(({ text }) => text).join("  "));
 }
 
-/** A mail has no room for the tags, which are one long word, and puts them below their row. */
+/**
+ * Joins rows whose tags a mail program moved to the next line, as it does because `dc=fra,role=node,…` is one long
+ * word. Undefined if the table wasn't wrapped like that.
+ */
 function joinTagsBelow(table: readonly Line[]): readonly Line[] | undefined {
   const rows = groupRows(table);
   const hasTagsBelow = ([row, tags]: RowLines): boolean =>
@@ -100,8 +118,8 @@ function wordsOf(line: Line): string[] {
 }
 
 /**
- * Joins a table whose header shows that it was wrapped between words. No cell is split then, but the columns
- * of the second lines are lost.
+ * Joins a table whose header shows that it was wrapped between words; undefined for any other. No cell is split in such
+ * a table, but the cells on the second lines no longer line up with their columns.
  */
 function joinAtWords([header, headerRest, ...body]: readonly Line[]): readonly Line[] | undefined {
   if (header === undefined || headerRest === undefined || !/^\S/.test(headerRest.text)) return undefined;
@@ -112,7 +130,8 @@ function joinAtWords([header, headerRest, ...body]: readonly Line[]): readonly L
   if (!words.every((word) => HEADER_WORDS.has(word)) || splitsWord || second.includes("Tags"))
     return undefined;
   const rows = groupRows(body);
-  // Only a terminal wraps a row twice. Any remark may follow the last one.
+  // A row of three or more lines means that a terminal wrapped the table. The last row is exempt, since any text may
+  // follow it.
   if (rows.slice(0, -1).some(({ length }) => length > 2)) return undefined;
   return [[header, headerRest] as const, ...rows].flatMap((row) => {
     const joined = joinCells(row.slice(0, 2));
@@ -123,7 +142,8 @@ function joinAtWords([header, headerRest, ...body]: readonly Line[]): readonly L
 
 /** Joins a table that a terminal wrapped at its last column. */
 function joinAtWidth(table: readonly Line[], hasHeader: boolean, longest: number): readonly Line[] {
-  // Two spaces separate columns. If the rest begins with one, the other was trimmed from each line.
+  // If the header's second line begins with one space, the break fell inside the two spaces between columns. The other
+  // space was trimmed from the end of each line, so the screen is one column wider than the longest line.
   const lostSpace =
     table[0]?.text.length === longest && /^ (?!Version|Index|By)[A-Z]/.test(table[1]?.text ?? "");
   const width = hasHeader && lostSpace ? longest + 1 : longest;
@@ -158,16 +178,16 @@ function joinAtWidth(table: readonly Line[], hasHeader: boolean, longest: number
   return [...header, ...rows.flatMap((row) => (isOneRow(row) ? join(row) : row))];
 }
 
-/** The widest header on the narrowest screen. */
+/** How many lines the widest header takes on the narrowest screen. */
 const HEADER_LINES_MAX = 8;
 
-/** Tags have no columns, and their rest may begin in the middle of a value. */
+/** Whether `text` continues the tags at the end of the line `above`. The break may be in the middle of a value. */
 function continuesTags(above: string, text: string, width: number): boolean {
   const continuesNumber = above.length === width && /=\d+$/.test(above) && /^\d+$/.test(text);
   return !hasColumns(text) && (/[=,]/.test(text) || /[=,]$/.test(above) || continuesNumber);
 }
 
-/** In a wrapped table, more than one row has the full width, and each of those goes on below. */
+/** Whether the rows were wrapped: more than one fills the whole width, and each of those continues on the next line. */
 function areWrapped(rows: readonly RowLines[], width: number): boolean {
   const full = rows.filter(([{ text }]) => text.length === width);
   return full.length > 1 && full.every(({ length }) => length > 1);

@@ -1,7 +1,14 @@
 /**
- * Reads fields that stand in lines of their own, `Name: oak-1` or `name = oak-1`: YAML, `consul info`,
- * autopilot's state, PowerShell's lists. Fields in one line, `name=oak-1 dc=a`, `- {…}` or `<member …/>`, are
- * one record.
+ * Parses formats with one field per line, `Name: web-7` or `name = web-7`, into records (plain objects): YAML,
+ * `consul info`, autopilot's state, and PowerShell's lists. `values.ts` calls it, and `records.ts` looks for members in
+ * the result. For example, this gives two records:
+ *
+ *     - name: web-7
+ *       status: alive
+ *     - name: web-8
+ *       status: failed
+ *
+ * A line with several fields is a whole record: `name=web-7 dc=fra status=alive`, `- {…}` or `<member …/>`.
  */
 import { readNotation, wordValue } from "./notation.ts";
 import { promptOf } from "../text/terminal.ts";
@@ -9,24 +16,26 @@ import { promptOf } from "../text/terminal.ts";
 /** `  - Name: oak-1`. The groups: indent and dashes; the key in double, single or no quotes; the value. */
 const FIELD_LINE =
   /^(\s*(?:- +)*)(?:"([^"]{1,60})"|'([^']{1,60})'|([A-Za-z][\w. -]{0,60}?))\s*(?::(?=\s|$)|=(?!=))\s*(.*)$/;
-/** Three or more fields, one of which is a name. */
+/** A line of three or more `key=value` fields, one of which is `name` or `node`. */
 const ROW = /^\s*(?=.*\b(?:name|node)=)(?:[\w.-]+=(?:"[^"]*"|[^\s"]*)[\s,;]*){3,}$/i;
-/** Fields whose indented lines belong to the record above them. */
+/** Keys whose indented fields are nested in the current record. Below any other key, they form a record of their own. */
 const NESTED = /^(?:tags|meta|serf(?:_lan|_wan)?)$/i;
 const CHARS_MAX = 100_000;
 
 interface FieldLines {
   readonly records: readonly Readonly<Record<string, unknown>>[];
-  /** The first line after them. */
+  /** The index of the first line after the records. */
   readonly next: number;
 }
 
+/** A record to which more fields with the same indent may be added. */
 interface OpenRecord {
   readonly indent: number;
   readonly fields: Record<string, unknown>;
   lastKey: string;
 }
 
+/** Reads records from `lines[at]` on. A new one begins at a `- `, at a deeper indent, or where a key repeats. */
 export function readFieldLines(lines: readonly string[], at: number): FieldLines {
   const records: Record<string, unknown>[] = [];
   const open: OpenRecord[] = [];
@@ -43,10 +52,10 @@ export function readFieldLines(lines: readonly string[], at: number): FieldLines
 
     const field = FIELD_LINE.exec(line);
     if (field === null) {
-      // Ids above a record, items of a list, and spaces between records.
+      // Skip blank lines, and single words that are indented or list items, such as the ID above a server's fields.
       if (/^\s*(?:- )?\S*$/.test(line) && (line === "" || /^\s/.test(line) || line.startsWith("- ")))
         continue;
-      // Any line that stands where the next record begins, such as `[[members]]` or `-[ RECORD 2 ]-`.
+      // Skip a separator such as `[[members]]` or `-[ RECORD 2 ]-`: any line above one that repeats the very first key.
       const isAboveRecord =
         firstKey !== undefined && lines[next + 1]?.trimStart().startsWith(firstKey) === true;
       if (isAboveRecord && promptOf(line) === undefined) continue;
@@ -84,7 +93,10 @@ export function isFieldLine(line: string): boolean {
   return FIELD_LINE.test(line.slice(0, 4_000)) || recordIn(line) !== undefined;
 }
 
-/** A whole record in one line, between braces. */
+/**
+ * If the line is a whole record, returns its fields between braces, for `readNotation`:
+ * `{name=web-7 dc=fra port=8301}`.
+ */
 function recordIn(line: string): string | undefined {
   const fields = /^\s*<\w+ (.*")\s?\/?>$/.exec(line)?.[1] ?? line;
   return ROW.test(fields.slice(0, 4_000)) ? `{${fields}}` : /^\s*- (\{.*\})$/.exec(line)?.[1];

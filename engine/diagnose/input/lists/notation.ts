@@ -1,20 +1,25 @@
 /**
- * Reads a value as programs print it: JSON, Python's and Ruby's literals, Go's `%+v` and `%#v`, HCL. The end
- * may be missing.
+ * A lenient parser for values as programs print them: JSON, Python's and Ruby's literals, Go's `%+v` and `%#v`, and
+ * HCL. It returns plain objects and arrays, in which `records.ts` looks for members, and it accepts a text that was cut
+ * off. For example, Go's `[{Name:web-7 Port:8301}]` gives `[{ Name: "web-7", Port: 8301 }]`.
+ *
  * Source: fmt's documentation for Go; the others as their interpreters print them.
  */
 
 export interface Notation {
   readonly value: unknown;
-  /** Index of the first character after it. */
+  /** The index of the first character after the value. */
   readonly end: number;
   /** The text ends before the value does. The unfinished item is dropped unless it is or contains a list. */
   readonly isTruncated: boolean;
 }
 
-/** `&api.AgentMember{`, `[]*api.AgentMember{`, `map[string]string{`, `map[`, `Member(` */
+/**
+ * A type name before a bracket, which is skipped: `&api.AgentMember{`, `[]*api.AgentMember{`, `map[string]string{`,
+ * `map[`, `Member(`.
+ */
 const TYPE = /(?:&|(?:\[\]|map\[\w+\])?\*?[A-Za-z_][\w.]*(?=[{([])|(?:\[\]|map\[\w+\])\*?[\w.]*(?=\{))+/y;
-/** Types and lengths, as Go's dumps write them before each value. */
+/** The type and length that Go's dumps write before each value, such as `(string) (len=5) `. They are skipped too. */
 const CAST = /(?:\((?:\*?[\w.*[\]{}]+|len=\d+(?: cap=\d+)?)\)\s*)+(?=["'\w({[])/y;
 const IPV6 = /\[[0-9a-f]*:[0-9a-f:.]+\]:\d{1,5}/iy;
 const KEY = /:?([A-Za-z_][\w-]*)\s*(?:=>|=|:)\s*/y;
@@ -24,7 +29,7 @@ const GAP = /[\s,;]*/y;
 const CLOSING: Readonly<Record<string, string>> = { "[": "]", "{": "}", "(": ")" };
 const DEPTH_MAX = 40;
 
-/** The value that begins at `from`, which is a bracket or the name of a type before one. */
+/** Parses the value at the offset `from`, where there must be an opening bracket, or a type name and a bracket. */
 export function readNotation(text: string, from = 0): Notation {
   return new Reader(text, from).read();
 }
@@ -56,6 +61,9 @@ class Reader {
     return wordValue(word ?? "");
   }
 
+  /**
+   * Reads the items between two brackets of any kind. The result is an object if any item has a key, and else an array.
+   */
   private items(closing: string, depth: number): unknown {
     this.at += 1;
     const list: unknown[] = [];
@@ -104,6 +112,7 @@ class Reader {
     return text;
   }
 
+  /** Consumes the match of a sticky pattern at the current position, if there is one. */
   private take(pattern: RegExp): RegExpExecArray | undefined {
     pattern.lastIndex = this.at;
     const found = pattern.exec(this.text);

@@ -1,6 +1,11 @@
 /**
- * A table whose rows are being read. Blank lines, log lines and lines that were not understood do not end it,
- * since a merged list in two halves looks like two healthy ones. Only what surely begins another table does.
+ * Collects the rows of one member or Raft table for `../evidenceBuilder.ts`. A table is "open" while more rows may
+ * follow.
+ *
+ * Blank lines, log lines and lines that weren't understood don't end a table. If a list with members of both fra and
+ * ams were split at a blank line, two merged clusters could look like two healthy ones. So a table ends only where
+ * something else surely begins, such as a new header or a repeated member name. Lines that may be damaged rows are
+ * recorded as "unread", so that detectors know that a member may be missing.
  */
 import type { RaftPeer } from "../../../view/pool/poolView.ts";
 import type { InputCoverage, MemberList, TextLine } from "../../evidence/evidence.ts";
@@ -9,18 +14,22 @@ import type { ParsedRow, ParsedRows, TableForm, TableHead } from "../text/block.
 import { hasColumns, mayBeRow } from "../text/cells.ts";
 import type { PartCursor, Line } from "../text/line.ts";
 
+/** Only about this many unread lines keep their text. The others keep just their line number. */
 const SHOWN_MAX = 200;
 
 /** What a table needs to know of its rows. */
 export interface RowKind<Value> {
   /** A key that is unique within a table; "" if the row has none. */
   readonly key: (value: Value) => string;
-  /** Somebody may have copied a row to add the member's other address below it. */
+  /**
+   * Whether a row with a repeated key still belongs to the table, because it adds another address for the member in the
+   * row `above`.
+   */
   readonly isCopy: (value: Value, above: Value) => boolean;
 }
 
 export const MEMBERS: RowKind<Member> = {
-  // Names that were made unreadable, or a part of them, may look the same.
+  // A masked name such as `xxxxx` or `web-***` isn't a key, since different members may look the same.
   key: ({ name }) => (/^[xX*#•█….?-]+$|X{3}|x{4}|\*{2}|#{2}|[•█…]|<\w+>/.test(name) ? "" : name),
   isCopy: ({ name, ip }, above) => above.name === name && above.ip !== ip,
 };
@@ -51,15 +60,16 @@ export class OpenTable<Value> implements TableHead {
   /** The index of the first line after the table and any empty lines below it. */
   private reach = 0;
   readonly values: Value[] = [];
-  /** Rows of tags that don't line up with the header may be another agent's. */
+  /** Whether all rows line up with the first line. Rows with tags that don't may come from another agent's list. */
   isAligned: boolean;
-  /** A remark between its rows may have been the heading of another list. */
+  /** A comment between the rows may have been the heading of another list, so the rows may be several lists. */
   mayBeSeveral = false;
+  /** The offset at which the second column begins; -1 if unknown. */
   private column: number;
   private readonly keys = new Set<string>();
   private readonly unread: TextLine[] = [];
   private readonly truncated: TextLine[] = [];
-  /** Lines below the last row: part of the table only if another row follows. */
+  /** Unread lines below the last row. They become part of the table only if another row follows. */
   private below: TextLine[] = [];
 
   constructor(
@@ -78,7 +88,11 @@ export class OpenTable<Value> implements TableHead {
     this.next = first.index + (head.hasHeader ? 1 : 0);
   }
 
-  /** Whether these rows may belong to this table. `sort` moves a header between the rows. */
+  /**
+   * Whether these rows may belong to this table. A header normally begins a new table, but `consul members | sort`
+   * moves it between the rows. That is assumed if this table has no header yet, the header follows directly and lines
+   * up, and no name repeats.
+   */
   continuesWith({ form, hasHeader, column, rows }: ParsedRows<Value>, { index }: PartCursor): boolean {
     if (form !== this.form && this.values.length > 0) return false;
     if (!hasHeader) return true;
@@ -86,7 +100,10 @@ export class OpenTable<Value> implements TableHead {
     return isSorted && !rows.some(({ value }) => this.keys.has(this.kind.key(value)));
   }
 
-  /** Takes over what a header between the rows says, or the first row below unread ones. */
+  /**
+   * Updates the table's layout from rows that continue it. The layout changes only if they bring a header, or if they
+   * are the first readable rows.
+   */
   adopt(
     { form, hasPartitions, hasDatacenters, hasHeader, column, isAligned }: TableStart,
     cursor: PartCursor,
@@ -101,7 +118,7 @@ export class OpenTable<Value> implements TableHead {
     if (hasHeader) this.hasDatacenters = hasDatacenters;
   }
 
-  /** Adds a row; false if its name shows that another table begins. */
+  /** Adds a row. Returns false instead if the table already has the row's key, which means that another table begins. */
   add({ value, isTruncated }: ParsedRow<Value>, cursor: PartCursor): boolean {
     const key = this.kind.key(value);
     const above = this.values.at(-1);
@@ -119,7 +136,10 @@ export class OpenTable<Value> implements TableHead {
     if (index === Math.max(this.next, this.reach)) this.reach = index + 1;
   }
 
-  /** Notes a remark in place of rows. Further down, it is about this table only if another row follows. */
+  /**
+   * Records a note such as `... 40 more` as unread. If other text separates it from the rows, it counts only once
+   * another row follows.
+   */
   addLeftOut(cursor: PartCursor): void {
     if (cursor.index === this.next || cursor.index === this.reach) {
       this.unread.push(cursor.quote());
@@ -127,7 +147,10 @@ export class OpenTable<Value> implements TableHead {
     } else this.below.push(cursor.quote());
   }
 
-  /** Notes an unread line. Right below the rows it is one of them, unless it is a sentence. */
+  /**
+   * Records a line that no reader understood, unless it is clearly not a row. It counts as an unread row at once if it
+   * is directly below the table or looks like a row by itself, and otherwise only once another row follows.
+   */
   addUnread(cursor: PartCursor, text: string): void {
     if (this.isSentence(text)) return;
     if (!mayBeRow(text, this.column >= 0 || this.values.length === 0 ? "columns" : "words")) return;
@@ -158,7 +181,7 @@ export class OpenTable<Value> implements TableHead {
     return this.column > 0 && text.length > this.column && !hasColumns(text) && /\S \S+ \S/.test(text);
   }
 
-  /** Whether it turned out to be no table: no row, no header, and nothing that looks like one. */
+  /** Whether this wasn't a table after all: it has no header, no row, and no line that looks like a row. */
   get isEmpty(): boolean {
     return !this.hasHeader && this.values.length + this.unread.length === 0;
   }
@@ -168,7 +191,11 @@ export class OpenTable<Value> implements TableHead {
   }
 }
 
-/** Separates lists that `for a in …; do serf members -rpc-addr=$a; done` printed without a gap. */
+/**
+ * Separates lists that `for a in …; do serf members -rpc-addr=$a; done` printed without a gap. If `list` begins with
+ * exactly the members of a shorter list in `known`, it is split after them, and the remainder is checked in the same
+ * way.
+ */
 export function splitAtKnown(list: MemberList, known: readonly MemberList[]): MemberList[] {
   const names = new Set(list.members.map(({ name }) => name));
   const leading = known.find(({ members }) => {

@@ -1,6 +1,8 @@
 /**
- * Reads tables with other columns than those of `tables.ts`: `consul catalog nodes`, the pages of a ring,
- * `nomad operator autopilot health`, and rows that `jq` or a program printed.
+ * Parses tables whose columns differ from the standard ones in `tables.ts`: `consul catalog nodes`, the status pages of
+ * Loki and its relatives, `nomad operator autopilot health`, and rows that `jq` or a program printed. `values.ts` calls
+ * these functions. Each row becomes a plain object, in which `records.ts` looks for a member. For example, below the
+ * header `Node  Address  DC`, a row gives `{ Node: "web-7", Address: "10.1.0.7", DC: "fra" }`.
  */
 import { asRecord } from "../../../base/foreignJson.ts";
 import { cellsOf, hasColumns, mayBeRow, STATE_CELL } from "../text/cells.ts";
@@ -26,11 +28,11 @@ interface Rows {
 interface Table extends Rows {
   /** Indexes of lines that may be rows, but couldn't be read. */
   readonly unread: readonly number[];
-  /** `nomad node status`: clients don't gossip, so they are in no pool. */
+  /** The table is that of `nomad node status`. Nomad's clients don't gossip, so its rows aren't members. */
   readonly isOfNomadClients?: boolean;
 }
 
-/** Rows without a header, whose columns the command has named. */
+/** Reads rows without a header. `columns` are the fields that the command's `jq` filter selected, in order. */
 export function readChosenColumns(
   lines: readonly string[],
   at: number,
@@ -50,10 +52,12 @@ export function readChosenColumns(
 const PRINTED = /^[\d/:. ]{0,30}(?:member: (\S+) \(?(\d[\d.:]+)\)?|(?:\w+:? )?&?[\w.]*(\{.*\}),?)$/i;
 const MAY_BE_PRINTED = /^[^{]{0,60}(?:\{\W?Name|member: )/i;
 
-/** Other output may interrupt the members. One more within this many lines makes the list incomplete. */
+/**
+ * Other output may interrupt a printed list. If another member follows within this many lines, the list is incomplete.
+ */
 const LOOKAHEAD_LINES = 5;
 
-/** The members that a program printed, one in each line. A single member is no list. */
+/** Reads members that a program printed, one per line. A single member on its own doesn't count as a list. */
 export function readPrinted(lines: readonly string[], at: number): Table | undefined {
   const { records, next } = rowsFrom(lines, at, (line) => {
     const [, name, address, value] = PRINTED.exec(line) ?? [];
@@ -69,9 +73,10 @@ export function readPrinted(lines: readonly string[], at: number): Table | undef
   return records.length > 1 ? { records, next, unread: [] } : undefined;
 }
 
-/** Name, address, role and datacenter, as `jq` prints them. Nothing shows which members its filter left out. */
+/** Name, address, role and datacenter, as `jq` often prints them: `web-7 10.1.0.7 node fra`. */
 const PICKED = /^(\S+)\s+(\d[\d.:]+)\s+(consul|node|server|client)\s+([\w-]+)$/;
 
+/** Reads `PICKED` rows. The caller treats them as a partial list, since an unseen filter may have left members out. */
 export function readPicked(lines: readonly string[], at: number): Rows {
   return rowsFrom(lines, at, (line) => {
     const [, name, address, role, dc] = PICKED.exec(line) ?? [];
@@ -89,7 +94,7 @@ function rowsFrom(lines: readonly string[], at: number, parse: (line: string) =>
   }
 }
 
-/** Any table whose header has a name, an address, and a column of `KIND`. */
+/** Reads any table whose header has a name column, an address column, and a column that matches `KIND`. */
 export function readHeadedTable(lines: readonly string[], at: number): Table | undefined {
   const header = (lines[at] ?? "").slice(0, 1_000);
   const layout = layoutOf(header, lines[at + 1] ?? "");
@@ -118,13 +123,17 @@ export function readHeadedTable(lines: readonly string[], at: number): Table | u
 
 interface Layout {
   readonly columns: readonly string[];
-  /** PowerShell underlines each column, and may leave a single space between two. */
+  /**
+   * Dashes underline each column, as in PowerShell. They show where columns begin, even if only one space is between
+   * two.
+   */
   readonly hasRuler: boolean;
-  /** `awk` and `cut` leave single spaces between the cells. */
+  /** The cells are separated by single spaces, as `awk` and `cut` leave them. */
   readonly isNarrow: boolean;
   readonly split: (line: string) => string[];
 }
 
+/** Derives the columns from a header and the line below it; undefined if the line isn't the header of such a table. */
 function layoutOf(header: string, below: string): Layout | undefined {
   if (!/addr|\bip\b/i.test(header)) return undefined;
   const hasRuler = /^-+(?: +-+){2,} *$/.test(below);
@@ -167,6 +176,10 @@ function splitAtTabs(line: string): string[] {
   return line.split("\t").map((text) => text.trim());
 }
 
+/**
+ * Cuts a line at the offsets where the header's columns begin. If that would split a word, it cuts at the line's own
+ * gaps.
+ */
 function splitAt(line: string, starts: readonly number[]): string[] {
   const isAligned = starts.every((start) => start === 0 || /^\s?$/.test(line.charAt(start - 1)));
   if (!isAligned) return cellsOf(line).map(({ text }) => text);

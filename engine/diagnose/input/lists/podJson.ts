@@ -1,6 +1,11 @@
 /**
- * Reads pods as the Kubernetes API and `kubectl get pods -o json` give them, and recognizes their agents.
+ * Reads pods and EndpointSlices from the JSON of the Kubernetes API or `kubectl get pods -o json`, whether it was
+ * pasted or fetched from a live cluster. It also recognizes each pod's "agent", the container that gossips, by its
+ * image, ports and labels. For example, a container with the image `grafana/loki:3.0` and the port 7946 is a Loki
+ * agent.
+ *
  * A pod's environment and arguments may hold secrets, so only single fields are taken.
+ *
  * Source: the Helm charts consul, loki, tempo, tempo-distributed, mimir-distributed and alertmanager;
  * prometheus-operator pkg/alertmanager/statefulset.go.
  */
@@ -14,7 +19,10 @@ import { savedPods, type Pod, type PodAgent } from "../../evidence/pods.ts";
 
 const LIST_START = /^\uFEFF?\s*\{\s*"(?:apiVersion|kind)"/;
 
-/** A text that is only a list of pods. It is read in one piece: a cluster's has more lines than any paste may. */
+/**
+ * Reads a text that is nothing but a JSON list of pods; undefined for any other. It bypasses the stages of
+ * `../paste.ts`, because a whole cluster's pods take more lines than those accept.
+ */
 export function readPodFile(text: string, from: string): { evidence: Evidence; lines: number } | undefined {
   const json = LIST_START.test(text.slice(0, 100)) ? parseJson(text.trim()) : undefined;
   const pods = json?.ok === true ? readPods(json.value) : undefined;
@@ -24,7 +32,9 @@ export function readPodFile(text: string, from: string): { evidence: Evidence; l
   return { evidence: { ...NO_EVIDENCE, pods: savedPods(from, pods) }, lines };
 }
 
-/** Undefined unless the value is a list that has pods. A single pod may be what is left of a damaged list. */
+/**
+ * Reads a list of pods; undefined for any other value. A lone pod is refused: it may be the remnant of a damaged list.
+ */
 export function readPods(value: unknown): Pod[] | undefined {
   const isPodList = textAt(value, "kind") === "PodList";
   const items = (asList(at(value, "items")) ?? []).filter(
@@ -64,7 +74,10 @@ function readPod(pod: unknown): Pod {
   };
 }
 
-/** A container that waits or has ended says more than the pod's phase, which stays `Running` in a crash loop. */
+/**
+ * The pod's status, much as `kubectl get pods` shows it. A container's reason, such as `CrashLoopBackOff`, takes
+ * precedence over the pod's phase, which stays `Running` in a crash loop.
+ */
 function statusOf(pod: unknown): string {
   if (at(pod, "metadata", "deletionTimestamp") !== undefined) return "Terminating";
 
@@ -111,6 +124,7 @@ function portsOf(owner: unknown, numberField: string): Container["ports"] {
   }));
 }
 
+/** The name of the Helm release, from the usual labels; "" if there is none. `label` looks up a label's value. */
 export function releaseOf(label: (name: string) => string): string {
   return label("app.kubernetes.io/instance") || label("release");
 }
@@ -150,12 +164,14 @@ const ENTERPRISE_IMAGES = new Map([
   ["enterprise-metrics", "mimir"],
 ]);
 
+/** The default port of the product's HTTP API. */
 export function usualPort(product: string): number {
   return PRODUCTS[productNamed(product)].httpPort ?? (product === "pyroscope" ? 4040 : 8080);
 }
 
 const AGENT = { isServer: false, mayRunAlone: false, label: "" };
 
+/** Recognizes Loki, Tempo, Mimir and their relatives: by the image, or by a gossip port together with a telling name. */
 function readRing(container: Container, labels: unknown, pod: string): PodAgent | undefined {
   const { image, ports } = container;
   const ofImage = RING_SYSTEMS.includes(image) ? image : ENTERPRISE_IMAGES.get(image);
@@ -181,7 +197,7 @@ function readAlertmanager(container: Container): PodAgent | undefined {
     return undefined;
   const label = flag("--cluster.label=") ?? "";
   const api = apiOf(container, /^(?:http-web|web|http)$/, usualPort(ALERTMANAGER));
-  // A label with a variable in it is known only inside of the pod.
+  // A label such as `$(POD_NAMESPACE)` is expanded only inside the pod, so it counts as unknown.
   return { ...AGENT, product: ALERTMANAGER, label: label.includes("$(") ? "" : label, api };
 }
 
@@ -200,7 +216,11 @@ function readConsul({ image, args, ports }: Container, labels: unknown): PodAgen
   };
 }
 
-/** The readiness probe asks the same server, so it shows the port, TLS and a prefix of all paths. */
+/**
+ * Where the container serves its HTTP API. The readiness probe calls that same server, so it shows the port, the use of
+ * TLS and any path prefix: `/alerts/-/ready` gives `/alerts`. Without such a probe, the port is the first whose name
+ * matches `portNames`, or else `otherwise`.
+ */
 function apiOf({ ports, probe }: Container, portNames: RegExp, otherwise: number): PodAgent["api"] {
   const pathPrefix = /^((?:\/\w[\w.-]*)*)(?:\/-)?\/ready$/.exec(textAt(probe, "path"))?.[1];
   const named = ports.find(({ name }) => portNames.test(name))?.port ?? otherwise;

@@ -1,4 +1,9 @@
-/** Reads `kubectl get pods`, with or without its header, `-o wide`, `-A` and `--show-labels`, and `-o custom-columns`. */
+/**
+ * Reads the table of `kubectl get pods` in a pasted text, with or without its header, `-o wide`, `-A` and
+ * `--show-labels`, and also `-o custom-columns`. Detectors match the pods' addresses with gossip members. A table shows
+ * no images or ports, so the program in a pod (its "agent") is guessed from the name: `loki-ingester-0` runs Loki.
+ * `podJson.ts` reads the richer JSON form.
+ */
 import { ALERTMANAGER, systemOfName } from "../../../view/members/ringRoles.ts";
 import type { MemberCount } from "../../evidence/evidence.ts";
 import type { Pod, PodAgent } from "../../evidence/pods.ts";
@@ -16,10 +21,10 @@ const ROW = new RegExp(
   String.raw`^\s*${POD}\s+${STATE}\s+${RESTARTS_AND_AGE}(?:(?:\s+${LABELS})?\s*$|\s+${WIDE_COLUMNS})`,
 );
 const LINE_CHARS_MAX = 4_000;
-/** `Unknown` also ends ContainerStatusUnknown. */
+/** The statuses of pods that have ended. `Unknown$` also matches `ContainerStatusUnknown`. */
 const FINISHED = /^(?:Completed|Succeeded|Failed|Error|Evicted|OOMKilled|Shutdown|Terminated|OutOf)|Unknown$/;
 const STUCK = /^Pending$|BackOff$|^ErrImage|^CreateContainer/;
-/** Words in the names of the charts' pods that don't gossip. */
+/** Words in the names of pods that the products' Helm charts install, but that don't gossip, such as `loki-canary`. */
 const NO_AGENT =
   /(?<!store-|index-)gateway|canary|cache|minio|nginx|operator|inject|webhook|sync|controller|exporter|acl|vulture/;
 
@@ -43,7 +48,10 @@ export function readPodTable(lines: readonly string[], at: number): ParsedBlock 
   return pods.length === 0 ? undefined : { kind: "pods", pods, next };
 }
 
-/** The user names these columns. Only the phases in the rows show that it isn't a table of members. */
+/**
+ * The lowercased column names of an `-o custom-columns` header with a name, an IP and a status; else undefined. A table
+ * of members could have the same header, so `customRow` also requires a pod phase such as `Running`.
+ */
 function customColumns(header: string): string[] | undefined {
   if (!/\b(?:STATUS|PHASE)\b/.test(header)) return undefined;
   const words = header.trim().toLowerCase().split(/\s+/);
@@ -78,13 +86,16 @@ function toPod(row: Row): Pod {
 
 function agentByName(name: string): PodAgent | undefined {
   const product = systemOfName(name) || [ALERTMANAGER, "consul"].find((word) => name.includes(word));
-  // The operator's Alertmanagers are often named after the operator.
+  // Alertmanager is exempt from `NO_AGENT`, since its pods have names like `alertmanager-prometheus-operator-0`.
   if (product === undefined || (product !== ALERTMANAGER && NO_AGENT.test(name))) return undefined;
   const api = { port: usualPort(product), isTls: false, pathPrefix: "" };
   return { product, isServer: name.includes("-server-"), mayRunAlone: true, label: "", api };
 }
 
-/** Pods without addresses can't be matched with Alertmanager's peers, but they can be counted. */
+/**
+ * Counts the Alertmanager pods that run but are listed without an address, as they are without `-o wide`. They can't be
+ * matched with Alertmanager's peers, but their number can be compared. Empty if there are fewer than two.
+ */
 export function deployedPeers(from: string, pods: readonly Pod[]): MemberCount[] {
   const members = pods.filter(
     ({ agent, ips, stuckIn, isFinished }) =>

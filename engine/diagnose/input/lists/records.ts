@@ -1,8 +1,14 @@
 /**
- * Finds members and Raft's servers in values of any shape, by the names of their fields. A name is enough
- * where others show that this is a list of members.
- * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf
- * cmd/serf/command/members.go; dskit kv/memberlist/status.gohtml, ring/ring_status.gohtml.
+ * Finds member lists and Raft peers in an already parsed value of any shape. The other readers of this folder turn
+ * JSON, YAML, HTML and unusual tables into records (plain objects), and this file recognizes those by the names of
+ * their fields. For example, `[{ "Name": "web-7", "Addr": "10.1.0.7", "Status": 1 }]` is a list with one alive member.
+ * Under a key such as `members`, a record needs only a name.
+ *
+ * A "ring" is a hash ring of Loki, Tempo or Mimir. Their page /memberlist lists the gossip members, and a ring's own
+ * page lists its "instances".
+ *
+ * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf cmd/serf/command/members.go;
+ * dskit kv/memberlist/status.gohtml, ring/ring_status.gohtml.
  */
 import { parseHostPort, parseIp } from "../../../base/address.ts";
 import { agentFacts, NO_FACTS, type AgentFacts } from "../../../protocol/products/agentFacts.ts";
@@ -21,12 +27,13 @@ import type { TypedCommand, FoundRecords, FoundMembers, FoundPeers } from "../te
 import { isMasked, listedState, tagsOf } from "../text/cells.ts";
 import { readNotation } from "./notation.ts";
 
-/** Most members in one list, and most servers in one Raft configuration. */
+/** The maximum numbers of members in one list, and of servers in one Raft configuration. */
 const LIST_MEMBERS_MAX = 100_000;
 const RAFT_PEERS_MAX = 1_000;
 const DEPTH_MAX = 12;
-/** memberlist's own numbers, as the page of a ring shows them. */
+/** The states by memberlist's numeric codes, which the page /memberlist shows. */
 const MEMBERLIST_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "left"];
+/** The words that rings and other programs use for a member's state, besides those of Serf. */
 const STATES: Readonly<Record<string, MemberState>> = {
   active: "alive",
   pending: "alive",
@@ -40,7 +47,7 @@ const STATES: Readonly<Record<string, MemberState>> = {
   dead: "failed",
   unhealthy: "failed",
 };
-/** As tables and as tags have them. */
+/** Consul's tables say `server` and `client`, while its `role` tag says `consul` and `node`. */
 const ROLES = new Map<string, AgentFacts["role"]>([
   ["server", "server"],
   ["consul", "server"],
@@ -51,13 +58,17 @@ const ROLES = new Map<string, AgentFacts["role"]>([
 const RAFT_ADDRESS = /:(?:8300|4647)$/;
 const VAULT_RAFT_PORT = ":8201";
 
+/**
+ * Searches the value recursively. Besides lists and Raft peers, it returns the member counts of `consul info` and the
+ * keys of a ring's key-value store. `command` is the command that printed the value.
+ */
 export function findRecords(value: unknown, command: TypedCommand): FoundRecords {
   const lists: FoundMembers[] = [];
   const raft: FoundPeers[] = [];
   const counts: FoundRecords["counts"][number][] = [];
   const stores: FoundRecords["stores"][number][] = [];
   let hasNoLeader = false;
-  /** In the statistics of a server, these come before its peers. */
+  /** The leader and the log indexes from `consul info` or the like. They precede the Raft peers that they belong to. */
   let stats: Pick<FoundPeers, "leader" | "log"> = {};
 
   const walk = (each: unknown, of: TypedCommand, key: string, depth: number): void => {
@@ -104,14 +115,20 @@ export function findRecords(value: unknown, command: TypedCommand): FoundRecords
   return { lists, raft, counts, stores, hasNoLeader };
 }
 
-/** After a snapshot from the leader, the log may end before that snapshot. */
+/**
+ * A server's last committed and last stored Raft index. After it has installed a snapshot from the leader, its log may
+ * end before the snapshot does, so the higher of the two indexes counts.
+ */
 function logOf(stats: JsonRecord): FoundPeers["log"] {
   const committed = Number(stats["commit_index"]);
   const last = Math.max(Number(stats["last_log_index"]), Number(stats["last_snapshot_index"]));
   return Number.isNaN(committed + last) ? undefined : { committed, last };
 }
 
-/** `/v1/health/service/NAME` has each node beside its service. Only servers have the service `consul`. */
+/**
+ * Flattens an item of `/v1/health/service/NAME`, `{ Node: {…}, Service: {…} }`, to its node. Only servers have the
+ * service `consul`. Any other value is returned as it is.
+ */
 function nodeOfService(value: unknown): unknown {
   const node = asRecord(field(asRecord(value), "Node"));
   const service = asRecord(field(asRecord(value), "Service"));
@@ -120,9 +137,9 @@ function nodeOfService(value: unknown): unknown {
   return { ...node, ServiceName: name, ...(name === "consul" ? { Type: "server" } : {}) };
 }
 
-/** Whether this alone is a member or a server of Raft. */
+/** Whether this single record is recognizable as a member or a Raft peer, without a list around it. */
 export function isRecordOfPool(value: unknown): boolean {
-  // Alertmanager's cluster has a name and a status too.
+  // Alertmanager's `cluster` object has a name and a status like a member, but it also has `peers`.
   if (field(asRecord(value), "peers") !== undefined) return false;
   const fields = fieldsOf(value);
   const member = memberOf(fields, false);
@@ -142,17 +159,22 @@ function nameOf(fields: Fields): string {
   return textOf(fields, "name", "node", "instanceid") || (isInstance(fields) ? textOf(fields, "id") : "");
 }
 
-/** A row of a ring's page, as a table or as JSON. */
+/** Whether the record is an instance from a ring's page, in its table or its JSON form. */
 function isInstance(fields: Fields): boolean {
   return fields.has("instanceid") || fields.has("registeredtimestamp");
 }
 
-/** A row of the page /memberlist, as a browser copies it. */
+/**
+ * Whether the record is a row of the page /memberlist, copied from a browser: a generated name, an address and a state.
+ */
 function isPageRow(fields: Fields): boolean {
   return fields.size === 3 && fields.has("state") && fields.has("address") && isNamedAtStart(nameOf(fields));
 }
 
-/** Whether a list is that of a ring, by the field that holds it and by its rows. */
+/**
+ * Tells whether a list has a ring's instances, the gossip members of Loki, Alertmanager or the like, or neither. `key`
+ * is the field that holds the list, and `first` is its first record. `isOurs` recognizes Lanekeeper's own output.
+ */
 function ringOf(key: string, first: Fields, members: readonly Member[]): Pick<FoundMembers, "ring"> {
   if (isInstance(first)) return { ring: "instances" };
   const isOfPage = key === "SortedMembers" || isPageRow(first);
@@ -160,7 +182,10 @@ function ringOf(key: string, first: Fields, members: readonly Member[]): Pick<Fo
   return isOfPage || isOurs || isAlertmanager(members) ? { ring: "members" } : {};
 }
 
-/** Our own output names its pool, and says whether the list is complete. */
+/**
+ * Lanekeeper's own JSON says in its `pool` field whether a list is LAN or WAN, and complete. This adds both to
+ * `command`.
+ */
 function poolOf(record: JsonRecord, command: TypedCommand): TypedCommand {
   const pool = asRecord(field(record, "pool"));
   const poolType = asText(field(pool, "plane"));
@@ -168,7 +193,7 @@ function poolOf(record: JsonRecord, command: TypedCommand): TypedCommand {
   return { ...command, isPartial, ...(poolType === "lan" || poolType === "wan" ? { poolType } : {}) };
 }
 
-/** The fields by their names, however these are written: `NodeStatus`, `node_status`, `Node Status`. */
+/** A record's fields by normalized name: `NodeStatus`, `node_status` and `Node Status` all become `nodestatus`. */
 type Fields = ReadonlyMap<string, unknown>;
 
 function fieldsOf(value: unknown): Fields {
@@ -176,6 +201,7 @@ function fieldsOf(value: unknown): Fields {
   return new Map(Object.entries(record).map(([key, one]) => [key.toLowerCase().replace(/[^a-z]/g, ""), one]));
 }
 
+/** The value of the first of these fields that has one, as a string; "" if none has. A `-` counts as empty. */
 function textOf(fields: Fields, ...names: readonly string[]): string {
   for (const name of names) {
     const value = fields.get(name);
@@ -185,6 +211,7 @@ function textOf(fields: Fields, ...names: readonly string[]): string {
   return "";
 }
 
+/** Reads a list as Raft peers; undefined unless at least half of its items are peers. */
 function peersOf(values: readonly unknown[]): FoundPeers | undefined {
   const read = values.slice(0, RAFT_PEERS_MAX).map(peerOf);
   const peers = read.filter((peer) => peer !== undefined);
@@ -195,6 +222,7 @@ function peersOf(values: readonly unknown[]): FoundPeers | undefined {
   };
 }
 
+/** Reads a Raft peer from a record, or from a bare address such as `10.1.0.1:8300` in `/v1/status/peers`. */
 function peerOf(value: unknown): RaftPeer | undefined {
   if (typeof value === "string")
     return RAFT_ADDRESS.test(value)
@@ -213,7 +241,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
   const isVoter = (): boolean => {
     if (fields.has("voter")) return isTrue("voter");
     if (fields.has("nonvoter")) return !isTrue("nonvoter");
-    // Autopilot's type is what a server is meant to become.
+    // Autopilot's `NodeType` is what a server is meant to become, so its current `Status` takes precedence.
     if (["non-voter", "staging"].includes(textOf(fields, "status"))) return false;
     return role === "voter" || role === "leader";
   };
@@ -228,6 +256,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
   };
 }
 
+/** Reads a list as members; undefined unless at least half of its items are. `key` is the field that holds the list. */
 function membersOf(values: readonly unknown[], command: TypedCommand, key: string): FoundMembers | undefined {
   // Alertmanager's `peers` field lists only members that are alive.
   const isOfPeers = key.toLowerCase() === "peers";
@@ -238,7 +267,7 @@ function membersOf(values: readonly unknown[], command: TypedCommand, key: strin
   let catalogNodes = 0;
   for (const value of values) {
     const fields = fieldsOf(value);
-    // A service outside of the pool that somebody wrote into the catalog.
+    // Skip external nodes: they were registered in Consul's catalog by hand, and don't gossip.
     if (textOf(fieldsOf(fields.get("meta")), "externalnode") === "true") continue;
 
     const read = members.length < LIST_MEMBERS_MAX ? memberOf(fields, isUnderMembersKey) : undefined;
@@ -257,7 +286,7 @@ function membersOf(values: readonly unknown[], command: TypedCommand, key: strin
   }
 
   if (members.length === 0 || members.length < values.length / 2) return undefined;
-  // Names and addresses alone may be of anything.
+  // Records with only a name and an address could be anything, so they count only under a key such as `members`.
   if (!isUnderMembersKey && members.every(({ known, state }) => known === "nothing" && state === "unknown"))
     return undefined;
 
@@ -272,13 +301,16 @@ function membersOf(values: readonly unknown[], command: TypedCommand, key: strin
   };
 }
 
-/** `/v1/catalog/nodes` and `consul catalog nodes` tell no state. */
+/** Whether the record is a node from `/v1/catalog/nodes` or `consul catalog nodes`, which show no state. */
 function isOfCatalog(fields: Fields): boolean {
   const isNode = fields.has("node") && !["status", "state", "tags"].some((name) => fields.has(name));
   return isNode && ["dc", "datacenter", "taggedaddresses", "createindex"].some((name) => fields.has(name));
 }
 
-/** Whether a member has no status by design: the user selected `dc` without it, or Nomad before 1.0 (`-detailed`). */
+/**
+ * Whether the record lacks a status by design, and not because it is damaged: either the user selected fields such as
+ * `name` and `dc`, or it is from `nomad server members -detailed` before Nomad 1.0.
+ */
 function isStateless(fields: Fields): boolean {
   const isPicked =
     fields.has("name") && textOf(fields, "dc") !== "" && !fields.has("id") && !fields.has("state");
@@ -289,14 +321,14 @@ function memberOf(fields: Fields, isUnderMembersKey: boolean): Member | undefine
   const name = nameOf(fields);
   if (name === "") return undefined;
 
-  // A distributor enters its ring with port 0.
+  // A distributor registers in its ring with port 0, as in `10.1.0.7:0`. Drop that port.
   const text = textOf(fields, "addr", "address", "ip", "ipaddress").replace(/(?<=\.\d+|\]):0$/, "");
   const address = parseHostPort(text, 0);
   const ip = parseIp(address.ok ? address.value.host : text);
   const port = Number(textOf(fields, "port"));
   const state = stateOf(fields);
 
-  // An address may have been made unreadable or left out: then the state shows that this is a member.
+  // The address may be masked or missing. The record is then a member only if something else shows it, such as a state.
   const isMember =
     state !== undefined ||
     isUnderMembersKey ||
@@ -327,13 +359,19 @@ function placeInRing(fields: Fields): Pick<Member, "zone" | "isJoining" | "hasNo
   };
 }
 
-/** Our own output names the product. */
+/**
+ * The software that a member runs, if the record shows it. Alertmanager's names are ULIDs, and Lanekeeper's own output
+ * has a `product` field.
+ */
 function systemOf(name: string, fields: Fields): Pick<Member, "system"> {
   const isPeer = startOfPeer(name) !== undefined && !fields.has("tags");
   const system = isPeer ? ALERTMANAGER : textOf(fields, "product");
   return system === ALERTMANAGER || RING_SYSTEMS.includes(system) ? { system } : {};
 }
 
+/**
+ * A numeric `Status` is Serf's code, and a numeric `State` is memberlist's. Undefined if the record has no known state.
+ */
 function stateOf(fields: Fields): MemberState | undefined {
   const status = textOf(fields, "status");
   const state = textOf(fields, "state");
@@ -345,6 +383,7 @@ function stateOf(fields: Fields): MemberState | undefined {
   return known === "unknown" ? undefined : known;
 }
 
+/** The member's product, role and datacenter, from its tags or else from columns such as Type and DC. */
 function factsOf(fields: Fields): Pick<Member, "agent" | "known"> {
   const tags = fields.get("tags");
   if (typeof tags === "string") return { agent: agentFacts(tagsOf(tags)), known: "tags" };
@@ -353,7 +392,8 @@ function factsOf(fields: Fields): Pick<Member, "agent" | "known"> {
   const datacenter = textOf(fields, "dc", "datacenter");
   const role = textOf(fields, "type", "role");
   if (datacenter !== "") return { agent: typedFacts(fields, datacenter, role), known: "type" };
-  // Members of a ring have no tags at all, and no datacenter in a column for it.
+  // Members of a ring never have tags or a datacenter. Nothing is missing from their records, so their tags count as
+  // known.
   const isOfRing =
     /^\d$/.test(textOf(fields, "state")) ||
     isInstance(fields) ||

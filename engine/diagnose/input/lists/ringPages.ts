@@ -1,24 +1,42 @@
-/** Reads the status pages and the metrics of Loki, Tempo, Mimir and Alertmanager. */
+/**
+ * Reads pasted status output of Loki, Tempo, Mimir and Alertmanager, for `../parser.ts`:
+ * - the page /memberlist and the page of a ring (a hash ring, whose entries are "instances"), as HTML or as copied text
+ * - Prometheus metrics, for the keys in the key-value store that the members gossip
+ * - `amtool cluster show`, and Alertmanager's `--cluster.peer` flags
+ *
+ * For example, below a ring's header, `ingester-0  ACTIVE  10.1.0.7:9095` gives one alive instance. Rows become plain
+ * objects, which `records.ts` turns into members.
+ */
 import type { ParsedBlock, TypedCommand } from "../text/block.ts";
 import { findRecords } from "./records.ts";
 import { promptOf } from "../text/terminal.ts";
 
 const PAGE = /^\s*<(?:!DOCTYPE html|html)\b/i;
 const TITLE = /<title>(?:Memberlist|[\w ]{0,40}Ring Status)/;
+/** How many lines at the top of an HTML page are searched for its title. */
 const HEAD_LINES = 15;
 const METRIC = /^(?:# (?:HELP|TYPE) \w|\w+(?:\{.*\})? [-+\d.eINafn]+(?: \d+)?$)/;
+/** A metric of one of the products that this file reads. */
 const OWN_METRIC = /^(?:# \w{4} )?(?:loki|tempo|cortex|pyroscope|alertmanager|memberlist_client)_/;
-/** A row of the store's table, as a browser copies it. */
+/**
+ * A row of the key-value table on /memberlist, copied from a browser: `collectors/ring  ringDesc …`. Captures the key.
+ */
 const KEY_ROW = /^([\w./-]{1,200})\s+(?:(?:partitionR|r)ingDesc|version: \d)/;
 
-/** The table of a ring without its tabs, where an empty zone leaves no trace. */
+/**
+ * The header of a ring's table whose tabs have become spaces or bars. An empty zone cell vanishes in such a copy, so
+ * `INSTANCE` finds the cells by the state word, not by their position.
+ */
 const RING_HEADER = /^[ |]*Instance ID[ |]+(?:Availability Zone[ |]+)?State[ |]+Address\b/;
 const INSTANCE =
   /^[ |]*([^ |]+)[ |]+(?:[^ |]+[ |]+)?(ACTIVE|JOINING|PENDING|LEAVING|LEFT|UNHEALTHY)[ |]+([^ |]+)/i;
 /** `amtool cluster show -o extended`. */
 const PEERS_HEADER = /^Address +Name *$/;
 const PEER_ROW = /^(\S+:\d+) +(\S+) *$/;
-/** A peer of Alertmanager that is one machine or one pod. */
+/**
+ * A `--cluster.peer` flag that names one machine or pod (`10.1.0.7`, `alertmanager-1.…`), not a DNS name for all of
+ * them.
+ */
 const PEER_FLAG = /--cluster\.peer[= ]"?(?:\d+\.\d|[\w-]+-\d+[.:])/g;
 
 export function readRingPage(
@@ -72,29 +90,32 @@ function readPeers(lines: readonly string[], at: number, command: TypedCommand):
     : { kind: "found", next, ...findRecords({ peers }, command), unreadAt };
 }
 
+/** Estimates from two or more `--cluster.peer` flags in consecutive lines how many Alertmanagers are deployed. */
 function readDeployed(lines: readonly string[], at: number): ParsedBlock | undefined {
   const countIn = (line = ""): number => line.match(PEER_FLAG)?.length ?? 0;
   let next = at;
   let count = 0;
   for (; countIn(lines[next]) > 0; next += 1) count += countIn(lines[next]);
   if (count < 2) return undefined;
-  // An Alertmanager need not name itself.
+  // Add one, because the flags may list only the other Alertmanagers.
   const counts = [{ poolType: "lan", members: count + 1, isDeployed: true }] as const;
   return { kind: "found", next, lists: [], raft: [], counts, stores: [], unreadAt: [] };
 }
 
+/** Reads one program's consecutive metrics, and returns the keys of its key-value store and the product's name. */
 function readMetrics(lines: readonly string[], at: number): ParsedBlock {
   const keys = new Set<string>();
   let system = "";
   let next = at;
   for (; METRIC.test(lines[next] ?? ""); next += 1) {
     const line = lines[next] ?? "";
-    // Older Lokis and Tempos have the prefix `cortex`, as Mimir does.
+    // The prefix `cortex_` doesn't identify the product: Mimir has it, but so do older versions of Loki and Tempo.
     const own = /^(loki|tempo|alertmanager)_(?:memberlist_client|cluster)_/.exec(line)?.[1];
-    // The metrics of another program follow.
+    // Stop where the metrics of another program begin.
     if (own !== undefined && system !== "" && own !== system) break;
     system = own ?? system;
-    // Accept only a single member's metrics. With more labels, they may come from several pools.
+    // Accept a metric only if `key` is its sole label, as on a member's own /metrics. With more labels, the lines may
+    // come from several pools.
     const key = /memberlist_client_kv_store_value_\w{1,40}\{key="([^"]{1,200})"\}/.exec(line)?.[1];
     if (key !== undefined && (own ?? "") === system) keys.add(key);
   }
@@ -105,6 +126,7 @@ function storeBlock(keys: readonly string[], system: string, next: number): Pars
   return { kind: "found", next, lists: [], raft: [], counts: [], stores: [{ keys, system }], unreadAt: [] };
 }
 
+/** Reads the HTML source of a status page, up to `</html>` or the next prompt. A page without its end is partial. */
 function readSource(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
   const tables: PageTable["records"][] = [];
   const isEnd = (line = "</html>"): boolean => line.includes("</html>") || promptOf(line)?.isSure === true;
@@ -148,7 +170,9 @@ export interface PageTable {
   readonly next: number;
 }
 
-/** The HTML of a table, as `curl` prints it: the first row names the fields of the others. */
+/**
+ * Reads an HTML table that begins at `lines[at]`. Each row becomes a record, whose keys are the cells of the first row.
+ */
 export function readPageTable(lines: readonly string[], at: number): PageTable | undefined {
   if (!BEGINNING.test(lines[at] ?? "")) return undefined;
 

@@ -1,6 +1,13 @@
 /**
- * The tables of `consul members`, `serf members`, `nomad server members` and `operator raft list-peers`, with
- * or without their header. Each is described by its header and by what its columns hold.
+ * Readers for the standard tables of `consul members`, `serf members`, `nomad server members` and
+ * `operator raft list-peers`. `../parser.ts` calls them on cleaned-up lines. For example, this gives one member:
+ *
+ *     Node   Address        Status  Type    Build   Protocol  DC
+ *     web-7  10.1.0.7:8301  alive   client  1.16.0  2         fra
+ *
+ * Member tables are also read without their header. Each kind of table is described by a `Table`, which `readTable`
+ * applies. A "head" is what is known about a table's columns, and its "form" is which of the layouts it has.
+ *
  * Source: consul command/members, command/operator/raft/listpeers; serf cmd/serf/command/members.go; nomad
  * command/server_members.go.
  */
@@ -31,7 +38,7 @@ import {
 } from "../text/cells.ts";
 import { ROW_WITH_PORT, STATE, TABLE_HEADER, TABLE_ROW } from "../text/tokens.ts";
 
-/** How the cells of each column are written. */
+/** The regex source for each kind of cell. */
 const CELLS = {
   name: NAME,
   endpoint: String.raw`(?:\[[0-9a-fA-F:.%\w]+\]|[0-9a-fA-F:.]+):\d{1,5}`,
@@ -47,7 +54,11 @@ const CELLS = {
   rest: ".*",
 };
 
-/** Builds a row's pattern. A column is `name:kind`, or just a `kind` of `CELLS`; with `?`, it is optional. */
+/**
+ * Builds the regex for a row, with a named group for each column. A column is written `group:kind`, or just `kind`,
+ * where `kind` is a key of `CELLS`. A `?` makes it optional. `row("name port build:word?")` matches
+ * `srv-1  4648  1.6.2`.
+ */
 function row(columns: string, end = ""): RegExp {
   const cells = columns.split(" ").map((column, at) => {
     const [, name = "", kind = name, optional = ""] = /^(\w+)(?::(\w+))?(\??)$/.exec(column) ?? [];
@@ -61,8 +72,9 @@ type Cells = Readonly<Record<string, string | undefined>>;
 
 interface Table<Value> {
   readonly header: RegExp;
-  /** What the header says of the rows below it. */
+  /** Derives the table's layout from the words of its header. */
   readonly headOf: (words: readonly string[]) => TableHead;
+  /** The forms that this table may have. Rows without a header continue the table above only if it has one of these. */
   readonly forms: readonly TableForm[];
   /** Parses one row. `head` is the header above, or what the rows above it have shown. */
   readonly rowOf: (
@@ -113,6 +125,7 @@ function readTable<Value>(
   return rest === undefined ? { next, table } : { next, rest, table };
 }
 
+/** A row of `consul members` or `serf members`. Its `rest` is either the tags, or the columns that `TYPED` matches. */
 const AGENT = row("name endpoint state rest?", "$");
 const TYPED = row("type build:word? protocol:word? datacenter:word? partition:word? segment:word?");
 
@@ -135,6 +148,7 @@ const AGENTS: Table<Member> = {
   },
 };
 
+/** A row of `nomad server members`. `flag` is the Leader column. */
 const SERVER = row(
   "name address? port state flag? version protocol:version? build:word datacenter:word region:word tags?",
   "$",
@@ -147,7 +161,7 @@ const SERVERS: Table<Member> = {
   forms: ["nomad"],
   rowOf: (line, head) => {
     const whole = SERVER.exec(line)?.groups;
-    // The leader's column came with Nomad 0.3. Without it and without a header, a row could be anything.
+    // Without a table above it, a row must have the Leader column (Nomad 0.3 and later), or it could be anything.
     if (whole?.["flag"] === undefined && head === undefined) return undefined;
     const cells: Cells | undefined = whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups;
     if (cells === undefined) return undefined;
@@ -169,7 +183,7 @@ const SERVERS: Table<Member> = {
   },
 };
 
-/** Newer versions of Consul add the commit index, after the Raft protocol. */
+/** A row of `operator raft list-peers`. Newer versions of Consul add the commit index, after the Raft protocol. */
 const PEER = row("name id:word host role:word voter:flag", String.raw`\b(?:\s+\S+\s+(?<index>\d+))?`);
 
 const PEERS: Table<RaftPeer> = {
@@ -198,9 +212,12 @@ export const readPeers: BlockReader = (lines, at, _command, open) => {
 
 const SINGLE_SPACE_BEFORE_STATE = new RegExp(String.raw` (?=${STATE} {2})(?<=\S {2,}\S+ )`);
 
-/** A row whose address was made unreadable or left out: the name and the state count all the same. */
+/**
+ * Reads a row whose address was masked or removed, such as `web-7  10.x.x.7:8301  alive  client`. The member gets no IP
+ * address, but its name and state still count.
+ */
 function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typeof agentOf> | undefined {
-  // The mask may be wider than the address was.
+  // A mask that is wider than the address may leave only one space before the state. Restore the column gap.
   const line = whole.replace(SINGLE_SPACE_BEFORE_STATE, "  ");
   const cells = cellsOf(line);
   const stateAt = cells.findIndex(({ text }, index) => index > 0 && STATE_CELL.test(text));
@@ -214,6 +231,7 @@ function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typ
   return agentOf(found, line.slice(cells[stateAt + 1]?.start ?? line.length), head);
 }
 
+/** Completes a member from `rest`, the cells after its state: either Consul's Type, Build, Protocol and DC, or tags. */
 function agentOf(
   { name, ip, port, state: written }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
   rest: string,
@@ -222,7 +240,7 @@ function agentOf(
   const state = listedState(written);
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {
-    // Every agent of Consul has a datacenter.
+    // Every Consul agent has a datacenter, so a row without one was cut off, unless the table has no such column.
     const isTruncated =
       head?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
     const agent = typeFacts(typed, head?.hasPartitions === true);
@@ -242,7 +260,10 @@ function agentOf(
   return { form: "tags", value: { name, ip, port, state, agent, known: "tags" }, isTruncated };
 }
 
-/** A row of the type `unknown` has no build, datacenter or partition. */
+/**
+ * Reads the Type, Build, DC and Partition cells. The type `unknown` is a plain Serf agent, which has none of the
+ * others.
+ */
 function typeFacts(
   { type = "", build = "", datacenter = "", partition = "" }: Cells,
   hasPartitions: boolean,
@@ -264,7 +285,10 @@ const BEFORE_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+:\d{1,5}\s+${STAT
 const BEFORE_NOMAD_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+\s+\d{1,5}\s+${STATE}(?:\s|$))`);
 const JOINED_CHARS_MAX = 1_000_000;
 
-/** A table in one line, as a chat leaves it or with `\n` written out; or with one cell in each line. */
+/**
+ * Restores a table that has lost its line structure: a chat joined all rows into one line, the line breaks are written
+ * as `\n`, or every cell is on its own line. The parser then reads the restored table as a text of its own.
+ */
 export const readJoinedRows: BlockReader = (lines, at) => {
   let next = at + 1;
   if (lines[at] === "Node" && lines[next] === "Address") while (/^\S+$/.test(lines[next] ?? "")) next += 1;

@@ -1,7 +1,13 @@
 /**
- * Finds members and Raft's servers in whatever holds them: JSON, also truncated or one object after the
- * other; what programs print of their values; fields in lines; tables with other columns than the usual ones;
- * and outputs inside of JSON.
+ * The reader for member lists and Raft peers in any form other than the standard tables of `tables.ts`. `../parser.ts`
+ * calls it at each line, and it tries in turn:
+ * - JSON, including one object after another as `jq '.[]'` prints them
+ * - truncated JSON, and values as Go, Python or Ruby print them (`notation.ts`)
+ * - tables with other columns (`otherTables.ts`), and HTML tables (`ringPages.ts`)
+ * - one field per line, as in YAML (`fieldLines.ts`)
+ *
+ * Each of these yields plain objects, in which `records.ts` finds the members. A value may also hold pods, or a whole
+ * table in a string, as in Ansible's `{"stdout": "Node  Address  Status …"}`.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
@@ -15,32 +21,33 @@ import { findRecords, isRecordOfPool, mayBeOfPool } from "./records.ts";
 import { promptOf } from "../text/terminal.ts";
 import { STATE } from "../text/tokens.ts";
 
-/** The budget of characters to spend on values that never end or aren't about a pool. */
+/** How many characters may be scanned in vain, in values that never end or aren't about a pool. It bounds the time. */
 const WASTED_CHARS_MAX = 64_000_000;
 /** Parsing a value takes about four times as long as finding its end. */
 const READ_COST = 4;
 /** Matches the beginning of a list or an object, but not `[INFO]` or `{{ template }}`. */
 const BEGINNING = /^\s*(?:\[\s*(?:\{|\]|"|$)|\{\s*(?:"|\}|$))/;
-/** A bracket, with the name of a type before it. */
+/** An opening bracket and any type name before it, such as `&api.AgentMember{`. */
 const TYPED = /(?:[&*]|\[\])*[\w.]*[[{(]/;
+/** A field that members or Raft peers have, in any notation: `Name:web-7`, `'addr': '10.1.0.7'`, `:node => "srv-1"`. */
 const FIELD = /(?:^|[\s"'{(,:])(?:name|node|addr|address|suffrage)["']?\s*(?:=>|:|=)\s*["']?\S/i;
 /** A value must have a recognizable field within this many lines. */
 const FIELD_LINES_MAX = 12;
-/** Most lines of a value that is no valid JSON. */
+/** The maximum number of lines of a value that isn't valid JSON. */
 const NOTATION_LINES_MAX = 50_000;
-/** The header or a row of a table, inside of a text. */
+/** Finds the header or a row of a table in a parsed string. `OUTPUT` finds one in a string that is still quoted. */
 const TABLE = new RegExp(
   String.raw`^[ \t]*(?:Node|Name)[ \t]+(?:Address|ID)[ \t]|:\d{1,5}[ \t]+${STATE}(?:\s|$)`,
   "m",
 );
 const OUTPUT = new RegExp(String.raw`"(?:Node|Name) +(?:Address|ID) |"[^"]*:\d{1,5} +${STATE}`);
 
-/** A value with the lines that it takes. `rest` is what follows it in its last line. */
+/** A parsed value. `next` is the index of the line after it, and `rest` is the text that follows it in its last line. */
 interface Read {
   readonly value: unknown;
   readonly next: number;
   readonly rest: string;
-  /** Where another value begins that has no end. */
+  /** The index of the line where a further object begins that was cut off. */
   readonly truncatedAt?: number;
 }
 
@@ -58,7 +65,7 @@ class ValueReader {
     const budgetBefore = this.charsLeft;
     const json = this.json(lines, at);
     const jsonBlock = json && this.block(this.stream(lines, json), command);
-    // `[]` may begin the name of a type.
+    // JSON without a result but with text behind it gets a second try: the `[]` may begin Go's `[]*api.AgentMember{`.
     const isJson = jsonBlock !== undefined || (json !== undefined && json.rest.trim() === "");
     const block = isJson ? jsonBlock : (this.notation(lines, at, command) ?? this.lines(lines, at, command));
     // Only failed attempts count against the budget.
@@ -80,7 +87,7 @@ class ValueReader {
     return json.ok ? { value: json.value, next: line + 1, rest: last.slice(column) } : undefined;
   }
 
-  /** Objects that follow each other, as `jq '.[]'` prints them, are one list. */
+  /** Collects members or peers that follow each other as separate objects, as `jq '.[]'` prints them, into one list. */
   private stream(lines: readonly string[], first: Read): Read {
     if (!isRecordOfPool(first.value)) return first;
     const values = [first.value];
@@ -105,7 +112,7 @@ class ValueReader {
     return { ...block, next: next - 1, rest };
   }
 
-  /** What programs print of their values, and JSON that was truncated. */
+  /** Reads truncated JSON, or a value as Go, Python or Ruby prints it. It stops at the next log line or prompt. */
   private notation(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
     const line = lines[at] ?? "";
     if (this.charsLeft <= 0 || !/[[{(]/.test(line)) return undefined;
@@ -123,6 +130,7 @@ class ValueReader {
     return blockOfValue(value, next, command, isTruncated ? [next - 1] : []);
   }
 
+  /** Tries the formats that have one record or one field per line. */
   private lines(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
     const table = readHeadedTable(lines, at);
     if (table?.isOfNomadClients === true) return { kind: "prompt", next: table.next };
@@ -152,7 +160,8 @@ class ValueReader {
     if (!isFieldLine(lines[at] ?? "")) return undefined;
     const { records, next } = readFieldLines(lines, at);
     this.untried = next;
-    // Alertmanager's page: the cluster, then its peers. The first may share a record with the heading.
+    // Alertmanager's status page has the cluster's fields, the heading `Peers:`, and then the peers. The first peer may
+    // have ended up in the same record as that heading.
     if (records[0] !== undefined && "Peers" in records[0]) {
       const peers = "Address" in records[0] ? records : records.slice(1);
       return blockOf(findRecords({ peers }, command), next, []);
@@ -170,6 +179,7 @@ function blockOf(found: FoundRecords, next: number, unreadAt: readonly number[])
   return { kind: "found", next, ...found, unreadAt };
 }
 
+/** Interprets a value as the first of these that fits: `/v1/agent/self`, pods, members or peers, embedded tables. */
 function blockOfValue(
   value: unknown,
   next: number,
@@ -178,7 +188,7 @@ function blockOfValue(
 ): ParsedBlock | undefined {
   const name = asText(field(asRecord(field(asRecord(value), "Config")), "NodeName"));
   if (name !== undefined) return { kind: "self", name, next };
-  // The pod that matters may be in the part that was cut off.
+  // Don't read a truncated list of pods: the pod that matters may be in the part that was cut off.
   const pods = unreadAt.length === 0 ? readPods(value) : undefined;
   if (pods !== undefined) return { kind: "pods", pods, next };
   const block = blockOf(findRecords(value, command), next, unreadAt);
@@ -203,7 +213,10 @@ interface JsonEnd {
   readonly chars: number;
 }
 
-/** The end of the value that begins in `lines[at]`, or else how many characters were read. */
+/**
+ * Finds the end of the JSON value that begins in `lines[at]`. If it has none, the error is the number of characters
+ * scanned.
+ */
 function jsonEnd(lines: readonly string[], at: number, charsMax: number): Result<JsonEnd, number> {
   let depth = 0;
   let isText = false;

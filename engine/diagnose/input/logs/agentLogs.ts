@@ -1,4 +1,13 @@
-/** Sorts log messages into the logs of their agents, and bounds what is kept of them. */
+/**
+ * Sorts the log messages of one text into an `AgentLog` for each run of each agent, and limits how much of them stays
+ * in memory. `../evidenceBuilder.ts` feeds it, and detectors read the result. For example, a journal with lines of
+ * srv-1 and srv-2, in which srv-1 restarts once, gives three logs.
+ *
+ * A log doesn't keep its lines, only what they say:
+ * - facts about membership and Raft, such as "web-7 joined from 10.1.0.7"
+ * - symptoms of a member's health, such as "web-7 was suspected"
+ * - unread lines, which seem to be about a member but couldn't be parsed
+ */
 import { ipOf } from "../../../base/hostPort.ts";
 import { copyText, memoize } from "../../../base/collections.ts";
 import { hasRaft } from "../../../base/products.ts";
@@ -11,16 +20,19 @@ import type { PartCursor, LogLine } from "../text/line.ts";
 import { timeIn } from "./logLine.ts";
 import type { ParsedMessage } from "./logMessage.ts";
 
-/** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
+/** The program that wrote a line. `serf` stands for Serf itself, and for Consul and Nomad, which embed it. */
 type Writer = AgentLog["program"] | "serf";
 
-/** A fact at one line. Repeats share their `fact`, and the time is parsed only for those that are kept. */
+/**
+ * One occurrence of a fact. Repeats share the `fact` object, and `time` is parsed only at the end, for those that are
+ * kept.
+ */
 interface Sighting extends Pick<LogLine, "time" | "poolType"> {
   readonly fact: BareFact;
   readonly line: number;
 }
 
-/** What we have read of one agent's log so far. */
+/** What we have read of one agent's log so far. Most fields are described at `AgentLog`. */
 interface OpenLog {
   readonly run: number;
   reporter: string;
@@ -31,12 +43,13 @@ interface OpenLog {
   facts: Sighting[];
   readonly symptoms: (Pick<LogLine, "time" | "poolType"> & { readonly symptom: BareSymptom })[];
   readonly unread: TextLine[];
-  /** Each name at its first line. */
+  /** The members and addresses that were mentioned in passing, each with the number of the first line that does so. */
   readonly mentioned: Map<string, number>;
   hasStart: boolean;
+  /** The agent has logged `shutdown complete`. */
   hasExited: boolean;
   isPartial: boolean;
-  /** How many of its lines had its host before them. */
+  /** How many of its lines had a prefix that names the host. */
   hostLines: number;
 }
 
@@ -56,7 +69,7 @@ function newLog(reporter: string, run: number): OpenLog {
   };
 }
 
-/** Compaction waits for this many more facts. It keeps only the first and last of each repeated member event. */
+/** The minimum number of new facts between two calls of `shorten`, until `FACTS_MAX` is near. */
 const COMPACT_EVERY = 10_000;
 /** The maximum numbers of facts and logs kept per text. */
 const FACTS_MAX = 100_000;
@@ -68,15 +81,17 @@ const SYMPTOMS_MAX = { log: 4_000, all: 100_000 };
 
 export class AgentLogs {
   private readonly logs: OpenLog[] = [];
+  /** The log that got the previous line. A line without a host goes there too. */
   private last: OpenLog | undefined;
   private readonly byHost = new Map<string, OpenLog>();
-  /** Facts and unread lines of all logs. */
+  /** The number of facts and unread lines in all logs. */
   private size = 0;
   private compactAt = COMPACT_EVERY;
   private isShortened = false;
+  /** How many logs have been opened, which is also the `run` number of the next one. */
   private opened = 0;
 
-  /** The number of the log that was added to last, or else of the next one. */
+  /** The `run` number of the log that got the last line; if no log is open, that of the next log. */
   get run(): number {
     return this.last?.run ?? this.opened;
   }
@@ -107,7 +122,7 @@ export class AgentLogs {
     else if (peers !== undefined) log.raftStart = { ...log.raftStart, peers, line: number, isCurrent: true };
 
     log.reporter ||= parsed.ownName;
-    // The WAN pool has the servers of other datacenters.
+    // Ignore mentions in lines about the WAN pool, where other datacenters' servers are expected.
     if (poolType !== "wan")
       for (const name of parsed.mentioned)
         if (log.mentioned.size < LINES_MAX && !log.mentioned.has(name)) log.mentioned.set(name, number);
@@ -136,6 +151,7 @@ export class AgentLogs {
     if (this.size > this.compactAt || this.logs.length > LOGS_MAX) this.shorten();
   }
 
+  /** Records what a line of the startup banner says about the agent: its product, name, address or node ID. */
   addBanner({ name, ip, nodeId, started }: ParsedBlock & { readonly kind: "banner" }, agent: string): void {
     const log = this.logOf("", agent);
     log.hasStart ||= started !== undefined;
@@ -189,7 +205,11 @@ export class AgentLogs {
     return this.last;
   }
 
-  /** Drops repeated member events. If there are still too many facts, other repeats, then the middle. */
+  /**
+   * Frees memory. Of each repeated member event, only the first and the last are kept. If there are still too many
+   * facts, the same is done for all facts, and then the middle of each log is dropped. Of too many logs, the middle
+   * ones go.
+   */
   private shorten(): void {
     if (this.logs.length > LOGS_MAX) {
       const dropped = new Set(removeMiddle(this.logs, LOGS_MAX / 2));
@@ -216,16 +236,21 @@ export class AgentLogs {
   }
 }
 
-/** A log in JSON has no banner between two starts. A server begins with Raft's peers, and a client with its own join. */
+/**
+ * Whether this message shows that the agent has restarted, for logs that have no startup banner, such as those in JSON.
+ * The signs are Raft's `initial configuration` after members have already joined, or a join after `shutdown complete`:
+ * a client's first event is its own join.
+ */
 function isNextStart({ hasExited, facts }: OpenLog, { text }: LogLine, parsed: ParsedMessage): boolean {
   if (parsed.isStart && text.startsWith("initial configuration"))
     return facts.some(({ fact }) => fact.kind === "memberJoined");
   return hasExited && parsed.facts[0]?.kind === "memberJoined";
 }
 
-/** An agent repeats memberlist's line about a failed join, or its own, within this many lines. */
+/** A failed join is often logged twice, by memberlist and again by the agent, within this many lines. */
 const REPEAT_LINES = 20;
 
+/** Whether the same failed join was just recorded, with nothing but other failed joins since. */
 function repeatsFailedJoin(facts: readonly Sighting[], fact: BareFact, line: number): boolean {
   if (fact.kind !== "joinFailed") return false;
   const earlier = facts
@@ -238,7 +263,10 @@ function repeatsFailedJoin(facts: readonly Sighting[], fact: BareFact, line: num
   return earlier?.fact.kind === "joinFailed" && line - earlier.line <= REPEAT_LINES;
 }
 
-/** What only these programs write. Docker's name alone proves nothing: it relays its containers' lines. */
+/**
+ * Words that identify the program that wrote a line. The tag `dockerd` alone doesn't prove Swarm, because Docker also
+ * relays its containers' lines.
+ */
 const PROGRAMS: readonly (readonly [Writer, RegExp])[] = [
   ["serf", /EventMember/],
   ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="[^"]{0,30}memberlist: /],
@@ -256,19 +284,25 @@ function programOf(product: AgentLog["product"], line: string): Writer {
   return PROGRAMS.find(([, words]) => words.test(line))?.[0];
 }
 
-/** A journal with Docker's lines beside those of Serf, Consul or Nomad is the agent's log. */
+/**
+ * The program of a log with lines of both. `serf` wins, so a journal with Docker's and Consul's lines is Consul's log.
+ * Otherwise the first one stays.
+ */
 function joinPrograms(before: Writer, next: Writer): Writer {
   return next === "serf" ? next : (before ?? next);
 }
 
-/** The program that wrote the log. Docker's lines mixed with a ring member's count as Swarm only if a node joins. */
+/**
+ * The log's `program`; undefined for Serf, Consul, Nomad, and Loki and its relatives. If Docker's lines are mixed with
+ * those of Loki or the like, the log counts as Swarm's only if it shows a node joining.
+ */
 function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
   const isOfRing =
     program === "swarm" && product === "ring" && !facts.some(({ fact }) => fact.kind === "memberJoined");
   return program === "serf" || isOfRing ? undefined : program;
 }
 
-/** Somebody may paste one line from each of five servers. */
+/** Fewer hosts with one line each are plausible: somebody may paste one line from each of five servers. */
 const FALSE_HOSTS_MIN = 6;
 
 /** Merges the logs if every line has a different "host": that prefix is really a request ID or an unusual time. */
@@ -289,13 +323,13 @@ function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
   ];
 }
 
-/** Even a log without a fact may say which program's pages or lines to ask for. */
+/** Whether a log is worth keeping. Even without facts, it may show which program runs, and so which input to ask for. */
 function isInformative({ facts, unread, mentioned, product, program, hasStart }: OpenLog): boolean {
   const isOtherProgram = product === "ring" || program === "swarm" || program === "metallb";
   return facts.length + unread.length + mentioned.size > 0 || isOtherProgram || hasStart;
 }
 
-/** Viewers may show the newest line first. */
+/** Sorts by time if the first item is newer than the last, since log viewers may show the newest line first. */
 function oldestFirst<Dated extends Pick<LogFact, "atMs">>(facts: readonly Dated[]): readonly Dated[] {
   const isReversed = (facts.at(0)?.atMs ?? 0) > (facts.at(-1)?.atMs ?? 0);
   if (!isReversed || facts.some(({ atMs }) => atMs === undefined)) return facts;
@@ -304,7 +338,7 @@ function oldestFirst<Dated extends Pick<LogFact, "atMs">>(facts: readonly Dated[
 
 const keyOf = memoize((fact: BareFact) => JSON.stringify(fact));
 
-/** Keeps the first and the last sighting of each fact that `mayDrop`, in each pool. */
+/** Of each fact for which `mayDrop` is true, keeps only the first and the last occurrence, separately for LAN and WAN. */
 function dropRepeats(facts: readonly Sighting[], mayDrop: (fact: BareFact) => boolean): Sighting[] {
   const ends = new Map<string, { readonly first: number; last: number }>();
   const endsAt = facts.map(({ fact, poolType }, at) => {
@@ -320,7 +354,7 @@ function dropRepeats(facts: readonly Sighting[], mayDrop: (fact: BareFact) => bo
   );
 }
 
-/** Leaves `count` items in the list, and returns the others. */
+/** Removes items from the middle of the list until `count` are left, and returns the removed ones. */
 function removeMiddle<Item>(list: Item[], count: number): Item[] {
   return list.splice(Math.floor(count / 2), list.length - count);
 }

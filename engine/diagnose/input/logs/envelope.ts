@@ -1,6 +1,12 @@
 /**
- * Opens what shippers and viewers put around a log line: the prefixes of syslog, journalctl, containers and
- * grep, the marks of Markdown and HTML, and exports. Inside is the line as the agent wrote it.
+ * Removes the "envelope" of a log line: whatever a log shipper or viewer put around the line that the agent wrote. That
+ * may be a prefix of syslog, journalctl, a container runtime or grep, Markdown or HTML markup, or a JSON or CSV export
+ * (`logExports.ts`). Envelopes may be nested. To "open" one is to return the inner line, with the host and the time
+ * that the envelope gives. For example,
+ *
+ *     Apr  2 10:00:01 srv-1 consul[7]: 2026/04/02 10:00:01 [INFO] serf: EventMemberJoin: web-7 10.1.0.7
+ *
+ * gives the host `srv-1` and the text from `2026/04/02` on, which `logLine.ts` then parses.
  */
 import { memoizeByText } from "../../../base/collections.ts";
 import { parseJson } from "../../../base/foreignJson.ts";
@@ -23,8 +29,9 @@ const TIME = [
   String.raw`\d{9,11}\.\d{3,6}`,
   String.raw`\[ *\d+\.\d+(?: <[^>]*>)? *\]`,
 ].join("|");
+/** A lookahead for the start of a log line. Prefixes that could be ordinary words are stripped only before one. */
 const BEFORE_LOG = String.raw`(?=\s*(?:${LEVEL} |\{"|(?:ts|time|level|caller)=))`;
-/** Each strips one prefix, and may name the `host` and the `time`. */
+/** The known prefixes. Each pattern may capture the `host` and the `time`. */
 const PREFIXES: readonly RegExp[] = [
   // Syslog: RFC 5424, a priority alone, and the usual form
   /^(?:<\d{1,3}>)?1 (?<time>\S+) (?<host>\S+) \S+ \S+ \S+ (?:-|(?:\[(?:[^\]"]|"(?:[^"\\]|\\.)*")*\])+)(?: |$)/,
@@ -47,9 +54,12 @@ const PREFIXES: readonly RegExp[] = [
 /** The maximum number of prefixes per line, and of nested envelopes. */
 const DEPTH_MAX = 6;
 
-/** A message that is a whole line of another agent's log, behind the name of a logger. */
+/** The date, level and logger of a line whose message is itself a whole log line, relayed from another agent. */
 const DATED_WITHIN = new RegExp(String.raw`^\s*${DATED.source} *(?:[\w.@-]+: )?(?=${DATED.source})`);
-/** What a frame, a table, a pane beside it, a page or a person puts behind a message. */
+/**
+ * Text after a message that isn't part of it: a frame or a neighboring pane (`│ …`), a table's next cell, a person's
+ * `<-- note`, a visible line ending (`^M`, `$`), or markup.
+ */
 const SUFFIX = /(?:(?<!\s)(?:\s*│.*|\s+\|(?: .*)?|\s+<-{1,4} .*)|\^M|(?<=\w)\$|\*\*|<br ?\/?>|<\/\w+>)$/;
 /** Much quicker to test than `SUFFIX`. */
 const MAY_HAVE_SUFFIX = /[│|]|<-|[M$*>]$/;
@@ -58,12 +68,15 @@ const MAY_BE_WRAPPED = new RegExp(
   String.raw`&(?:quot|#\w+|lt|gt|amp);|\\_|${LEVEL}|#012|${MAY_HAVE_SUFFIX.source}`,
 );
 
-/** Whether nothing has to be opened in the text that follows a line's date and level. */
+/** Whether the text after a line's date and level can be used as it is, without a call to `openEnvelope`. */
 export function isPlainMessage(text: string): boolean {
   return !MAY_BE_WRAPPED.test(text);
 }
 
-/** All messages of a line; an export may have several. `hostColumn` is where CSV names the host. */
+/**
+ * Returns the log lines inside this line; an export may have several. A line without an envelope is returned as it is.
+ * `hostColumn` is the index of the host's column in a CSV export.
+ */
 export function openEnvelope(line: string, hostColumn = -1): readonly Opened[] {
   return open({ host: "", time: "", text: line }, hostColumn, 0);
 }
@@ -75,6 +88,10 @@ function open(outer: Opened, hostColumn: number, depth: number): readonly Opened
   return texts.flatMap((text) => openOne({ ...outer, text: stripMarkup(text) }, hostColumn, depth));
 }
 
+/**
+ * Opens a text with at most one message. If it has a date and a level outside of quotes, everything before them is the
+ * envelope, whatever its format. Otherwise the known prefixes, JSON, CSV and quoted strings are tried.
+ */
 function openOne(outer: Opened, hostColumn: number, depth: number): readonly Opened[] {
   const { text } = outer;
   const datedAt = text.slice(0, PREFIX_CHARS).search(DATED);
@@ -97,10 +114,12 @@ function openOne(outer: Opened, hostColumn: number, depth: number): readonly Ope
   return inner.length === 0 ? [openPrinted(bare)] : inner.flatMap((one) => open(one, -1, depth + 1));
 }
 
-/** The mark before what an agent prints, behind a time or a label. */
+/** The `==> ` with which an agent begins its banner and its fatal errors, when it follows a time or a label. */
 const PRINTED = /(?<=(?:[\]|:]|\d:\d\d:\d\d\S{0,20}) {1,9})==> /;
 
-/** Like a date and a level, that mark shows where an unknown envelope ends. */
+/**
+ * Strips an unknown prefix before `==> `. Like a date and a level, that arrow shows where the agent's own text begins.
+ */
 function openPrinted(outer: Opened): Opened {
   const head = outer.text.slice(0, PREFIX_CHARS);
   const at = head.indexOf("==> ") > 0 ? head.search(PRINTED) : -1;
@@ -115,7 +134,7 @@ const BETWEEN_MESSAGES = new RegExp(
   String.raw`(?:(?<!\s|(?<!occurs):)\s|(?<=:)\n|\\n|['"], ['"])\s*(?=${DATED.source})`,
 );
 
-/** A chat, a ticket or a program's dump may leave a whole log in one line. JSON has its own reader. */
+/** Splits a whole log that a chat, a ticket or a program's dump has put on one line. JSON is left to `openJson`. */
 function splitMessages(line: string): readonly string[] {
   const [first = "", ...others] = TWO_LEVELS.test(line) ? line.split(BETWEEN_MESSAGES) : [];
   const isJson = (): boolean => /^\s*[[{]/.test(first) && parseJson(line).ok;
@@ -134,7 +153,7 @@ function hasOpenQuote(text: string): boolean {
 
 /** A log line between quotes: `msg="2026/11/23 01:36:48 [INFO] serf: …"`, or in truncated JSON. */
 function openQuoted(outer: Opened): readonly Opened[] {
-  // Alertmanager's own fields say more than the line of memberlist inside of them.
+  // Don't unwrap Alertmanager's lines: their own fields say more than the memberlist line that they quote.
   if (/^[^"]*\bcomponent=cluster /.test(outer.text)) return [];
   for (const [, quoted = ""] of outer.text.matchAll(/"((?:[^"\\]|\\.)*)(?:"|$)/g)) {
     const text = startsMessage(quoted) ? unquote(`"${quoted}"`) : undefined;
@@ -156,7 +175,7 @@ function stripPrefixes(outer: Opened): Opened {
   return { host, time, text };
 }
 
-/** Strips what Markdown, a wiki or a page's source adds. rsyslog writes line breaks and tabs as numbers. */
+/** Strips the markup of Markdown, wikis and HTML, and restores line breaks and tabs from rsyslog's `#012` and `#011`. */
 function stripMarkup(line: string): string {
   const text = line.includes("#012") ? line.replaceAll("#012", "\n").replaceAll("#011", "\t") : line;
   if (!/[\\&`]|^\{\{/.test(text) || /^\s*(?:\{ *"|\[ *[{"]|")/.test(text)) return text;
@@ -178,7 +197,10 @@ const NOT_A_HOST = new RegExp(
 );
 const ANY_TIME = new RegExp(TIME, "g");
 
-/** The host in a dated line's prefix: its first word besides times. Neighbors often share a prefix. */
+/**
+ * The host in a prefix of any format: a label such as `pod="srv-1"`, or else the first word that may be a name; "" if
+ * there is none. It is memoized because consecutive lines often have the same prefix.
+ */
 const hostIn = memoizeByText(1_000, (prefix) => {
   const label = /\b(?:pod|host|hostname|instance)="([^"]+)"/.exec(prefix)?.[1];
   const words = prefix.replace(ANY_TIME, " ").split(/[\s|]+/);
@@ -188,7 +210,10 @@ const hostIn = memoizeByText(1_000, (prefix) => {
 
 const LEADING_TIME = new RegExp(`^(?:${TIME})`);
 
-/** Returns a function that strips this dated line's prefix, ignoring its time. Lines with another prefix become "". */
+/**
+ * Returns a fast function that strips from other lines the prefix that `line` has before its date, such as
+ * `Apr  2 10:00:01 srv-1 consul[7]:`. The prefix's time may differ. A line with another prefix becomes "".
+ */
 export function stripperLike(line: string): (text: string) => string {
   const prefix = line.slice(0, Math.max(0, line.search(DATED))).trimEnd();
   if (prefix === "" || prefix.includes('"')) return (text) => text;
@@ -197,7 +222,10 @@ export function stripperLike(line: string): (text: string) => string {
   return (text) => (text.startsWith(sender, timeChars) ? text.slice(prefix.length) : "");
 }
 
-/** Opens a line without a date, such as a message's second line. `above` has the same prefix. */
+/**
+ * Removes the envelope from a continuation line, which has no date to show where the envelope ends. If its prefix isn't
+ * a known one, the prefix of `above`, the message's first line, is tried.
+ */
 export function openContinuation(line: string, above: string): string {
   const bare = stripPrefixes({ host: "", time: "", text: stripMarkup(line) });
   if (bare.text.length < line.length) return openJson(bare)[0]?.text ?? bare.text;
@@ -214,7 +242,7 @@ const VIEWER_LINES = [
   /^(?:--|[+-] \S+ › \S+|Attaching to .+)$/,
 ];
 
-/** Whether the viewer or the export wrote this line, and no agent. */
+/** Whether the line is a viewer's or an export's own, and holds no message: `-- Reboot --`, or a CSV header. */
 export function isEnvelopeOnly(line: string): boolean {
   const head = line.slice(0, PREFIX_CHARS);
   return VIEWER_LINES.some((own) => own.test(head)) || findHostColumn(line) !== undefined;

@@ -1,4 +1,12 @@
-/** Reads the failures of a text's log messages, and counts those that are alike. */
+/**
+ * Extracts "failures" from log messages: what the agent tried, against which host and port, and with which error. For
+ * example, `Failed to join 10.1.0.3: dial tcp 10.1.0.3:7946: connect: connection refused` is a `join` to port 7946 of
+ * 10.1.0.3 with the error `refused`. `messageGroups.ts` passes each message to the `FailureCounter`, which counts equal
+ * failures as one. The catalog of known log lines (`../../catalog`) has already told which errors ("causes") a message
+ * contains.
+ *
+ * The functions at the end of the file shorten error messages for quoting.
+ */
 import { detached } from "../../../base/json.ts";
 import { ringPageIn } from "../../../view/members/ringRoles.ts";
 import { findEntry, type Meaning } from "../../catalog/lookup.ts";
@@ -21,6 +29,7 @@ const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
 const UNRESOLVED = /[Ff]ailed to resolve ([\w.-]+)(?::\d+)?: /;
 const DNS_PORT = 53;
 
+/** Words that show what the agent was trying to do. The first match wins. */
 const PURPOSES = [
   ["join", /[Ff]ailed to (?:join|resolve)|fast-join/],
   ["discovery", /discovering nomad servers/],
@@ -29,7 +38,10 @@ const PURPOSES = [
   ["api", /^Error .*:\/\/\S+\/v1\//],
 ] as const;
 
-/** Undefined if the line's error has nothing to do with a pool, like that of a health check. */
+/**
+ * Describes the attempt that failed with `error` in one line of a message. Undefined if it has nothing to do with a
+ * pool, like a failed health check of a service.
+ */
 function attemptIn(
   line: string,
   error: FailureError,
@@ -57,11 +69,13 @@ function attemptIn(
   const role = roleOf(found);
   if (role === undefined) return undefined;
 
+  // A TLS error that names only a sender (`from=10.1.0.7:51234`) is about a connection that the other host opened.
   const isCaller = to === "" && peer !== "" && (error === "noTls" || error === "untrusted");
   if (isTls) return isCaller ? { ...found, isIncoming: true } : found;
 
+  // A well-known local port and an arbitrary remote one mean that the other host called. This agent attempted nothing.
   const isIncoming = roleOfPort(fromPort) !== undefined && roleOfPort(port) === undefined;
-  // Nomad keeps looking for a Consul that many hosts don't have.
+  // Nomad keeps looking for a local Consul that many hosts don't have, so a mere warning about an API is no failure.
   const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
   return to === "" || isIncoming || isOptional ? undefined : found;
 }
@@ -80,6 +94,7 @@ const QUOTED_CHARS_MAX = 110;
 export interface LoggedFailure extends Failure {
   /** The key under which `RunRecorder` tracks this failure. */
   readonly key: string;
+  /** It comes from a sentence that a person wrote, not from a log line. */
   readonly isProse: boolean;
 }
 
@@ -97,7 +112,10 @@ export class FailureCounter {
     private readonly runs: RunRecorder,
   ) {}
 
-  /** Returns the message's last failure, which is the reason for the others. */
+  /**
+   * Records the failures in one message. Returns the last of them, which is the reason for the others, since an error
+   * chain ends with its root cause. `hide` hides the secrets in a quote.
+   */
   add(
     message: LogLine,
     { match, causes }: Meaning,
@@ -116,7 +134,8 @@ export class FailureCounter {
     const isProse = message.isProse === true;
     let last: FailedAttempt | undefined;
     const record = (attempt: FailedAttempt, line: string, words: RegExp): void => {
-      // `join` also prints "Error joining" if it can't reach its own agent, so there only the reason counts.
+      // A command's error is current, while a logged one may be long over. The exception is "Error joining", which
+      // `join` also prints if it can't reach its own agent: there only the reason that follows counts as current.
       const isCurrent = isOfCommand && attempt.error !== "notJoined";
       const key = JSON.stringify([attempt, isCurrent, isProse]);
 
@@ -154,7 +173,10 @@ export class FailureCounter {
   }
 }
 
-/** Shortens a long line to the part that ends with `words`. Callers wrap an error, so its end says the most. */
+/**
+ * Shortens a long line to the part that ends with the match of `words`. Go programs put context before an error, as in
+ * `rpc error: failed to get conn: dial tcp …`, so the beginning is the part to drop.
+ */
 export function upTo(words: RegExp, line: string): string {
   const found = line.length > QUOTED_CHARS_MAX ? words.exec(line) : null;
   const head = found === null ? line : line.slice(0, found.index + found[0].length);
@@ -165,7 +187,10 @@ export function upTo(words: RegExp, line: string): string {
 
 export const ERROR_FIELD = / err(?:or)?=/;
 
-/** The error that a message gives as its reason, if the catalog knows it neither as a cause nor as a message; else "". */
+/**
+ * The value of the `error=` field in a group's first message, if it is news to the catalog: neither a known cause nor a
+ * known message. Otherwise "".
+ */
 export function ownReasonOf({
   causes,
   first,

@@ -1,17 +1,22 @@
-/** Finds log lines in the JSON or CSV that a log store exports. `envelope.ts` opens each of them further. */
+/**
+ * Finds log lines in the JSON or CSV that a log store such as Loki, Elasticsearch or journald exports. For example,
+ * `{"host":"srv-1","message":"[INFO] serf: …"}` gives the host `srv-1` and the text `[INFO] serf: …`. Such a record is
+ * one kind of "envelope" around the line that the agent wrote. `envelope.ts` calls these functions, and removes any
+ * further envelope from what they return.
+ */
 import { asList, asRecord, asText, field, parseJson, type JsonRecord } from "../../../base/foreignJson.ts";
 import { removeColors } from "../cleanup/decode.ts";
 import { DATED, isDated, LEVEL, startsMessage } from "../text/tokens.ts";
 
-/** A message, and what its envelope says about it. */
+/** A log line that was taken out of its envelope, and what the envelope says about it. */
 export interface Opened {
   /** Which machine, container or file it comes from; "" if the envelope does not say. */
   readonly host: string;
   /** The envelope's time, as written there; "" without one. */
   readonly time: string;
-  /** More lines may follow the first one. */
+  /** The line itself. It contains line breaks if the message has several lines. */
   readonly text: string;
-  /** In place of `text`, where the program itself logs in JSON. */
+  /** Set instead of `text` if the program itself logs in JSON: the fields of its message. */
   readonly fields?: JsonRecord;
 }
 
@@ -19,16 +24,20 @@ export interface Opened {
 const LINE_FIELDS = ["MESSAGE", "message", "log", "line", "_raw", "textPayload", "body", "@message"];
 const TIME_FIELDS = ["@timestamp", "time", "timestamp"];
 const HOST_FIELDS = "pod pod_name _HOSTNAME hostname host instance nodename logStreamName".split(" ");
+/** Fields whose nested object may name the host, as in `"kubernetes": { "pod_name": "loki-0" }`. */
 const HOST_HOLDERS = "host stream labels kubernetes resource fields _source pod @logStream".split(" ");
 const DEPTH_MAX = 6;
-/** A list of members has none of these. */
+/** A quick test that spares us parsing JSON without log lines, such as a list of members. */
 const MAY_HOLD_LOG = new RegExp(String.raw`${LEVEL}|(?:${LINE_FIELDS.join("|")}|msg)\\?"|\bmsg=`);
-/** Lines of JSON that was printed over several lines. */
+/** One line of pretty-printed JSON. `JSON_FIELD` matches only a string field, and captures its name and quoted value. */
 const JSON_FIELD = /^\s*"([^"]{1,80})"\s*:\s*(".*?),?$/;
 const JSON_PART =
   /^\s*(?:[[\]{}]+,?|"[^"]{1,80}"\s*:\s*(?:[[{]+|[\d.]+|true|false|null|"(?:[^"\\]|\\.)*"),?)$/;
 
-/** The messages in a line of JSON, or in one field of JSON that has several lines. */
+/**
+ * The log lines in a one-line JSON value, or in one `"message": "…"` line of pretty-printed JSON. Empty if there are
+ * none.
+ */
 export function openJson(outer: Opened): readonly Opened[] {
   const { text } = outer;
   if (!/^\s*[[{"]/.test(text) || !MAY_HOLD_LOG.test(text)) return [];
@@ -47,6 +56,7 @@ export function unquote(quoted: string): string | undefined {
   return json.ok ? asText(json.value)?.trimEnd() : undefined;
 }
 
+/** Searches a JSON value recursively for log lines. A nested line inherits the host of the objects around it. */
 function findMessages(value: unknown, outer: Opened, depth: number): readonly Opened[] {
   if (depth > DEPTH_MAX) return [];
 
@@ -83,7 +93,10 @@ function firstText(record: JsonRecord, names: readonly string[]): string {
   );
 }
 
-/** journalctl writes a message with colors in it as a list of bytes. */
+/**
+ * The text of a message field. journalctl writes a message with color codes as an array of bytes, which is decoded
+ * here.
+ */
 function lineIn(value: unknown): string | undefined {
   const bytes = asList(value);
   if (bytes === undefined || bytes.length === 0) return asText(value);
@@ -101,7 +114,7 @@ function findHost(record: JsonRecord, depth = 0): string {
   return host;
 }
 
-/** Whether this is one line of JSON that was printed over several. */
+/** Whether this is one line of pretty-printed JSON, such as `},` or `"port": 8301,`. */
 export function isJsonPart(line: string): boolean {
   return JSON_PART.test(line.slice(0, 2_000));
 }
@@ -111,7 +124,10 @@ const HOST_COLUMN =
   /^(?:.*\.)?(?:pod(?:[._]name)?|host(?:name)?(?:\.name)?|_hostname|instance|@?logstream(?:name)?)$/i;
 const COLUMNS_MAX = 200;
 
-/** Where the header of a CSV export has the host, -1 if nowhere; undefined for any other line. */
+/**
+ * If the line is the header of a CSV export of logs, the index of its host column, or -1 if it has none. Otherwise
+ * undefined.
+ */
 export function findHostColumn(header: string): number | undefined {
   const cells = header.length < 2_000 && /[,;\t]/.test(header) ? splitCsv(header) : [];
   if (!cells.some((cell) => MESSAGE_COLUMN.test(cell.trim()))) return undefined;
@@ -119,14 +135,17 @@ export function findHostColumn(header: string): number | undefined {
   return cells.findIndex((cell) => HOST_COLUMN.test(cell.trim()));
 }
 
-/** The message in a row of CSV. Without quotes, a row is like any other line with a prefix. */
+/** The log line in a CSV row. A row without quoted cells is left alone: its first cells are stripped like any prefix. */
 export function openCsv(outer: Opened, hostColumn: number): readonly Opened[] {
   const cells = /^"|[,;\t]"/.test(outer.text) ? splitCsv(outer.text) : [];
   const text = cells.find(startsMessage);
   return text === undefined ? [] : [{ ...outer, host: cells[hostColumn] || outer.host, text }];
 }
 
-/** Source: RFC 4180, with the delimiters of spreadsheets too. The last cell may go on in the next line. */
+/**
+ * Splits a row as in RFC 4180, but also at `;` and tabs. The last cell may lack its closing quote, since it may
+ * continue on the next line. Empty if the line isn't CSV.
+ */
 function splitCsv(line: string): string[] {
   const cells: string[] = [];
   const cell = /(?:"((?:[^"]|"")*)(?:"|$)|([^,;\t"]*))(?:[,;\t]|$)/y;

@@ -1,9 +1,14 @@
 /**
- * Classifies lines as log lines, and splits those into time, level, logger and message. The formats:
+ * The "classify" stage of `../paste.ts`: recognizes log lines, and splits each into time, level, logger and message.
+ * `logMessage.ts` then works out what the message means. The formats:
  *
  *     2026/11/23 01:36:48 [INFO] serf: …                       Serf, and Consul before 1.7
  *     2026-11-23T01:38:28.257Z [ERROR] agent.server.raft: …    Consul and Nomad, also as JSON
  *     level=warn ts=… caller=… msg="…" err="…"                 Loki, Tempo, Mimir, Alertmanager; also as JSON
+ *
+ * Messages in JSON or logfmt are rewritten as plain text, so that the catalog of known log lines (`../../catalog`)
+ * needs only one pattern for each. An "envelope" is what a shipper or viewer put around a line, such as syslog's
+ * prefix; `envelope.ts` removes it.
  */
 import { formatAddress } from "../../../base/address.ts";
 import { asList, asRecord, asText, field, type JsonRecord } from "../../../base/foreignJson.ts";
@@ -16,7 +21,10 @@ import type { Line, LogLine } from "../text/line.ts";
 import { isStartError, MAY_BE_START_ERROR } from "./startErrors.ts";
 import { GO_TIME, HEAD_CHARS, ISO_TIME, isTableLine, LEVEL_NAME, LOGGER } from "../text/tokens.ts";
 
-/** Makes the stage that finds each line's log messages. A CSV header holds for later parts too. */
+/**
+ * Creates the function that fills in each line's `messages`. It remembers the host column of a CSV export's header,
+ * because a long export arrives in several calls.
+ */
 export function createClassifier(): (lines: readonly Line[]) => readonly Line[] {
   let hostColumn: number | undefined;
   return (lines) =>
@@ -30,13 +38,16 @@ export function createClassifier(): (lines: readonly Line[]) => readonly Line[] 
     });
 }
 
-/** The beginning of a line has all that matters. A Raft configuration of many servers may follow. */
+/**
+ * Only this much of a line is parsed. What matters comes first, but a Raft configuration with many servers may follow.
+ */
 const LOG_CHARS_MAX = 8_000;
 /** A message in any format has one of these words. Most lines of a machine's journal have none. */
 const ANY_WORD = /trace|debug|info|warn|err|agent|nomad|consul|serf|raft|memberlist|msg|message|received/i;
 /** A time of day, or seconds since 1970. */
 const HAS_TIME = /\d\d:\d\d|\d{10}/;
 
+/** The log messages in one line of input: none if it isn't a log line, and several if an export put them in one line. */
 export function readLogLines(line: string, hostColumn?: number): readonly LogLine[] {
   // Fast path: most lines are exactly as the agent wrote them, so this determines how fast a log is read.
   const plain = readDated(line, "");
@@ -51,11 +62,13 @@ export function readLogLines(line: string, hostColumn?: number): readonly LogLin
     .filter((message) => message !== undefined);
   const [one] = read;
   if (one === undefined || read.length > 1 || HAS_TIME.test(one.time)) return read;
-  // The time and the logger may stand in fields of their own.
+  // The message has no time. The envelope may have the time and the logger in separate fields, so search the whole
+  // line.
   const { time, logger, product, poolType } = readUnknownFormat(line);
   return [{ ...one, time, ...(one.logger === "" && logger !== "" ? { logger, product, poolType } : {}) }];
 }
 
+/** Parses a line whose envelope is removed. The envelope supplies the host, and the time if the line has none. */
 function readOpened({ host, time, text, fields }: Opened): LogLine | undefined {
   const line = text.slice(0, LOG_CHARS_MAX);
   const read =
@@ -80,7 +93,10 @@ function poolTypeOf(logger: string): LogLine["poolType"] {
   return logger.endsWith(".wan") ? "wan" : undefined;
 }
 
-/** Before Consul 1.7 the logger was a part of the message. Plain Serf has no Raft and no datacenters. */
+/**
+ * Guesses the product of a line without a logger. Before 1.7, Consul began the message with `consul: ` or `raft: `
+ * instead. A message about Raft or datacenters can't be from plain Serf, which has neither.
+ */
 function productIn(text: string): AgentLog["product"] {
   if (/^nomad\b|^raft: .*:4647\b/.test(text)) return "nomad";
   const isConsul =
@@ -88,7 +104,10 @@ function productIn(text: string): AgentLog["product"] {
   return isConsul ? "consul" : "serf";
 }
 
-/** `monitor` and the debug archives may name the place in the source before the logger. */
+/**
+ * The start of a line of Consul or Nomad; captures time, level and logger. In the output of `monitor` and in debug
+ * archives, a source location such as `serf/serf.go:123: ` may precede the logger.
+ */
 const HCLOG_START = new RegExp(
   String.raw`^\s*(${ISO_TIME}) \[(${LEVEL_NAME})\] +(?:[\w./@-]+\.go:\d+: )?(?:([\w.@-]+): )?`,
 );
@@ -100,7 +119,10 @@ const UNDATED_START = new RegExp(String.raw`^\s*\[(${LEVEL_NAME})\] +(?:(${UNDAT
 
 const ANY_START = new RegExp(`${HCLOG_START.source}|${GO_START.source}`, "y");
 
-/** The message of a line that begins with a date and a level. Much quicker than reading the line. */
+/**
+ * The text after the date, level and logger; undefined if the line doesn't begin with them. Much quicker than
+ * `readLogLines`.
+ */
 export function datedMessageIn(line: string): string | undefined {
   ANY_START.lastIndex = 0;
   return ANY_START.test(line) ? line.slice(ANY_START.lastIndex) : undefined;
@@ -120,7 +142,10 @@ function readUndated(line: string): LogLine | undefined {
   return logLine("", level, logger, readQuoted(text)?.text ?? text);
 }
 
-/** A message of memberlist or Serf with nothing before it: `Suspect web-3 has failed, no acks received`. */
+/**
+ * Reads a known message of memberlist or Serf that was quoted without any prefix, such as
+ * `Suspect web-3 has failed, no acks received`, and puts its `memberlist: ` or `serf: ` back.
+ */
 function readQuoted(line: string): LogLine | undefined {
   if (line.length > HEAD_CHARS) return undefined;
 
@@ -129,7 +154,10 @@ function readQuoted(line: string): LogLine | undefined {
   return whole === text ? undefined : logLine("", "", "", whole);
 }
 
-/** A logger, or a library's name, behind a level in any spelling or without one. */
+/**
+ * Finds a message by its logger or library name, after a level in any spelling or without one:
+ * `Apr 2 10:00 warning agent.server.raft: …`.
+ */
 const LOOSE = new RegExp(
   String.raw`^(?<before>.{0,120}?)(?<!\S)` +
     String.raw`(?:\[?(?<level>trace|debug|info|warn(?:ing)?|err(?:or)?)\]?:?\s+|` +
@@ -142,7 +170,8 @@ const LOOSE = new RegExp(
 function readLoose(line: string): LogLine | undefined {
   const found = /agent|nomad|consul|serf|raft|memberlist/.test(line) ? LOOSE.exec(line)?.groups : undefined;
   const { before = "", level = "", logger = "", text = "" } = found ?? {};
-  // Between quotes, the end of the message is not known. Before a table's row, `nomad.eu:` is a host.
+  // Give up if a quote precedes the message, since its end is then unknown. Also if a table row follows: in
+  // `nomad.eu: srv-1 …`, the prefix is a host, not a logger.
   if (found === undefined || before.includes('"') || (level === "" && isTableLine(text))) return undefined;
   return logLine(before, levelNamed(level), logger, text);
 }
@@ -153,7 +182,10 @@ function levelNamed(level: string): string {
 
 const ANY_LOGGER = new RegExp(String.raw`\b${LOGGER}`);
 
-/** A line of an unknown format. Its time and logger may be anywhere, and its quotes may be escaped. */
+/**
+ * The fallback for a line in an unknown format. The whole line is taken as the message, with its quotes unescaped, and
+ * the time and the logger are looked for anywhere in it.
+ */
 export function readUnknownFormat(whole: string): LogLine {
   const line = whole.slice(0, LOG_CHARS_MAX);
   const [opened] = line.startsWith("{") ? openEnvelope(line) : [];
@@ -161,6 +193,7 @@ export function readUnknownFormat(whole: string): LogLine {
   return logLine(opened?.time || line, "", ANY_LOGGER.exec(line)?.[0] ?? "", text, opened?.host);
 }
 
+/** Reads an error that an agent prints before it has a logger, such as `==> Error parsing …`, as an ERROR message. */
 function readStartErrors(line: string): readonly LogLine[] {
   if (!MAY_BE_START_ERROR.test(line)) return [];
   return openEnvelope(line.slice(0, LOG_CHARS_MAX))
@@ -174,6 +207,7 @@ export function readBareLine({ host, time, text }: Opened): LogLine {
   return logLine(time, text.startsWith("==> Failed") ? "ERROR" : "", "", text, host);
 }
 
+/** Reads a message that the program itself logged as JSON. */
 function readJsonFields(record: JsonRecord): LogLine | undefined {
   const textOf = (name: string): string => asText(field(record, name)) ?? "";
   const values = new Map<string, string>();
@@ -185,8 +219,8 @@ function readJsonFields(record: JsonRecord): LogLine | undefined {
   }
   if (!values.has("@message")) return readKeyValues(values, "");
 
-  // Consul and Nomad with `log_json`: the fields follow the message, as in their other format.
-  // JSON has them in alphabetical order.
+  // Consul and Nomad with `log_json`: rebuild their text format, `message: key=value …`. JSON sorts the fields
+  // alphabetically, so restore the order that the catalog's patterns expect.
   const order = [
     ...fieldOrderOf(textOf("@message")),
     ...[...values.keys()].filter((name) => name !== "error"),
@@ -203,7 +237,7 @@ function readJsonFields(record: JsonRecord): LogLine | undefined {
 
 const SUFFRAGES = ["Voter", "Nonvoter", "Staging"];
 
-/** A field's value as the text format has it. Of objects, only addresses and Raft's servers are known. */
+/** Formats a JSON value as the text format prints it. Of objects, only addresses and Raft servers are supported. */
 function asPrinted(value: unknown): string | undefined {
   if (typeof value === "string" || typeof value === "number") return String(value);
   const list = asList(value)?.filter((one) => typeof one === "string");
@@ -217,7 +251,7 @@ function asPrinted(value: unknown): string | undefined {
 
 /** The groups: the key; a quoted value and its closing quote; or else a bare value. */
 const KEY_VALUE = /(?:^|\s)(\w+)=(?:"((?:[^"\\]|\\.)*)("|\\?$)|(\S+))/g;
-/** Grafana's Explore shows a message without its quotes. It reaches to the next of the usual fields. */
+/** Grafana's Explore shows `msg=` without its quotes. The message then extends to the next of the usual fields. */
 const UNQUOTED_MESSAGE = /(?:^|\s)msg=([^"\s]+ (?!\w+=).*?)(?=\s(?:ts|level|caller|err|error|component)=|$)/;
 
 function readLogfmt(line: string): LogLine | undefined {
@@ -227,10 +261,11 @@ function readLogfmt(line: string): LogLine | undefined {
   if (unquoted !== undefined) values.set("msg", unquoted);
   KEY_VALUE.lastIndex = 0;
   for (let pair = KEY_VALUE.exec(line); pair !== null; pair = KEY_VALUE.exec(line)) {
-    // A value without its closing quote was truncated, which the mark shows to later stages.
+    // A value without its closing quote was truncated. Append `…`, by which `logMessage.ts` recognizes that.
     const name = pair[1] ?? "";
     const value = pair[4] ?? `${pair[2] ?? ""}${pair[3] === '"' ? "" : "…"}`;
-    // Each nested logger adds its component, so the last says the most.
+    // The first value of a key wins, except for `component`: nested loggers each add one, and the last is the most
+    // specific.
     if (!values.has(name) || name === "component")
       values.set(name, value.includes("\\") ? value.replace(/\\(["\\])/g, "$1") : value);
   }
@@ -243,7 +278,7 @@ function withLineBreaks(value: string): string {
 
 /** Alertmanager relays memberlist's lines with their date and level, MetalLB with their source file. */
 const INNER_START = new RegExp(String.raw`^(?:${GO_TIME} )?(?:\w+\.go:\d+: )?(?:\[\w+\] )?`);
-/** The files through which dskit and go-kit pass memberlist's own lines. They drop its prefix. */
+/** The `caller` of lines that dskit and go-kit relay from memberlist. They drop the `memberlist: ` prefix on the way. */
 const MEMBERLIST_CALLER = /^$|\b(?:memberlist_logger|log|stdlib)\.go:/;
 
 /** The fields that the catalog's patterns expect behind a message. */
@@ -254,13 +289,17 @@ function fieldsAfter(message: string): readonly string[] {
   return ["instance", "node", "msgType", "remote", "join_members", "reached_nodes", "codec"];
 }
 
+/**
+ * Builds a message from the fields of a logfmt or JSON line: `msg`, then the fields that the catalog needs, then the
+ * error on a second line. `msg="ping failed" node=web-7 err=EOF` gives `ping failed: node=web-7\nEOF`.
+ */
 function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLine | undefined {
-  // Alertmanager writes an event of a member, and in older versions a line of memberlist, without `msg`.
+  // Alertmanager logs member events under `received`, and in older versions memberlist's lines under `memberlist`.
   const own = values.get("msg") ?? values.get("received") ?? values.get("memberlist");
   const caller = values.get("caller") ?? values.get("source") ?? "";
   if (own === undefined && !(values.has("level") && caller.includes(".go:"))) return undefined;
 
-  // Loki's lines about its queries have only fields.
+  // Loki's lines about its queries have no `msg`, so their `caller` serves as the message.
   const written = own ?? `caller=${caller}`;
   const message = withLineBreaks(written).replace(INNER_START, "").trimEnd();
   const lostPrefix =
@@ -285,7 +324,8 @@ function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLi
     logger,
     text,
   );
-  // Other programs with memberlist inside, such as Docker, keep its prefix and write `time` for `ts`.
+  // Tell Loki and its relatives (`ring`) from other programs that embed memberlist, such as Docker. Those keep the
+  // `memberlist: ` prefix, and write `time` instead of `ts`.
   const isRing = caller === "" ? lostPrefix && !values.has("time") : !written.startsWith("memberlist: ");
   return logger === "" ? { ...read, product: isRing ? "ring" : "serf" } : read;
 }

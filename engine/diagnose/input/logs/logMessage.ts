@@ -1,4 +1,12 @@
-/** Reads one log message: what the catalog knows of it, and what it says about the agent and its pool. */
+/**
+ * Works out what one log message means, after `logLine.ts` has split off its time, level and logger. It looks the
+ * message up in the catalog of known log lines (`../../catalog`), and extracts what it says about the agent and its
+ * pool. For example, `serf: EventMemberJoin: web-3 10.1.0.3` matches the entry `member-join`, and gives the fact that
+ * web-3 joined from 10.1.0.3. `../parser.ts` passes the result to `agentLogs.ts` and `messageGroups.ts`.
+ *
+ * An "entry" of the catalog matches a whole message, while a "cause" is a known error inside one, such as
+ * `connection refused`.
+ */
 import { copyText, memoize, memoizeByText } from "../../../base/collections.ts";
 import type { RaftPeer } from "../../../view/pool/raft.ts";
 import { matchCauses } from "../../catalog/causes.ts";
@@ -15,11 +23,15 @@ import { isStartError } from "./startErrors.ts";
 import { hasOpenQuote, HEAD_CHARS, IPV4 } from "../text/tokens.ts";
 
 export interface ParsedMessage extends Meaning {
+  /** What the message says about membership or Raft, such as a join or a won election. */
   readonly facts: readonly BareFact[];
+  /** What it says about a member's health, such as an unanswered probe. */
   readonly symptom: BareSymptom | undefined;
+  /** Events that may end an earlier problem, such as the election of a leader. */
   readonly turns: readonly Turn[];
   /** The other agent that the message is about; "" for none. */
   readonly peer: string;
+  /** The Raft peers that a server logs at startup. Empty if the message shows that those may be outdated. */
   readonly initialPeers?: readonly RaftPeer[] | undefined;
   /** The agent's own `ip:port` for Raft and its name, where the message has them; else "". */
   readonly ownAddress: string;
@@ -86,6 +98,7 @@ const NOTHING = {
   looksTruncated: false,
 } as const;
 
+/** The result for a frequent routine message, from which nothing is extracted. */
 const countedOnly = memoize((of: CatalogEntry): ParsedMessage => ({ ...NOTHING, match: { of, names: {} } }));
 
 /** `Synced …` proves that there is a leader, because every write to Consul's catalog needs one. */
@@ -100,6 +113,7 @@ const REMEMBERED_MESSAGES = 10_000;
 const REMEMBERED_CHARS_MAX = 400;
 const readRemembered = memoizeByText(REMEMBERED_MESSAGES, readAnew);
 
+/** Interprets a message, given without its time, level and logger. Results for short messages are cached. */
 export function readMessage(message: string): ParsedMessage {
   const entry = message.length <= MESSAGE_CHARS_MAX ? findFrequentEntry(message) : undefined;
   if (entry !== undefined) return message.startsWith("Synced ") ? synced(entry) : countedOnly(entry);
@@ -133,12 +147,15 @@ function readAnew(message: string): ParsedMessage {
   };
 }
 
-/** Some messages end with three dots of their own. */
+/** Whether the message seems cut off. The dots don't count if the catalog's example of the message ends with them too. */
 function endsEarly(text: string, entry: CatalogEntry | undefined): boolean {
   return text !== entry?.example && (TRUNCATION_MARK.test(text) || hasOpenQuote(text));
 }
 
-/** An error of a join lists each address that failed. Other errors may have a cause with a fact. */
+/**
+ * The facts inside a message that has no fact itself: one for each `Failed to join ADDRESS: …` in a join's error, or
+ * else the first fact of a cause.
+ */
 function nestedFacts(message: string, { match, causes }: Meaning): readonly BareFact[] {
   const pool = match?.names["pool"];
   const failures = [...message.matchAll(/\b[Ff]ailed to join \S+: (?:(?!\\n).)+/g)]
@@ -157,7 +174,10 @@ function findMentions(text: string): string[] {
   return [...text.matchAll(MENTION)].map(([, name, ip = ""]) => name ?? ip);
 }
 
-/** Like `readMessage`, but drops the facts that a truncated or misquoted line may have changed. */
+/**
+ * Like `readMessage`, but also looks at the line that the message came from. It drops facts that a truncation may have
+ * falsified, and sets `isUnread` if news about a member may have been lost.
+ */
 export function readLogMessage({ text, level }: LogLine, line: Line): ParsedMessage {
   let parsed = readMessage(text);
   if (parsed.looksTruncated || (line.isTruncated && line.text.endsWith(text))) {
@@ -167,41 +187,47 @@ export function readLogMessage({ text, level }: LogLine, line: Line): ParsedMess
     parsed = { ...parsed, facts, mentioned, isUnread: facts.length === 0 && mayName.test(text) };
   }
   if (parsed.isUnread && !line.isTruncated) {
-    // Quotes around the line may have ended the message too early.
+    // A quote in the line may have been mistaken for the end of the message, so try again with the whole line.
     const facts = factsOfTruncated(readUnknownFormat(line.text).text);
     parsed = { ...parsed, facts, isUnread: facts.length === 0 };
   }
   return hasMoreEvents(line.text, line.messages.length) ? { ...parsed, isUnread: true } : parsed;
 }
 
-/** `10.0.0.1` may be the start of `10.0.0.10`, so facts count only if one more character wouldn't change them. */
+/**
+ * The facts of a truncated message that can be trusted. `10.0.0.1` may be the start of `10.0.0.10`, so facts count only
+ * if one more character wouldn't change them.
+ */
 function factsOfTruncated(text: string): readonly BareFact[] {
   const left = text.replace(TRUNCATION_MARK, "");
   const { facts } = readMessage(left);
   return JSON.stringify(facts) === JSON.stringify(readMessage(`${left}0`).facts) ? facts : [];
 }
 
-/** Whether the line has more member events than were found: an unknown envelope may hold a whole log. */
+/** Whether the line has more member events than the `found` messages. An unknown export format may hold a whole log. */
 function hasMoreEvents(line: string, found: number): boolean {
   const first = line.indexOf("EventMember");
   if (first < 0 || !line.includes("EventMember", first + 1)) return false;
-  // An export may have a message twice, raw and parsed.
+  // Count distinct events, because an export may have each message twice, raw and parsed.
   return new Set(line.match(/EventMember\w+: [\w.-]+/g)).size > found;
 }
 
 /** What `consul join` and `serf join` print. */
 const JOIN_RESULT = /^\s*(?:\* )?Failed to join |^Successfully joined|^Error joining|^\d+ errors? occurred/;
-/** People write these in sentences too. */
+/** Facts whose words also occur in people's sentences, so they don't count outside of a known log format. */
 const ALSO_IN_PROSE: readonly BareFact["kind"][] = ["quorumLost", "ringMember"];
 
-/** A line of no known format counts as a log's if it has a fact, or the words of a message about members. */
+/**
+ * The last attempt at a line in no known format. It counts as a log line if it has a fact, is about members, shows an
+ * agent's start, or is the output of a `join` command. Undefined otherwise.
+ */
 export function readUnknownLine(line: string): { message: LogLine; parsed: ParsedMessage } | undefined {
   if (!/[a-z]{4}/.test(line)) return undefined;
   const message = readUnknownFormat(line);
   if (JOIN_RESULT.test(line))
     return { message: { ...message, product: "serf" }, parsed: readMessage(message.text) };
 
-  // The quotes and brackets of the format may follow the message.
+  // The unknown format may have closing quotes and braces after the message, so first try without them.
   const trimmed = readMessage(message.text.replace(/(?<!["',;}])["',;}]+$/, ""));
   const parsed = trimmed.facts.length > 0 ? trimmed : readMessage(message.text);
   const { facts, isStart, mentioned } = parsed;
@@ -216,14 +242,14 @@ export function readUnknownLine(line: string): { message: LogLine; parsed: Parse
 
 const CONTINUATION_LINES_MAX = 200;
 const NO_LINES: readonly string[] = [];
-/** A tab and text, a single quote character, `  error=`, `  | text`. */
+/** A line that continues the message above: it begins with a tab, `  error=` or `  |`, or is only a closing quote. */
 const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
-/** The same after an envelope was removed, and the indentation with it. */
+/** Like `CONTINUED`, for a line whose indentation was lost along with a prefix such as syslog's. */
 const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
 
 /**
- * The lines below `lines[at]` that belong to its message, without their envelopes. Older agents write the
- * parts of an error as they are; since hclog 0.16, each stands behind a bar. Source: hashicorp/go-hclog
+ * The lines below `lines[at]` that belong to its message, without prefixes such as syslog's. Older agents write the
+ * lines of a multi-line error as they are; since hclog 0.16, each begins with `  | `. Source: hashicorp/go-hclog
  * intlogger.go, logPlain.
  */
 export function readContinuation(lines: readonly Line[], at: number): readonly string[] {
@@ -240,7 +266,7 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     const plain = openContinuation(text, above);
     // Before Consul 1.7 the parts of an error were not indented, and those about a config still aren't.
     const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? (?:occurred|decoding):$/.test(above);
-    // YAML's errors, and some of Nomad's, stand below a colon.
+    // A startup error about YAML, and some of Nomad's, end with a colon and have their details indented below.
     const isBelowColon =
       above.endsWith(":") && /^ {2,}[a-z]/.test(plain) && isStartError(lines[at]?.messages[0]?.text ?? "");
     below.push(plain);

@@ -1,4 +1,12 @@
-/** Counts a text's log messages by catalog entry and causes, for both `diagnose` and `explain`. */
+/**
+ * Groups and counts the log messages of a text, for both `lanekeeper diagnose` and `lanekeeper explain`. For example,
+ * 500 lines like `memberlist: Suspect web-3 has failed, no acks received` become one group with the count 500, three
+ * lines to quote, and the first few members that they name.
+ *
+ * Messages are grouped by what the catalog of known log lines (`../../catalog`) finds in them: the "entry" that matches
+ * the whole message, and the "causes", which are known errors inside it such as `connection refused`. `../parser.ts`
+ * feeds the `MessageCounter`, which also passes each message on to `failures.ts`, `runs.ts` and `starts.ts`.
+ */
 import { copyText } from "../../../base/collections.ts";
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { detached } from "../../../base/json.ts";
@@ -26,18 +34,23 @@ export interface LogMessage extends Pick<LogLine, "host" | "level" | "logger" | 
   readonly more: readonly string[];
 }
 
-/** Messages with the same entry and the same causes; unknown ones with the same level and the same words. */
+/**
+ * Messages with the same entry and the same causes. Messages without an entry must also have the same level, and the
+ * same words apart from numbers.
+ */
 export interface LogMessageGroup extends Meaning {
   readonly key: string;
   readonly first: LogMessage;
   readonly count: number;
-  /** The first few messages, to quote. Of unknown ones without a level, also those with a new address. */
+  /** The first few messages, to quote. A group without an entry or a level also keeps each one with a new IP address. */
   readonly lines: readonly TextLine[];
   /** The first few members that the messages are about. */
   readonly members: readonly string[];
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
+  /** The lines come from a startup banner or from systemd, and contain no known error. */
   readonly isFrame: boolean;
+  /** A person wrote the messages, or quoted them in a sentence. */
   readonly isProse: boolean;
   /** The first failed attempt that its messages report, if any. */
   readonly failure: FailedAttempt | undefined;
@@ -51,7 +64,7 @@ export interface MessageSummary {
   readonly failures: readonly LoggedFailure[];
   readonly runs: readonly Run[];
   readonly count: number;
-  /** Messages with neither an entry nor a cause. */
+  /** The number of messages with neither an entry nor a cause. */
   readonly unknown: number;
   /** Whether unknown messages were dropped at the limit of groups. */
   readonly isCutOff: boolean;
@@ -62,6 +75,7 @@ export function isHarmless({ match }: Meaning): boolean {
   return match?.of.weight === "routine";
 }
 
+/** Whether the text has real log lines, with a level, and not just bare messages or a command's output. */
 export function hasLogLines({ groups }: MessageSummary): boolean {
   return groups.some(({ first }) => first.level !== "");
 }
@@ -88,6 +102,7 @@ interface OpenGroup extends LogMessageGroup {
 
 export class MessageCounter {
   private readonly groups = new Map<string, OpenGroup>();
+  /** How many more groups without an entry may be opened; negative once a message was dropped. */
   private readonly room = { warnings: UNKNOWN_GROUPS_MAX, others: UNKNOWN_GROUPS_MAX };
   private readonly addresses = new Set<string>();
   private count = 0;
@@ -101,7 +116,10 @@ export class MessageCounter {
     this.failures = new FailureCounter(from, this.runs);
   }
 
-  /** `below`: how many more lines the message has. `section`: the heading and the prompt above it. */
+  /**
+   * Counts one message. `below` is the number of its continuation lines, and `run` the number of the `AgentLog` that it
+   * belongs to. `section` is the heading and the prompt's host above it, which tell agents apart.
+   */
   add(
     message: LogLine,
     parsed: ParsedMessage,
@@ -146,7 +164,7 @@ export class MessageCounter {
     if (member !== undefined && !group.members.includes(member)) group.members.push(detached(member));
   }
 
-  /** Adds messages that were only counted. One of their kind has been added before. */
+  /** Adds the number of routine lines that `skim.ts` dropped. It keeps the first of each kind, so their group exists. */
   addRepeats({ id }: CatalogEntry, count: number): void {
     const group = this.groups.get(id);
     this.count += count;
@@ -165,6 +183,9 @@ export class MessageCounter {
     };
   }
 
+  /**
+   * Whether a message without an entry or a level has an IP address that is new to its group. Remembers the addresses.
+   */
   private hasNewAddress({ key, match }: LogMessageGroup, { level, text }: LogLine): boolean {
     const { size } = this.addresses;
     if (match !== undefined || level !== "" || size >= ADDRESSES_MAX) return false;
@@ -172,6 +193,7 @@ export class MessageCounter {
     return this.addresses.size > size;
   }
 
+  /** Starts a group with this message as its first; undefined if the message has no entry and the limit is reached. */
   private open(key: string, message: LogLine, { match, causes }: Meaning, cursor: PartCursor, below: number) {
     const { host, level, logger, product } = message;
     const { text, more } = splitMessage(message.text);
@@ -196,7 +218,8 @@ export class MessageCounter {
       more: more.map(hide),
     });
 
-    // Alone, a node ID would be hidden as a token. So keep a value that wasn't hidden in the whole message.
+    // Hide secrets in the values that the catalog's patterns captured. Out of context, a node ID looks like a token, so
+    // keep any value that is still visible in the whole message.
     const hideName = (name = ""): string => detached(first.text.includes(name) ? name : hide(name));
     const hideNames = <Of extends CatalogEntry | Cause>({ of, names }: Match<Of>): Match<Of> => ({
       of,
@@ -222,6 +245,7 @@ export class MessageCounter {
   }
 }
 
+/** The key of a message's group, such as `member-join`, or `WARN?disk is #% full` for a message without an entry. */
 function keyOf({ level, text, isProse }: LogLine, { match, causes }: Meaning): string {
   let key = match?.of.id ?? `${level}?${text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
   for (const { of } of causes) key += `|${of.id}`;
@@ -230,10 +254,11 @@ function keyOf({ level, text, isProse }: LogLine, { match, causes }: Meaning): s
 
 /** Raft, RPC and yamux wait this long, so their last timeouts are logged after the problem is fixed. */
 const TIMEOUT_MS = 10_000;
-/** A probe is logged at its end. In a WAN pool, it takes this long. */
+/** A failed probe is logged when it ends, which in a WAN pool is this long after it began. */
 const PROBE_MS = 5_000;
 const TIMED_OUT = /(?:dial|read) tcp \S+ i\/o timeout|keepalive/;
 
+/** Where and when a message was logged. For a timeout, `waitedMs` says how much earlier the failed call began. */
 function placeOf(
   { time, text }: LogLine,
   { match }: Meaning,
@@ -249,6 +274,10 @@ function placeOf(
   return { run, line, waitedMs, start, time: isOnlyCounted ? time : copyText(time) };
 }
 
+/**
+ * Returns a function that hides secrets in any piece of this message, using the whole message and the line above as
+ * context.
+ */
 function hiderFor(message: LogLine, cursor: PartCursor): (text: string) => string {
   const { text, more } = splitMessage(message.text);
   const hide = hideSecretsOf([[cursor.above(), text, ...more].join("\n  ")]);

@@ -1,13 +1,23 @@
-/** The Raft configuration that a server starts with. It is current only until the server hears of a leader. */
+/**
+ * Reads the Raft peers that a Consul or Nomad server logs when it starts:
+ *
+ *     initial configuration: index=1 servers="[{Suffrage:Voter ID:eb53 Address:10.1.0.1:8300}]"
+ *
+ * Only a leader can change the peers, so this list is current until the log shows that there was a leader.
+ * `logMessage.ts` calls this for each message, and `agentLogs.ts` keeps the result.
+ */
 import type { RaftPeer } from "../../../view/pool/raft.ts";
 import type { Turn } from "../../catalog/turns.ts";
 import { readPrintedPeers } from "../../evidence/raft.ts";
 
 const CONFIGURATION = /[Ii]nitial configuration.*\[(?:\{.*\})?\]"?$/;
-/** Nomad's followers name their leader only when they lose it. */
+/** A message about a lost leader, which proves that there was one. Nomad's followers name their leader only then. */
 const HAD_LEADER = /last-leader(?:-addr)?=\S|timeout from "[^"]/;
 
-/** The peers that a message logs at startup. Empty if it makes them outdated; undefined if it is unrelated. */
+/**
+ * Returns the peers if the message is the initial configuration, an empty list if it shows that there is or was a
+ * leader, and otherwise undefined. `turns` are the events that the catalog found in the message, such as an election.
+ */
 export function initialPeersIn(text: string, turns: readonly Turn[]): RaftPeer[] | undefined {
   if (HAD_LEADER.test(text) || turns.some(({ kind }) => kind === "elected" || kind === "served")) return [];
   return CONFIGURATION.test(text) ? readPrintedPeers(text) : undefined;

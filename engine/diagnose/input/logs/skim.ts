@@ -1,6 +1,8 @@
 /**
- * Counts the frequent routine lines of a long log without reading them. Of each kind, the first line of a part
- * stays: it says all that the others could say about the agent.
+ * A stage of `../paste.ts` that speeds up long logs. It drops frequent routine lines, such as Consul's
+ * `Request finished: method=GET …`, before the expensive stages see them, and only counts them. The catalog of known
+ * log lines marks these kinds as `isOnlyCounted`. In each call, the first line of each kind is kept, because it tells
+ * all that its repeats could tell about the agent.
  */
 import type { CatalogEntry } from "../../catalog/entry.ts";
 import { findFrequentEntry } from "../../catalog/lookup.ts";
@@ -10,6 +12,7 @@ import { datedMessageIn } from "./logLine.ts";
 import { isDated } from "../text/tokens.ts";
 
 export interface Skimmed {
+  /** The lines that still have to be read. */
   readonly lines: readonly Line[];
   /** How many lines of each kind were left out. */
   readonly repeats: ReadonlyMap<CatalogEntry, number>;
@@ -17,7 +20,8 @@ export interface Skimmed {
 
 export function skim(all: readonly Line[]): Skimmed {
   const repeats = new Map<CatalogEntry, number>();
-  // Only one agent's lines are skimmed, such as those behind `oak-1 consul[7]:`.
+  // Skim only lines with the same prefix as the first dated one, such as `oak-1 consul[7]:`. Other agents' lines all
+  // stay.
   const strip = stripperLike(all.find(({ text }) => isDated(text))?.text ?? "");
 
   let widest = 0;
@@ -25,7 +29,8 @@ export function skim(all: readonly Line[]): Skimmed {
   const lines = all.filter((line, at) => {
     const message = nextMessage;
     nextMessage = datedMessageIn(strip(all[at + 1]?.text ?? ""));
-    // The widest line shows where a screen wraps, and a line without a date may continue this one.
+    // Keep the widest line so far, from which a later stage infers the screen's width. Also keep a line if the next one
+    // has no date, since that may be its continuation.
     const isNeeded = line.width > widest || nextMessage === undefined;
     widest = Math.max(widest, line.width);
     if (isNeeded || message === undefined) return true;

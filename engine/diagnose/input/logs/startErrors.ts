@@ -1,9 +1,15 @@
-/** Recognizes the errors that an agent prints before it has a logger, and hides the values that they repeat. */
+/**
+ * Recognizes the fatal errors that an agent prints before it has a logger, and so without a time or a level:
+ * `==> Error parsing /etc/consul.d/server.hcl: …`, or `flag provided but not defined: -bnd`. `logLine.ts` turns them
+ * into ERROR messages. Such errors often echo a value from the config, which may be a key or a token, so this file also
+ * hides those values.
+ */
 import { HIDDEN, isSecretName } from "../../../base/hideSecrets.ts";
 
 /**
- * Consul, Nomad and Serf print `==> ` before their progress and before any error, and an error has no fixed words.
- * So each such line is one, unless it is among these. Source: command/agent of all three.
+ * The `==> ` lines that are not errors. Consul, Nomad and Serf print that arrow before both progress messages and
+ * errors, and errors have no fixed wording. So every such line counts as an error unless it matches here. Source:
+ * command/agent of all three.
  */
 const PROGRESS = new RegExp(
   [
@@ -17,19 +23,20 @@ const PROGRESS = new RegExp(
   ].join("|"),
 );
 
-/** A config that a ring's member refuses, and a flag that any agent refuses. */
+/** Errors without the arrow: Loki, Tempo or Mimir rejects its config, or any agent rejects a command-line flag. */
 const REFUSAL =
   /^(?:(?:failed|error) (?:parsing|loading|validating) config\b|flag (?:provided but not defined|needs an argument): |invalid (?:boolean )?value ".*" for (?:flag )?-|[\w-]*alertmanager: error: )/;
 
-/** Much quicker to test than opening a line's envelope. */
+/** A quick pre-check on a raw line, which spares most lines the removal of prefixes that `isStartError` needs. */
 export const MAY_BE_START_ERROR = /==(?:>|\\u003e) |ing config|flag |invalid boolean|alertmanager: error/;
 
-/** `text` is a line without its envelope. */
+/** Whether the text is such an error. Any prefix of syslog or a container runtime must have been removed. */
 export function isStartError(text: string): boolean {
   const [first = ""] = text.split("\n", 1);
   return first.startsWith("==> ") ? !PROGRESS.test(first.slice("==> ".length)) : REFUSAL.test(first);
 }
 
+/** Whether the message may echo values from a config, and so needs `hideRefusedValues` before it is shown. */
 export function mayRepeatConfig(message: string): boolean {
   return (
     isStartError(message) || /[Ee]rror starting agent|startup error|configuration file failed/.test(message)
@@ -42,7 +49,11 @@ const STRAY_WORD = /(?<=\b(?:IDENT|STRING|ILLEGAL) |!!\w+ `|extra arguments: \[)
 const RANDOM_WORD = /(?<![\w./+-])(?=[\w+/-]*\d)(?=[\w+/-]*[a-z])\w[\w+/-]{15,}=*(?![\w.+/-])/gi;
 const REFUSED_VALUE = /(?<=\bvalue:? )(?:'.*'|".*?")/g;
 
-/** An error about a config repeats the value that it refuses, but not always behind the name that marks a secret. */
+/**
+ * Hides the values that a config error echoes. The usual hiding needs a name such as `token=` directly before a secret,
+ * which these errors often lack. So this hides words that the parser didn't expect, random-looking words, and, if the
+ * text names a secret setting anywhere, the quoted text after `value`.
+ */
 export function hideRefusedValues(text: string): string {
   const isAboutSecret = text.match(/[\w.-]+/g)?.some(isSecretName) === true;
   const shown = text
@@ -51,7 +62,7 @@ export function hideRefusedValues(text: string): string {
   return isAboutSecret ? shown.replace(REFUSED_VALUE, HIDDEN) : shown;
 }
 
-/** Such as `consul-server-12` or `data/raft/snapshots2`: its parts are words or numbers. */
+/** Whether a long word is a harmless name, made of words and numbers: `consul-server-12`, `data/raft/snapshots2`. */
 function isName(word: string): boolean {
   return word.split(/[_/-]/).every((part) => /^(?:[A-Z]?[a-z]*|[A-Z]+)\d{0,4}$/.test(part));
 }

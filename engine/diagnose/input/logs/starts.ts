@@ -1,4 +1,11 @@
-/** Follows each agent of a text from start to start, and keeps the error of a start that no working one follows. */
+/**
+ * Finds agents whose last start in a text failed, and the error that it failed with. `messageGroups.ts` passes every
+ * message to the `StartWatcher`, which keeps a small state machine for each agent. For example,
+ * `==> Starting Consul agent...` followed by `==> Error starting agent: …` is a failed start. It is reported unless a
+ * later line, such as `Consul agent running!`, shows that another start worked.
+ *
+ * An error is "printed" if the agent wrote it without its logger, and so without a time and a level (`startErrors.ts`).
+ */
 import { copyText } from "../../../base/collections.ts";
 import { detached } from "../../../base/json.ts";
 import type { FailedStart } from "../../evidence/failure.ts";
@@ -8,20 +15,27 @@ import type { Meaning } from "../../catalog/lookup.ts";
 import { isStartError } from "./startErrors.ts";
 import { PREFIX_CHARS } from "../text/tokens.ts";
 
+/** The first line of a start. */
 const BEGINS =
   /^(?:==> )?(?:Starting (?:\w+ agent\.|[Aa]lertmanager|Loki|Tempo|application)|agent: Serf agent starting)/;
-/** Only an agent that has started writes these. Consul's "Log data will now stream in" comes too early. */
+/**
+ * Lines that prove a successful start. Consul's "Log data will now stream in" isn't one: the start may still fail after
+ * it.
+ */
 const RUNS =
   /^(?:==> |agent: )?(?:\w+ agent (?:running|started)!|Synced |Caught:? signal|Listening on|gossip settled|(?:Loki|Tempo|Application) started)/;
 const SHUTS_DOWN = /^(?:agent: )?(?:[Rr]equesting shutdown|Exit code: )/;
 /** An agent that fails to start logs its last line within this time, ms. */
 const EXITED_MS = 60_000;
 
-/** These end a start, even where the text doesn't show its beginning. */
+/** Errors that mean a failed start, even if the text doesn't show the start's beginning. */
 const ENDS_START = /^(?:unable to initialize gossip mesh|error running (?:loki|application|Tempo))\b/;
-/** With `retry_max`, an agent runs for a while before it gives up its first join. */
+/**
+ * The error with which an agent exits after `retry_max` failed joins. It counts as a failed start, though the agent
+ * ran.
+ */
 const GIVES_UP = /\bmax(?:imum)? (?:join|retry) .{0,30}, exiting\b/i;
-/** The files in which Alertmanager sets itself up. It exits at their first error. */
+/** The source files of Alertmanager's setup code. An error that is logged from one of them during the start is fatal. */
 const SETUP_FILE = /\b(?:main|coordinator)\.go\b/;
 
 const PROGRAM = "(consul|nomad|serf|alertmanager|loki|mimir|tempo)";
@@ -41,36 +55,45 @@ export interface MessageInContext extends Pick<Meaning, "match"> {
   readonly line: string;
   /** The heading and the prompt above it, which tell agents apart as a host in the envelope does. */
   readonly section: string;
+  /** The key of the message's group in `messageGroups.ts`. */
   readonly key: string;
-  /** The message without its secrets. Few messages need it. */
+  /** Quotes the message without its secrets. It is a function because hiding is slow, and few messages need it. */
   readonly quote: () => FailedStart["first"];
 }
 
-/** One start of an agent. All of its lines share this. */
+/** One start of an agent. All of its messages share this object, so they see it when `isReplaced` is set later. */
 export interface Start {
-  /** It failed, and a later one worked, or failed with an error of its own. */
+  /** This start failed, but is no longer of interest: a later one worked, or failed with an error of its own. */
   isReplaced: boolean;
 }
 
+/** What the lines so far say about the starts of one program on one host. */
 class Agent {
   phase: "unknown" | "starting" | "failed" | "running" | "reloading" = "unknown";
   start: Start = { isReplaced: false };
   isAlertmanager = false;
+  /** The most recent failed start, until the agent runs. */
   private failed: Start | undefined;
   /** The last error of this start. It is the reason if the agent then shuts down. */
   lastError: FailedStart | undefined;
-  /** How the first and the last start in the text went. Viewers may show the newest line first. */
+  /**
+   * The outcomes of the first and the last start in the text. Both are kept, since viewers may show the newest line
+   * first.
+   */
   private first: FailedStart | "runs" | undefined;
   private last: FailedStart | "runs" | undefined;
-  /** Its first two times, and its last. */
+  /** The first two timestamps of the agent's lines, and the last one. They show whether the log is in reverse order. */
   private readonly times: string[] = [];
-  /** The first time since its last start or error. */
+  /** The time of the first log line since the agent's last start or failure. */
   private sinceMs: number | undefined;
 
   get hasFailed(): boolean {
     return typeof this.last === "object";
   }
 
+  /**
+   * The error of the most recent start; undefined if that start worked. In a reversed log, it is the first in the text.
+   */
   get failure(): FailedStart | undefined {
     const [first = NaN, second = NaN, last = second] = this.times.map((time) => timeIn(time) ?? NaN);
     const latest = first > second && second >= last ? this.first : this.last;
@@ -88,6 +111,7 @@ class Agent {
     this.sinceMs = undefined;
   }
 
+  /** Records that the current start has failed. Consecutive failures with the same text are counted. */
   fail(error: FailedStart): void {
     if (this.failed !== undefined && this.failed !== this.start) this.failed.isReplaced = true;
     const isRepeat = typeof this.last === "object" && this.last.first.text === error.first.text;
@@ -99,7 +123,11 @@ class Agent {
     this.sinceMs = undefined;
   }
 
-  /** Without the proof of a new start, the errors after a failed one may be those of the agent that runs now. */
+  /**
+   * Records that the agent is running. `isProved`: a line of `RUNS` says so, as opposed to the agent merely logging on.
+   * Only then is the failed start marked as replaced. Otherwise the errors after it may come from the process that runs
+   * now, and must still count.
+   */
   run(isProved: boolean): void {
     if (this.failed !== undefined && isProved) this.failed.isReplaced = true;
     this.failed = undefined;
@@ -108,6 +136,7 @@ class Agent {
     this.enter("running");
   }
 
+  /** Whether the agent has kept logging for longer than a failing start would, which means that it is running. */
   hasOutlivedStart(atMs = NaN): boolean {
     if (!Number.isNaN(atMs)) this.sinceMs ??= atMs;
     return Math.abs(atMs - (this.sinceMs ?? NaN)) > EXITED_MS;
@@ -118,7 +147,7 @@ export class StartWatcher {
   /** By host, and then by the program that syslog names; "" if it names none. */
   private readonly hosts = new Map<string, Map<string, Agent>>();
 
-  /** Returns the start that the message belongs to. */
+  /** Advances the state of the agent that wrote the message, and returns the start that the message belongs to. */
   follow(seen: MessageInContext): Start {
     const { level, text, time } = seen.message;
     const agent = this.agentOf(seen);
@@ -146,7 +175,10 @@ export class StartWatcher {
     );
   }
 
-  /** A line without a program's name may be of any program of its host. */
+  /**
+   * Marks the message's agent as running. Lines without a syslog tag may come from any program on the host, so such a
+   * message marks all of the host's agents, and the agent without a name is always marked.
+   */
   private markRunning(seen: MessageInContext, isProved: boolean): void {
     const program = programOf(seen);
     for (const [name, agent] of this.agentsOn(seen))
@@ -156,7 +188,8 @@ export class StartWatcher {
   private agentOf(seen: MessageInContext): Agent {
     const agents = this.agentsOn(seen);
     const program = programOf(seen);
-    // A script may start the agent, and syslog then has the script's name.
+    // If a script starts the agent, syslog tags its lines with the script's name, so they are filed under "". systemd's
+    // line about the failed unit then belongs to that agent.
     const known = agents.get(program) ?? (UNIT_FAILED.test(seen.message.text) ? agents.get("") : undefined);
     if (known !== undefined) return known;
 
@@ -181,6 +214,7 @@ function programOf({ message: { host, text }, line }: MessageInContext): string 
   return (UNIT_FAILED.exec(text) ?? SYSLOG_TAG.exec(line.slice(0, PREFIX_CHARS)))?.[1] ?? "";
 }
 
+/** Whether this logged message is an error that makes the start fail. */
 function endsStart(
   { message: { level, text }, match, line }: MessageInContext,
   { phase, isAlertmanager }: Agent,
@@ -193,17 +227,22 @@ function endsStart(
   return ENDS_START.test(text) || (phase === "starting" && isAlertmanager && SETUP_FILE.test(line));
 }
 
+/** Records a fatal error as a failed start. If no start is under way, the error implies a new one. */
 function followError(seen: MessageInContext, agent: Agent, isPrinted: boolean): void {
   // An agent that can't reload its config prints the same error, and runs on.
   if (agent.phase === "reloading" && isPrinted && seen.message.text.startsWith("==> Error")) return;
 
-  // Nomad prints its error, and then logs it.
+  // Nomad prints its error and then logs it too, so a logged error right after a failure belongs to the same start.
   const isSameStart = agent.phase === "starting" || (agent.phase === "failed" && !isPrinted);
   if (!isSameStart) agent.enter("starting");
   agent.fail(errorOf(seen));
 }
 
-/** systemd's word counts only where the agent left none. Consul's servers exit with 1 when they are stopped, too. */
+/**
+ * Handles systemd's `consul.service: Failed with result 'exit-code'`. After a successful start it isn't a failure,
+ * since Consul's servers exit with 1 even when they are stopped. Otherwise the start has failed, and systemd's line is
+ * quoted only if the agent left no error of its own.
+ */
 function followUnit(seen: MessageInContext, agent: Agent): void {
   if (agent.phase === "running" || agent.phase === "reloading") agent.enter("unknown");
   else if (agent.phase === "starting" || !agent.hasFailed)

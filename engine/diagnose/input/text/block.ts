@@ -1,5 +1,8 @@
 /**
- * The interface between the parser and its readers: the result for a line, and the context of earlier lines.
+ * The interface between `../parser.ts` and its readers. A reader is a function that recognizes one kind of content at a
+ * given line, such as a table or a typed command. It returns a block: what it has read, and where the parser continues.
+ * For example, for a header and three rows of `consul members` at index 0, the block is
+ * `{ kind: "members", table, next: 4 }`.
  */
 import type { AgentLog } from "../../evidence/logFact.ts";
 import type { MemberCount, MemberList, RaftConfiguration, SeenStore } from "../../evidence/evidence.ts";
@@ -7,30 +10,36 @@ import type { Member } from "../../evidence/member.ts";
 import type { Pod } from "../../evidence/pods.ts";
 import type { PoolType, RaftPeer } from "../../../view/pool/poolView.ts";
 
-/** The command whose output follows. */
+/** A shell command in the text, such as `consul members -wan`, and what it tells about the output below it. */
 export interface TypedCommand {
-  /** Host of the shell prompt or of `-http-addr`, "" when not seen. */
+  /** The host that the output comes from, as `-http-addr`, a URL, `ssh` or the prompt names it; "" if unknown. */
   readonly host: string;
   readonly poolType: PoolType | undefined;
   /** Its output is a list of members. */
   readonly isMembers: boolean;
-  /** Its output was filtered. */
+  /** Its output was filtered, for example by `-status=alive` or `| grep web`. */
   readonly isPartial: boolean;
-  /** The fields that it prints of each member, where it chooses them. */
+  /** The fields that a `jq` filter prints of each member, such as `Name` and `Addr`. */
   readonly columns?: readonly string[];
 }
 
 export const NO_COMMAND: TypedCommand = { host: "", poolType: undefined, isMembers: false, isPartial: false };
 
-/** Which table a row is of: members with types or with tags, Nomad's servers, or Raft's peers. */
+/**
+ * The layout of a table:
+ * - `types`: `consul members`, with the columns Type, Build, Protocol and DC
+ * - `tags`: `serf members` and `consul members -detailed`, with a column like `dc=fra,role=node`
+ * - `nomad`: `nomad server members`
+ * - `raft`: `operator raft list-peers`
+ */
 export type TableForm = "types" | "tags" | "nomad" | "raft";
 
-/** A table that was read last, and may go on. */
+/** What is known about a table's columns, from its header or its first rows. */
 export interface TableHead {
   readonly form: TableForm;
   /** It has a column for admin partitions. */
   readonly hasPartitions: boolean;
-  /** Consul before 0.5.1 prints none. */
+  /** It has a column for datacenters. Consul before 0.5.1 prints none. */
   readonly hasDatacenters: boolean;
 }
 
@@ -45,9 +54,9 @@ export interface ParsedRow<Value> {
 /** Consecutive rows, with or without their header. More rows of the same table may come later. */
 export interface ParsedRows<Value> extends TableHead {
   readonly hasHeader: boolean;
-  /** Where the second column begins; -1 if that says nothing. */
+  /** The offset at which the second column begins in the first line; -1 if the line's spacing doesn't show it. */
   readonly column: number;
-  /** Whether it begins there in all rows. */
+  /** Whether the second column begins at that offset in all rows. */
   readonly isAligned: boolean;
   readonly rows: readonly ParsedRow<Value>[];
 }
@@ -58,7 +67,7 @@ export interface FoundRecords {
   readonly raft: readonly FoundPeers[];
   readonly counts: readonly Omit<MemberCount, "from">[];
   readonly stores: readonly Omit<SeenStore, "from">[];
-  /** What `consul info` or `nomad agent-info` of a server says. */
+  /** The value is a server's `consul info` or `nomad agent-info`, and its `leader_addr` is empty. */
   readonly hasNoLeader?: boolean;
 }
 
@@ -67,6 +76,7 @@ export interface FoundMembers extends Pick<MemberList, "ring"> {
   /** Values that couldn't be parsed as members. */
   readonly unread: readonly string[];
   readonly command: TypedCommand;
+  /** The members are nodes of Consul's catalog, not a gossip member list. */
   readonly isCatalog: boolean;
 }
 
@@ -74,41 +84,47 @@ export interface FoundPeers extends Pick<RaftConfiguration, "peers" | "leader" |
   readonly unread: readonly string[];
 }
 
-/** One or more lines that a reader knows. */
+/** One or more consecutive lines that a reader has recognized. */
 export type ParsedBlock = {
-  /** The first line after them. */
+  /** The index of the line at which the parser continues. */
   readonly next: number;
-  /** What is left to read of that line, if the block ends inside of it. */
+  /** Set if the block ends in the middle of the line `next`: the remainder of that line. */
   readonly rest?: string;
 } & (
   | { readonly kind: "members"; readonly table: ParsedRows<Member> }
   | { readonly kind: "peers"; readonly table: ParsedRows<RaftPeer> }
-  /** Lists and Raft configurations that were found by their fields, and unread lines between them. */
+  /** Data that was recognized by its field names. `unreadAt` has the indexes of lines that couldn't be read. */
   | (FoundRecords & { readonly kind: "found"; readonly unreadAt: readonly number[] })
-  /** Command outputs embedded in a value. */
+  /** Command outputs embedded in the lines, such as Ansible's `stdout`. Each is read as a text of its own. */
   | { readonly kind: "outputs"; readonly texts: readonly string[]; readonly unreadAt: readonly number[] }
   | { readonly kind: "pods"; readonly pods: readonly Pod[] }
+  /** The answer to `/v1/agent/self`, which names the agent that the following output comes from. */
   | { readonly kind: "self"; readonly name: string }
   | { readonly kind: "command"; readonly command: TypedCommand }
-  /** A shell's prompt with another command, or an output that says nothing about a pool. */
+  /** A prompt with an unrelated command, or an output that says nothing about a pool. It ends the open table. */
   | { readonly kind: "prompt" }
-  /** `isInside`: it stands right between two rows, or two lines of a log. */
+  /** A title such as `--- ams ---`. `isInside`: it is directly between two rows, or two lines of a log. */
   | { readonly kind: "heading"; readonly name: string; readonly isInside: boolean }
   | {
+      // One line of the banner that an agent prints at startup. Only `==> Starting …` sets `started`.
       readonly kind: "banner";
       readonly name: string;
       readonly ip: string;
       readonly nodeId?: string;
       readonly started?: AgentLog["product"];
     }
+  /** An agent's config file. */
   | { readonly kind: "config" }
+  /** A note in place of omitted rows, such as `...` or `(40 more nodes)`. */
   | { readonly kind: "leftOut" }
+  /** A line without information, such as a blank line or a code fence. It doesn't end the open table. */
   | { readonly kind: "ignorable" }
 );
 
 /**
- * Looks at `lines[at]`. If it recognizes that line, it reads all lines that belong to it. `open` is the table
- * that was read last and may go on: there, less is needed to recognize a row.
+ * Reads the block that begins at `lines[at]`; undefined if this reader doesn't recognize the line. `command` is the
+ * last typed command above. `open` is the table that was read last, if more of its rows may follow: below such a table,
+ * a damaged line is more readily accepted as a row.
  */
 export type BlockReader = (
   lines: readonly string[],

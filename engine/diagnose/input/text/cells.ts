@@ -1,4 +1,8 @@
-/** The cells of a table's row, for rows that no pattern of a whole row matches. */
+/**
+ * Helpers for the rows of pasted member tables: they split a line into cells, guess whether a damaged line is a row,
+ * and read a member's state and tags. `../lists/tables.ts` needs the cells when a row doesn't match its usual pattern,
+ * as in `web-7  [removed]:8301  alive  client`, where somebody masked the address.
+ */
 import { productOfRole } from "../../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../../protocol/products/agentFacts.ts";
 import type { MemberState } from "../../../view/pool/poolView.ts";
@@ -7,6 +11,7 @@ import { STATE } from "./tokens.ts";
 /** A member's name. It may have single spaces, since two or more separate the columns. */
 export const NAME = String.raw`[^ \t]+(?: [^ \t]+){0,20}?`;
 
+/** A cell of a row, with its offset in the line. */
 export interface PastedCell {
   readonly start: number;
   readonly text: string;
@@ -23,7 +28,10 @@ export function hasColumns(line: string): boolean {
   return /\S(?: {2,}|\t)\s*\S/.test(line.slice(0, LINE_CHARS_MAX));
 }
 
-/** The beginning of an IPv4 address, or a port at the end; not a time since boot, nor a place in a source. */
+/**
+ * A cell that begins like an IPv4 address or ends with a port. It excludes a time since boot (`12.345678`) and a source
+ * location (`net.go:123`).
+ */
 const ADDRESS = /^\d{1,3}\.(?!\d{4})[\dx*]|^\S*(?: \S+)?:\d{4,5}$/i;
 
 /** The cells of a row; a row whose columns have a single space between them is split at each. */
@@ -40,7 +48,10 @@ export function isMasked(text: string): boolean {
   return MASK.test(text) || /:\d{1,5}$/.test(text);
 }
 
-/** Where the second column begins; -1 after a single space, or after characters of another width. */
+/**
+ * The offset at which the second column begins. It is -1 if only one space precedes that column, or if the first cell
+ * has non-ASCII characters, whose width on screen may differ.
+ */
 export function columnOf(line: string): number {
   const [first, second] = cellsOf(line);
   if (first === undefined || second === undefined) return -1;
@@ -48,16 +59,22 @@ export function columnOf(line: string): number {
   return hasColumnGap && !/[^\x20-\x7e]/.test(first.text) ? second.start : -1;
 }
 
-/** A comment of reStructuredText, or Chinese, Japanese or Korean text, which has no spaces. */
+/**
+ * Lines that look like a member's name but aren't: a reStructuredText comment, or a sentence in Chinese, Japanese or
+ * Korean, which may have no spaces.
+ */
 const NO_NAME = /^\.\.\s|[\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af]/;
-/** Who wrote the next message of a chat, and when. */
+/** The line above a message that was copied from a chat, such as `Maria  10:42 AM`. */
 const SPEAKER = /^@?\p{L}[\p{L}\d .'_-]{0,40}\s[[(—-]? ?(?:\w+ at )?\d{1,2}:\d\d(?: ?[AP]M)?[\])]?$/iu;
-/** Columns that no list of members has: what `nomad node status` and others print below one. */
+/** The header of a table that isn't a member list, such as `ID  DC  Name  Class` of `nomad node status`. */
 const OTHER_HEAD = /^\s*(?:ID|Name|Node|Service|Job)\s{2,}(?:[A-Z][\w ]*\s{2,}){1,9}[A-Z][\w ]*$/;
 
 const HEAD_INSIDE = /\S(?=(?:Node\s+Address\s+Status|Name\s+Address\s+Port)\s)/;
 
-/** Where a row ends: before the header of a further output, if the text above had no newline at its end. */
+/**
+ * The offset at which a row ends. That is the end of the line, unless an output lacked its final newline and the next
+ * table's header follows directly: `…role=nodeNode  Address  Status …`.
+ */
 export function rowEnd(line: string): number {
   const found = HEAD_INSIDE.exec(line.slice(0, LINE_CHARS_MAX));
   return found === null ? line.length : found.index + 1;
@@ -69,8 +86,11 @@ export function isOtherHead(line: string): boolean {
 }
 
 /**
- * Whether a line that was not understood may be a row, or a part of one. `above` is what separates the cells
- * of the table above it; without a table, it must look like a row by itself.
+ * Whether a line that no reader understood may be a damaged row of a member list, or a fragment of one. `above`
+ * describes the table above the line:
+ * - `columns`: its cells are aligned in columns
+ * - `words`: its cells are separated by single spaces
+ * - `nothing`: there is no table, so the line must have columns, and a state or an address among them
  */
 export function mayBeRow(line: string, above: "columns" | "words" | "nothing"): boolean {
   const text = line.trim();
@@ -85,7 +105,9 @@ export function mayBeRow(line: string, above: "columns" | "words" | "nothing"): 
   return above === "columns" && /[\p{L}\p{N}█]/u.test(text) && !/(?: .*\.|[?!:,;])$/.test(text);
 }
 
-/** The state for Serf's word, or for our own `suspect`. Serf's `none` means unknown. */
+/**
+ * Converts a status word of Serf, or our own `suspect`, to a state. Any other word, such as Serf's `none`, is unknown.
+ */
 export function listedState(status: string): MemberState {
   const states: readonly MemberState[] = ["alive", "suspect", "leaving", "left", "failed"];
   return states.find((state) => state === status) ?? "unknown";
@@ -106,14 +128,16 @@ export function tagsOf(text: string): Readonly<Record<string, string>> {
   return tags;
 }
 
-/** Tags whose value has no comma: what follows one there is the next tag, truncated. */
+/** Tags whose value never has a comma. In `dc=fra,ro`, the `ro` is the truncated next tag, not part of the datacenter. */
 const LOCATION_TAGS: ReadonlySet<string> = new Set(["dc", "datacenter", "region"]);
-/** Tags of Consul's and Nomad's agents, which all name their role too. */
+/** Tags that are typical of Consul and Nomad agents. These agents always have a `role` tag as well. */
 const AGENT_TAG = /(?:^|,)(?:acls|ap|bootstrap|build|expect|ft_\w+|raft_vsn|segment|vsn|vsn_max|vsn_min)=/g;
 
 /**
- * What is left of an agent's tags if their end is truncated; undefined if they are whole. The last tag may be
- * half, and counts for nothing.
+ * Reads what it can from tags whose end was cut off; undefined if the tags look complete. Tags count as cut off if they
+ * are typical of Consul or Nomad but lack a valid `role`, or if not even one `=` is left. The last tag may be
+ * incomplete, so its value is ignored: `acls=0,build=1.16.0,dc=fra,ft_f` gives Consul in fra, but
+ * `acls=0,build=1.16.0,dc=fr` gives no datacenter.
  */
 export function factsOfTruncatedTags(text: string): AgentFacts | undefined {
   if (text !== "" && !text.includes("=")) return NO_FACTS;

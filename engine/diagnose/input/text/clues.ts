@@ -1,8 +1,15 @@
-/** Words anywhere in a text that show which program wrote it, and where that runs. */
+/**
+ * Guesses from telltale words anywhere in a text which program it is about, and on which platform that program runs.
+ * The advice uses these clues to suggest the right commands. For example, `kubectl logs -n prod consul-server-0` gives
+ * the program `consul`, the platform `kubernetes` and the namespace `prod`.
+ */
 import { productNamed } from "../../../base/products.ts";
 import type { Clues } from "../../evidence/evidence.ts";
 
-/** The first match wins. Consul's API and bare name come late, because other programs log them too. */
+/**
+ * Each program's default ports, commands and typical words. The first match wins. Consul's API ports and bare name come
+ * late, because other programs log them too. `ring` stands for Loki, Tempo and Mimir.
+ */
 const PROGRAMS = [
   ["consul", /:830[012]\b|\bconsul (?:members|join|agent|info)\b/],
   ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent|\bagent\.joiner:/],
@@ -15,7 +22,10 @@ const PROGRAMS = [
   ],
 ] as const;
 
-/** `starting loki`, `loki.go:` or `loki-ingester`. A bare `loki` may be a tenant, or part of a query. */
+/**
+ * Tells which product a `ring` is: `starting loki`, `loki.go:` or `loki-ingester`. A bare `loki` isn't enough, since it
+ * may be a tenant, or part of a query.
+ */
 const RING_PRODUCT =
   /(?<=starting )(?:loki|mimir|tempo)\b|\b(?:loki|mimir|tempo)(?=\.go:|-(?:ingester|distribut|quer|compactor|write|read|backend|memberlist|gossip))/g;
 
@@ -34,7 +44,7 @@ const PLATFORMS = [
 
 const NAMESPACE = /\bkubectl\b.{0,200}? (?:-n|--namespace)[ =]([a-z\d][a-z\d-]{0,62})(?!\S)/;
 
-/** Of a long log, only so much is searched. */
+/** Only this many characters at the beginning of a text are searched. */
 const CHARS_MAX = 100_000;
 
 export function cluesIn(whole: string): Clues {

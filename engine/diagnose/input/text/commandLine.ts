@@ -1,11 +1,19 @@
-/** Reads typed commands and their prompts, headings, an agent's banner, and lines to ignore. */
+/**
+ * Readers for the single lines around tables and logs in a pasted text: typed commands, headings, notes about omitted
+ * rows, an agent's startup banner, and lines to ignore. `../parser.ts` calls them, and what they return is the context
+ * for the lines below. For example, `ops@srv-1:~$ consul members -wan | grep fra` tells that the next table is srv-1's
+ * list of the WAN pool, and that it is incomplete.
+ */
 import { parseHostPort } from "../../../base/address.ts";
 import { NO_COMMAND, type ParsedBlock, type TypedCommand, type TableHead } from "./block.ts";
 import { hasColumns } from "./cells.ts";
 import { isRemark, promptOf } from "./terminal.ts";
 import { isDated, STATE, TABLE_ROW } from "./tokens.ts";
 
-/** Prefixes that run a command elsewhere. Only that of `ssh` names the host whose output follows. */
+/**
+ * Wrappers that may precede a command, such as `sudo`, `watch`, `ssh srv-1` or `kubectl exec consul-0 --`. Only `ssh`
+ * gives us the `host` that the output comes from.
+ */
 const ELSEWHERE = `(?:${[
   String.raw`sudo (?:-\w \w+ |-\w+ )*`,
   String.raw`time |date [^;&|]{0,40}(?:;|&&) ?|[A-Z_]+=\S* |watch (?:-\S+ |\d+ )*`,
@@ -14,6 +22,7 @@ const ELSEWHERE = `(?:${[
   String.raw`kubectl (?:(?!-- )\S+ ){2,12}-- `,
   String.raw`ip netns exec \S+ `,
 ].join("|")})*`;
+/** A command that may print members or logs. `words` are its arguments, with any pipeline behind them. */
 const PROGRAM = new RegExp(
   String.raw`^${ELSEWHERE}["']?(?:\S*\/)?(?<program>consul|serf|nomad|curl|journalctl|docker|kubectl|z?cat|head|tail|[ez]?grep|rg|awk|sed|wget|http) (?<words>[!-~].*)$`,
 );
@@ -26,7 +35,10 @@ const FILTER =
   /\|(?!\|| *$| *(?:jq(?![^|]*select)|yq|less|more|cat|tee|sort|column|cut|tr|awk (?:-\S+ )*'\{ ?print)\b)|-status|-filter|[?&]filter=|-segment|-name|-tag/;
 /** Programs that show a part of a saved list. */
 const PICKS = /(?:^|[;&|] *)(?:head|tail(?! -n ?\+1\b)|grep) /;
-/** Picks lines of a log, as `grep ERROR` does. `grep consul` and `grep -v DEBUG` keep all lines about members. */
+/**
+ * A filter that may drop a log's lines about members, such as `grep ERROR`. It doesn't match `grep consul` or
+ * `grep -v DEBUG`, which keep all of them.
+ */
 const PICKS_LINES =
   /(?:^|[;&|] *)(?:[ez]?grep|rg|awk|sed -n|findstr|select-string) (?!(?:-[^\sv]+ )*["']?(?:consul|nomad|serf|info|(?:event)?member)(?![\w.-])|(?:-\w+ )+["'\\[]*(?:debug|trace)\b)| --grep| -p (?:warn|err)/i;
 /** `-http-addr=oak-1:8500`, `http://oak-1`, or `oak-1:8500/v1/…`. */
@@ -35,7 +47,10 @@ const ASKED_HOST =
 /** Matches a `jq` filter, so that its pipes aren't mistaken for shell pipes. */
 const JQ = /\bjq (?:-\S+ )*'(?![^']*(?:select|\[-?\d))([^']*)'/;
 
-/** A typed command: the host where it ran, which pool it asks for, and whether its output is filtered. */
+/**
+ * Reads a typed command: the host whose output follows, which pool it asks for, and whether its output is filtered. A
+ * prompt with an unrelated command, such as `$ ls`, gives a `prompt` block.
+ */
 export function readCommand(
   lines: readonly string[],
   at: number,
@@ -43,7 +58,8 @@ export function readCommand(
   open?: TableHead,
 ): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 1_000).trimStart();
-  // Source: consul agent/http.go, setMeta. `curl -i` prints it before the list.
+  // `curl -i` prints this header above a list from which ACLs have removed members. Source: consul agent/http.go,
+  // setMeta.
   if (/^x-consul-results-filtered-by-acls: *true\b/i.test(line))
     return { kind: "command", next: at + 1, command: { ...command, isPartial: true } };
 
@@ -51,7 +67,7 @@ export function readCommand(
   const typed = PROGRAM.exec(prompt?.typed ?? line)?.groups;
   const { program = "", words = "", host: elsewhere } = typed ?? {};
   if (typed === undefined || (prompt === undefined && !/^(?:consul|serf|nomad|curl) /.test(line))) {
-    // Below a list, a quote of a single line is what somebody typed next.
+    // Below a table, a line of text that begins with `> ` is taken for the next prompt, not for a quote.
     const isBelow = open !== undefined && line.startsWith("> ") && !hasColumns(line);
     return prompt?.isSure === true || isBelow ? { kind: "prompt", next: at + 1 } : undefined;
   }
@@ -78,10 +94,10 @@ export function readCommand(
   };
 }
 
-/** What logrotate and the agents add to the name of an older log. */
+/** The suffix of a rotated log: `consul.log.1` and `consul-1712345678.log` both count as `consul.log`. */
 const ROTATED = /(\.log)[.-]\d+$|-\d{10,}(\.log)$/;
 
-/** `==> a.log <==`, `# host b1`, `--- dc2 ---`: the output of another agent may follow. */
+/** Reads a heading, below which another agent's output may follow: `==> a.log <==`, `# host b1`, `--- dc2 ---`. */
 export function readHeading(lines: readonly string[], at: number): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 300);
   const text =
@@ -90,7 +106,7 @@ export function readHeading(lines: readonly string[], at: number): ParsedBlock |
     /^(\S+) \| [A-Z]+!? \| rc=\d+ >>$/.exec(line)?.[1] ??
     /^\[\d+\] [\d:]+ \[(?:SUCCESS|FAILURE)\] (\S+)/.exec(line)?.[1] ??
     /^(?:#+|\/\/|[-=*_]{2,}(?!>))\s*([^\s#=*_>-].*?)\s*(?:[-=*_#]{2,})?$/.exec(line)?.[1];
-  // A row may be of a member called `#1`.
+  // A line with columns isn't a heading: it may be the row of a member called `#1`.
   if (text === undefined || hasColumns(text)) return undefined;
   const around = [lines[at - 1] ?? "", lines[at + 1] ?? ""];
   const isOneLog = around.every(isDated) && new Set(around.map((one) => one.slice(0, 10))).size === 1;
@@ -98,7 +114,7 @@ export function readHeading(lines: readonly string[], at: number): ParsedBlock |
   return { kind: "heading", name: text.replace(ROTATED, "$1$2"), isInside, next: at + 1 };
 }
 
-/** How people and programs say that rows are missing, and what a pager shows before the end. */
+/** Notes that rows are missing, such as `...`, `[snip]` or `40 more nodes`, and a pager's `:` or `--More--`. */
 const LEFT_OUT = new RegExp(
   [
     String.raw`^\W*(?:\.{3}|\u2026|\u22ee|\. \. \.)\W*$|^\s*:$|^\W*more\b\W*(?:\d+%\W*)?$|^lines \d+-\d+(?!.*\(END\))`,
@@ -116,7 +132,7 @@ export function isLeftOut(line: string): boolean {
 
 const HAS_STATE = new RegExp(String.raw`\b${STATE}\b`);
 
-/** A remark that stands for rows of the open table. It may look like a heading or a ruler: `--- snip ---`. */
+/** Reads a note that replaces rows of the table above it. It may look like a heading or a ruler: `--- snip ---`. */
 export function readLeftOut(
   lines: readonly string[],
   at: number,
@@ -129,7 +145,7 @@ export function readLeftOut(
   return isRow ? undefined : { kind: "leftOut", next: at + 1 };
 }
 
-/** Empty lines, rulers, code fences, and remarks of the commands that say nothing about a pool. */
+/** Skips empty lines, rulers, code fences, and messages of shells and commands that say nothing about a pool. */
 export function readIgnorable(lines: readonly string[], at: number): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 300);
   const isIgnorable =
@@ -139,7 +155,10 @@ export function readIgnorable(lines: readonly string[], at: number): ParsedBlock
   return isIgnorable ? { kind: "ignorable", next: at + 1 } : undefined;
 }
 
-/** `==> Starting Serf agent...`, and the fields that are listed below it. */
+/**
+ * Reads one line of an agent's startup banner: `==> Starting Serf agent...`, or an indented field below it, such as
+ * `Node name: 'srv-1'`. The fields give the agent's own name, address and node ID.
+ */
 export function readBanner(lines: readonly string[], at: number): ParsedBlock | undefined {
   const line = (lines[at] ?? "").slice(0, 500);
   const banner = { kind: "banner", next: at + 1, name: "", ip: "" } as const;

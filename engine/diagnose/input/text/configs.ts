@@ -1,21 +1,29 @@
-/** Finds an agent's config in a text. Only the linter reads it: its addresses are neither members nor peers. */
+/**
+ * Recognizes an agent's config file (HCL, JSON or YAML) inside a pasted text, so that the parser can skip it. Otherwise
+ * a line such as `retry_join = ["10.1.0.1:8300"]` might be mistaken for a list of members or Raft peers. Interpreting
+ * configs is the linter's job.
+ */
 import type { ParsedBlock, BlockReader } from "./block.ts";
 import { HEAD_CHARS } from "./tokens.ts";
 
-/** Settings that nearly every config has one of, and that no output of a command has. */
+/** Nearly every config has one of these settings, and no command's output has any. */
 const SETTING =
   "data_dir|(?:bind|advertise|client)_addr|(?:retry|start|server)_join(?:_wan)?|bootstrap_expect|encrypt(?:_key)?|node_name";
 const HAS_SETTING = new RegExp(
   String.raw`^\s*(?:${SETTING})\s*(?:=\s*["[\d{$]|\{)|(?:^|[{,])\s*"(?:${SETTING})"\s*:|^memberlist:$`,
 );
 
-/** An assignment or a block of HCL, an object of JSON or one of its fields, or a block of YAML. */
+/**
+ * A line that may begin a config: `server = true` or `ports {` in HCL, `{` or `"server":` in JSON, `memberlist:` in
+ * YAML.
+ */
 const FIRST_LINE =
   /^\s*(?:\w+ *= *(?:["[\d{$]|true|false)|\w+(?: "[^"]*")? *\{|\{\s*(?:"|$)|"\w+"\s*:)|^\w+:$/;
-/** What else may follow: comments, items of lists, closing brackets, tags of templates, and YAML's indented lines. */
+/** Other lines that may continue a config: comments, list items, closing brackets, template tags, and indented YAML. */
 const NEXT_LINE = /^$|^\s*(?:#|\/\/|["\]}{])|^\s+[\w-]/;
 const LINES_MAX = 2_000;
 
+/** Creates the reader. It remembers how far it has looked (`untried`), so that no line is searched twice. */
 export function configReader(): BlockReader {
   let untried = 0;
   return (lines, at): ParsedBlock | undefined => {
@@ -26,7 +34,10 @@ export function configReader(): BlockReader {
   };
 }
 
-/** An object of JSON ends with its brace. A comment or a blank line belongs to a config only if more of it follows. */
+/**
+ * Returns the index after the last line of the config that may begin at `first`. A JSON object ends at its closing
+ * brace. A comment or a blank line is included only if more settings follow it.
+ */
 function endOfValues(lines: readonly string[], first: number): number {
   const isObject = headOf(lines[first]).trimStart().startsWith("{");
   let depth = 0;

@@ -1,4 +1,12 @@
-/** The line that goes through the stages of `../paste.ts`. No stage changes the lines that it gets. */
+/**
+ * The types that the stages of `../paste.ts` pass to each other: a `Line` of the input, the `LogLine` messages found in
+ * it, and a `PartCursor` that points at a line and can quote it without secrets. Lines are immutable: a stage returns
+ * new ones.
+ *
+ * An "envelope" is whatever a log shipper or viewer put around the agent's own line, such as the prefix
+ * `Apr  2 10:00:01 srv-1 consul[7]: `. A "part" is a piece of the text that is read at once; only long logs have
+ * several.
+ */
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { copyText } from "../../../base/collections.ts";
 import type { PoolType } from "../../../view/pool/poolView.ts";
@@ -10,13 +18,13 @@ export interface Line {
   /** Its number in the text, from 1, and that of the last line that was joined to it. */
   readonly number: number;
   readonly lastNumber: number;
-  /** Its length before any prefix was stripped. A screen wraps lines by that. */
+  /** Its length before any prefix was stripped. Comparing widths shows where a screen wrapped the lines. */
   readonly width: number;
   /** A screen or a viewer dropped its end without leaving a mark. */
   readonly isTruncated: boolean;
-  /** The prefix that was stripped from a row, which may have the time at which a recorder saw it. */
+  /** The prefix that was stripped from a table row. It may have a timestamp, which then tells when the list was read. */
   readonly prefix?: string;
-  /** Its log messages, once it is classified. An export may have a whole log in one line. */
+  /** The log messages in this line, filled in by `../logs/logLine.ts`. An export may have a whole log in one line. */
   readonly messages: readonly LogLine[];
 }
 
@@ -24,9 +32,12 @@ export interface Line {
 export interface LogLine {
   /** Host or container that the envelope names, "" without one. */
   readonly host: string;
-  /** A text that has the time in it, for `timeIn`: few messages need theirs. */
+  /** A text that contains the timestamp. It stays unparsed, since few messages need their time; `timeIn` parses it. */
   readonly time: string;
-  /** Nomad's client, worker and HTTP loggers can't be distinguished from Consul's. */
+  /**
+   * The product that wrote the line, guessed from its logger or its words. A line of Nomad counts as Consul's if both
+   * products have a logger of that name, such as `agent`.
+   */
   readonly product: AgentLog["product"];
   /** From the logger's name, such as `…serf.lan`. */
   readonly poolType: PoolType | undefined;
@@ -48,12 +59,12 @@ export function newLine(text: string, number: number, lastNumber = number): Line
   return { text, number, lastNumber, width: text.length, isTruncated: false, messages: NO_MESSAGES };
 }
 
-/** One line in place of these. */
+/** Makes one line with this `text` that replaces `parts`, and spans their line numbers. */
 export function joinLines(parts: readonly Line[], text: string): Line {
   return newLine(text, parts[0]?.number ?? 0, parts.at(-1)?.lastNumber);
 }
 
-/** Replaces each run of neighboring lines that pass the test. */
+/** Calls `replace` on each sequence of consecutive lines that pass `isInRun`. The other lines stay as they are. */
 export function mapRuns(
   lines: readonly Line[],
   isInRun: (line: Line) => boolean,
@@ -90,7 +101,7 @@ export interface InputPart {
   readonly offset: number;
 }
 
-/** How many items to look back for a list's name, which may mark them as secrets. */
+/** How many items of a YAML list `above` goes back to find the list's key, such as `tokens:`. */
 const LIST_ITEMS_MAX = 50;
 
 /** Points at one line of a part. */
@@ -104,7 +115,10 @@ export class PartCursor {
     this.line = part.lines[at] ?? newLine("", (part.lines.at(-1)?.lastNumber ?? 0) + 1);
   }
 
-  /** Counts the lines that reach the parser, over all parts: neighbors differ by one. */
+  /**
+   * The line's position among the lines of all parts. Unlike `line.number`, it has no gaps where lines were joined or
+   * dropped, so neighbors always differ by one.
+   */
   get index(): number {
     return this.part.offset + this.at;
   }
@@ -113,7 +127,10 @@ export class PartCursor {
     return new PartCursor(this.part, at);
   }
 
-  /** The context that may mark this line as secret: the line above, or all lines back to the name of its list. */
+  /**
+   * The text above this line, which may show that the line holds a secret. It is the previous line or, in a YAML list,
+   * all lines back to the list's key, such as `tokens:`.
+   */
   above(): string {
     const { lines } = this.part;
     let first = Math.max(0, this.at - 1);
@@ -133,5 +150,7 @@ export class PartCursor {
 }
 
 const SHOWN_CHARS_MAX = 160;
-/** More than is shown, so that shortening leaves no half of a secret. */
+/**
+ * How much of a line is searched for secrets. It is more than is shown, so a secret that spans the cut is still found.
+ */
 const SEARCHED_CHARS_MAX = 2_000;

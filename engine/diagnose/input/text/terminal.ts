@@ -1,17 +1,23 @@
-/** What a terminal shows around an output: prompts, and remarks of shells, `ssh`, `kubectl` and `time`. */
+/**
+ * Recognizes what a terminal shows around a command's output: shell prompts, and "remarks", which are messages of the
+ * shell, `ssh`, `kubectl` or `time` such as `Connection to srv-1 closed.` Readers use prompts to see where an output
+ * ends and which host it comes from: `[root@srv-1 ~]# consul members` gives the host `srv-1` and the typed command
+ * `consul members`.
+ */
 import { hasColumns } from "./cells.ts";
 import type { Line } from "./line.ts";
 
-/** What the line has besides its prompt. */
+/** A line that begins with a shell prompt. */
 export interface Prompt {
   /** The host that the prompt names, "" if it names none. */
   readonly host: string;
+  /** The command after the prompt; "" if there is none. */
   readonly typed: string;
-  /** A `#` or `>` alone may also begin a heading, a comment or a quote. */
+  /** False for a bare `#` or `>`, which may also begin a heading, a comment or a quote. */
   readonly isSure: boolean;
 }
 
-/** A Python environment, the time, or the frame of a prompt of two lines. */
+/** What may precede a prompt: `(venv) `, a time, or the `└─` of a two-line prompt. */
 const BEFORE = String.raw`(?:\([\w.-]+\) ?|\[?\d\d:\d\d(?::\d\d)?\]? |[└╰]─+\s?)*`;
 const PATH = String.raw`(?:~|\/|[A-Z]:)[^\s$#%>]*`;
 const SIGN = String.raw`[$#%>❯]`;
@@ -27,16 +33,16 @@ const PROMPTS: readonly RegExp[] = [
   String.raw`(?<host>[\w.-]+)[: ]${PATH} ?(?:[\w.-]+)?${SIGN}`,
   // `/ #`, `~ $`, `/opt/consul $`
   String.raw`${PATH} ?${SIGN}`,
-  // `host%`, `bash-5.1$`; but `default>` is the rest of a row that was broken
+  // `host%`, `bash-5.1$`. A `>` doesn't count here: `default>` is the end of a wrapped row with `<default>`.
   String.raw`(?<host>(?=[\w.-]*[A-Za-z])[\w.-]+)[$#%]`,
   // `➜  ~ git:(main) ✗`, `❯`
   String.raw`[➜❯λ»▶](?:\s+(?:${PATH}|[\w.-]+(?=\s+git:)))?(?:\s+git:\(\S*\))?(?:\s+[✗✔])?`,
   String.raw`[$%]`,
 ].map((form) => new RegExp(String.raw`^\s{0,12}${BEFORE}${form}(?:\s+(?<typed>.*))?$`));
-/** The first line of two, as Git Bash, Kali and Starship write it. */
+/** The first line of a two-line prompt, as Git Bash, Kali and Starship write it. */
 const UPPER_LINE =
   /^\s{0,12}(?:[┌╭]─|[\w.-]+@[\w.-]+ (?:MINGW|MSYS|UCRT|CLANG)\w* |\S.{0,80} in [~/]\S*|\S+ (?:on|via) .*\bv\d[\d.]*$)/;
-/** Any other prompt: a sign at the end, and no columns before it. */
+/** Any other prompt: text without columns that ends in a sign such as `$`, and perhaps a command that we know. */
 const OTHER =
   /^(?!.*(?:\t| {3}))\s*\S.{0,120}?[\s\w~)\]*}>][$#%❯»λ](?:\s+(?<typed>(?:sudo |\S*\/)?(?:consul|serf|nomad) .*|exit|logout))?$/;
 const UNSURE = /^\s{0,12}[#>](?:(?:\s+|(?=(?:curl|consul|nomad|serf) ))(?<typed>.*))?$/;
@@ -44,13 +50,16 @@ const UNSURE = /^\s{0,12}[#>](?:(?:\s+|(?=(?:curl|consul|nomad|serf) ))(?<typed>
 /** A quick pre-check: every prompt contains one of these, and most other lines don't. */
 const ANY_SIGN = /[$#%>❯➜λ»▶┌╭@]| (?:in|on|via) /;
 
-/** A command that asks for members or Raft, and what stands before it, however odd. */
+/** The commands that print members or Raft peers. Text before one that ends in a symbol is taken for a prompt. */
 const COMMAND = /(?:consul|serf|nomad) (?:members|server members|operator raft|catalog|info)\b/;
 const BEFORE_COMMAND = new RegExp(String.raw`^(\s{0,12}\S.{0,120}?[^\w\s./=-]\s*)(?=${COMMAND.source})`);
 
 const UNKNOWN_PROMPTS_MAX = 20;
 
-/** Replaces an unknown prompt by `$`. It is recognized by standing before one of our commands. */
+/**
+ * Replaces custom prompts that `promptOf` doesn't know by `$`. Such a prompt is learned from a line in which it
+ * precedes a `COMMAND`: after `prod ⚡ consul members`, the line `prod ⚡ ls` becomes `$ ls` too.
+ */
 export function normalizePrompts(lines: readonly Line[]): readonly Line[] {
   const before = lines.map(({ text }) =>
     COMMAND.test(text) ? BEFORE_COMMAND.exec(text)?.[1]?.trim() : undefined,
@@ -65,6 +74,7 @@ export function normalizePrompts(lines: readonly Line[]): readonly Line[] {
   });
 }
 
+/** Splits a line into its prompt and the typed command; undefined if the line doesn't begin with a prompt. */
 export function promptOf(line: string): Prompt | undefined {
   if (!ANY_SIGN.test(line)) return undefined;
   for (const form of PROMPTS) {
@@ -93,7 +103,7 @@ const REMARKS: readonly RegExp[] = [
   /^\s*(?:(?:`{3,}|~{3,})[^`]{0,80}|\{(?:code|noformat)[^}]{0,80}\}|\[\/?(?:code|source)[^\]]{0,80}\]|(?:<\/?(?:pre|code|samp|div|p)\b[^>]{0,200}>)+)\s*$/,
 ];
 
-/** Whether the line is only about the terminal, or marks where its text begins and ends. */
+/** Whether the line is noise around an output: a message about the terminal session, or a code fence. */
 export function isRemark(line: string): boolean {
   return REMARKS.some((remark) => remark.test(line));
 }

@@ -1,4 +1,8 @@
-/** The patterns that several stages share. A string is a part for other patterns. */
+/**
+ * Patterns and quick tests that several stages of `../paste.ts` share, mostly to tell whether a line belongs to a table
+ * (`web-7  10.1.0.7:8301  alive …`) or to a log (`2026/11/23 01:36:48 [INFO] serf: …`). The constants that are strings
+ * are regex sources, for use inside other patterns.
+ */
 
 /** Serf's words for the state of a member. */
 export const STATE = "(?:alive|leaving|left|failed|none)";
@@ -18,7 +22,7 @@ export const ISO_TIME = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d{1,9})
 export const GO_TIME = String.raw`\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(?:\.\d{1,9})?`;
 /** A logger of Consul or Nomad, such as `agent.server.raft`. */
 export const LOGGER = String.raw`(?:agent|nomad)(?:\.[\w-]+)+`;
-/** The beginning of a line as Serf, Consul and Nomad write it. */
+/** The date and the level with which Serf, Consul and Nomad begin a log line. */
 export const DATED = new RegExp(`(?:${GO_TIME}|${ISO_TIME}) ${LEVEL}(?: |$)`);
 /** The beginning of a log line without a date: a level, JSON, logfmt, or a library's name. */
 const UNDATED = new RegExp(
@@ -37,10 +41,12 @@ export function isDated(text: string): boolean {
   return DATED.test(text.slice(0, PREFIX_CHARS));
 }
 
+/** Whether a log message begins in this line, with or without a date. */
 export function startsMessage(text: string): boolean {
   return isDated(text) || UNDATED.test(text.slice(0, PREFIX_CHARS));
 }
 
+/** Whether the line looks like the header of a member or Raft table, or like a member's row. */
 export function isTableLine(text: string): boolean {
   const head = text.slice(0, HEAD_CHARS);
   return TABLE_ROW.test(head) || TABLE_HEADER.test(head);
@@ -52,6 +58,7 @@ export function hasPrefixLike(text: string, prefix: string): boolean {
   return shape(text.slice(0, prefix.length)) === shape(prefix);
 }
 
+/** Whether the text has an odd number of double quotes. */
 export function hasOpenQuote(text: string): boolean {
   return text.split('"').length % 2 === 0;
 }
