@@ -26,7 +26,7 @@ import { conditionsFor } from "./accept/acceptable.ts";
 import { stillOpen, withoutAccepted } from "./accept/remainder.ts";
 import { setAside, type SetAside } from "./accept/setAside.ts";
 import { acceptedLine, leftoversLine, retiredLine } from "./word/backgroundLines.ts";
-import { withUntriedAddresses } from "./gather/clientAddresses.ts";
+import { withUntriedAddresses } from "./word/clientAddresses.ts";
 import { thisMachineLine, toOpenPorts, withClosedPaths } from "./word/closedPaths.ts";
 import { withoutDuplicates } from "./explain/duplicates.ts";
 import { gatherExamined, withLinks, withPings } from "./gather/examined.ts";
@@ -48,7 +48,7 @@ import { hidesMembers, rowsOf } from "./rate/rows.ts";
 import { surveyPool } from "./gather/surveyPools.ts";
 import { withServers } from "./gather/servers.ts";
 import { rate } from "./rate/severity.ts";
-import { shareFor } from "./gather/shares.ts";
+import { shareFor } from "./shares.ts";
 import { gatherWatched } from "./gather/watched.ts";
 import { forTestCluster, hintsFor } from "./word/testClusterHints.ts";
 

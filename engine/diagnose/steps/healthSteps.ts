@@ -26,7 +26,7 @@ import {
   reconnectPeers,
   startPeer,
   transportsOf,
-} from "../../view/report/peerSteps.ts";
+} from "../../view/text/peerSteps.ts";
 import { asAlternative } from "../../view/kinds/reportParts.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";

@@ -18,7 +18,7 @@ import {
   runningPeers,
   unnamedPeers,
 } from "../../view/members/namedPeers.ts";
-import { startPeer } from "../../view/report/peerSteps.ts";
+import { startPeer } from "../../view/text/peerSteps.ts";
 import { lastAnswerMs } from "../../view/members/poolFacts.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import { productIn } from "../../view/members/ringRoles.ts";

@@ -10,7 +10,7 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { namedPeers, runningPeers } from "../../view/members/namedPeers.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
 import { peerName } from "../../view/pool/peerName.ts";
-import { reconnectPeers } from "../../view/report/peerSteps.ts";
+import { reconnectPeers } from "../../view/text/peerSteps.ts";
 import { hostOf, productIn } from "../../view/members/ringRoles.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import type { MemberRow, PoolView } from "../../view/pool/poolView.ts";

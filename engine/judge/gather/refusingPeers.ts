@@ -10,7 +10,7 @@ import { msg } from "../../base/message.ts";
 import type { Refused } from "../../view/kinds/kindRow.ts";
 import { refusalSentence, refusedIn, runningPeers } from "../../view/members/namedPeers.ts";
 import { peerName } from "../../view/pool/peerName.ts";
-import { compareSecret } from "../../view/report/peerSteps.ts";
+import { compareSecret } from "../../view/text/peerSteps.ts";
 import { isByGossip } from "../../view/members/poolFacts.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import { productIn } from "../../view/members/ringRoles.ts";

@@ -32,7 +32,10 @@ export async function openTunnel({
 
 /** `lent` is the control socket of a login that another thread keeps open. In a terminal, ssh may prompt the user. */
 async function logIn(via: SshVia, lent: string | undefined): Promise<Opened> {
-  const [{ SshLogin }, { SshTunnel }] = await Promise.all([import("./sshLogin.ts"), import("./ssh.ts")]);
+  const [{ SshLogin }, { SshTunnel }] = await Promise.all([
+    import("./sshLogin.ts"),
+    import("./sshTunnel.ts"),
+  ]);
   const login = new SshLogin(via, lent);
   const mayAsk = process.stderr.isTTY;
   if (mayAsk) process.stderr.write(`lanekeeper: ${t`logging in to ${via.host} with ssh`}\n`);

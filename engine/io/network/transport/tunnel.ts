@@ -1,5 +1,5 @@
 /**
- * The `Tunnel` interface, and its implementation for SOCKS5 proxies. The one for ssh is in `ssh.ts`. A tunnel opens TCP
+ * The `Tunnel` interface, and its implementation for SOCKS5 proxies. The one for ssh is in `sshTunnel.ts`. A tunnel opens TCP
  * connections to a pool that this machine can't reach directly (`--via`). It carries no UDP.
  *
  * Callers still use the members' real addresses: `connect({ ip: "10.1.0.4", port: 8301 })` returns a stream to that

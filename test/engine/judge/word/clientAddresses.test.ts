@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { withUntriedAddresses } from "../../../../engine/judge/gather/clientAddresses.ts";
+import { withUntriedAddresses } from "../../../../engine/judge/word/clientAddresses.ts";
 import { nomadServer, nomadView } from "../../../support/nomadViews.ts";
 import { reportOn } from "../../view/judged.ts";
 

@@ -7,7 +7,7 @@
  */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { familyOf, hasForceLeave, PRODUCTS, type ProductId } from "../../base/products.ts";
-import { CLI, withValues } from "../text/commandWords.ts";
+import { CLI, withValues } from "./commandWords.ts";
 import type { Refused } from "../kinds/kindRow.ts";
 import type { Step } from "../kinds/reportParts.ts";
 

@@ -5,15 +5,15 @@
  * For example, "web-7 has failed" in fra concerns only the LAN pool of fra. A failed server of fra concerns the WAN
  * pool too.
  */
-import { isMerge } from "../../view/kinds/findingKinds.ts";
-import { hasNature, isKind, isPeering } from "../../view/kinds/problemKinds.ts";
-import { isApiOf } from "../../view/cluster/sameCluster.ts";
-import { shownName, type PoolView } from "../../view/pool/poolView.ts";
-import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
-import { type ClusterPool } from "../../view/cluster/wholeCluster.ts";
-import { silence } from "./poolGaps.ts";
-import { isAbout, type Gathered, type Reason } from "../reason.ts";
-import { isSilent, surveyPool } from "./surveyPools.ts";
+import { isMerge } from "../view/kinds/findingKinds.ts";
+import { hasNature, isKind, isPeering } from "../view/kinds/problemKinds.ts";
+import { isApiOf } from "../view/cluster/sameCluster.ts";
+import { shownName, type PoolView } from "../view/pool/poolView.ts";
+import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
+import { type ClusterPool } from "../view/cluster/wholeCluster.ts";
+import { silence } from "./gather/poolGaps.ts";
+import { isAbout, type Gathered, type Reason } from "./reason.ts";
+import { isSilent, surveyPool } from "./gather/surveyPools.ts";
 
 /** A pool that doesn't answer gets only that fact, and any merge. */
 export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
