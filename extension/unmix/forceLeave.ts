@@ -4,7 +4,6 @@
  */
 import * as vscode from "vscode";
 import {
-  isAnswering,
   memberRow,
   rosterOfView,
   stateOf,
@@ -13,6 +12,7 @@ import {
   type PoolView,
 } from "../../engine/index.ts";
 import { suspectedMerge } from "../../engine/view/report/report.ts";
+import { refusalText } from "../../engine/view/separation/mayForceLeave.ts";
 import { isTest } from "../../engine/view/pool/poolView.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { SheetSubject } from "../../webview/protocol.ts";
@@ -138,8 +138,7 @@ async function openScripts(services: Services, click: Click): Promise<void> {
 
   if (obstacle !== "") throw needsRunbook(obstacle, view);
   const [refused] = sets.flatMap((set) => set.refused);
-  if (ready.length === 0 && refused !== undefined)
-    throw new Error(t`${refused.name} can't be force-left: ${refused.reason}. ${refused.advice}`);
+  if (ready.length === 0 && refused !== undefined) throw new Error(refusalText(refused.name, refused));
 
   // The script to run first is opened last, so that it is in front.
   for (const file of ready.flatMap((set) => tools.forceLeaveFiles(plan, set)).reverse())
@@ -147,18 +146,13 @@ async function openScripts(services: Services, click: Click): Promise<void> {
 }
 
 async function offerLine(services: Services, { view, id }: MemberRef): Promise<void> {
-  const { whole, report } = services.statuses.clusterOf(view.info.id) ?? {};
-  const leave = (await loadTools()).leaveOne(view, id, report);
+  const whole = services.statuses.clusterOf(view.info.id)?.whole;
+  const leave = (await loadTools()).leaveOne({ view, id }, whole);
   if (!leave.ok) {
-    const { text } = leave.error;
-    throw leave.error.needsRunbook ? needsRunbook(text, view) : new Error(text);
+    const { text, kind } = leave.error;
+    const isForRunbook = kind === "runs" || kind === "serverRuns" || kind === "sharedRaft";
+    throw isForRunbook ? needsRunbook(text, view) : new Error(text);
   }
-
-  const running = whole?.otherPlaces({ view, id }).find(isAlive);
-  if (running !== undefined)
-    throw new Error(
-      t`This member is alive in ${running.view.info.name}. Check the network, or stop it first.`,
-    );
 
   const { advice, line } = leave.value;
   const cluster = testClusterAround(services, view);
@@ -184,8 +178,4 @@ async function offerToApply(
   if ((await showInformation(question, t`Apply to Test Cluster`)) === undefined) return;
   const alive = placesOf(view, "alive").map(({ id }) => memberRow(view, id).name);
   await cluster.forceLeave(alive, names);
-}
-
-function isAlive({ view, id }: MemberRef): boolean {
-  return isAnswering(view) && stateOf(view.columns.state[id]) === "alive";
 }

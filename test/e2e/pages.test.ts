@@ -264,7 +264,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
       "Start Runbook…",
     ]);
     await card.getByRole("button", { name: "Include These Members…" }).waitFor();
-    await page.getByText(/members are still alive. Isolate them first./).waitFor();
+    await page.getByText(/members can't be force-left: they are still alive/).waitFor();
     expect(await page.getByRole("button", { name: "Force-Leave Commands" }).isDisabled()).toBe(true);
     expect(await page.getByRole("search").count()).toBe(0);
     await look(page, "separate");

@@ -161,7 +161,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
       await item.click({ timeout: 1_000 }).catch(() => undefined);
       return (await item.count()) === 0;
     });
-    await workbench.notice("2 members are still alive. Isolate them first.").waitFor();
+    await workbench.notice("2 members can't be force-left: they are still alive.").waitFor();
     await workbench.screenshot("remedies-force-leave");
     await workbench.run("Notifications: Clear All Notifications");
   });
@@ -174,7 +174,7 @@ describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
     await before.getByRole("tab", { name: "Members" }).click();
     for (const name of ["dc1-web-2", "dc2-web-2"])
       await before.getByRole("row", { name }).click({ modifiers: ["Control"] });
-    await before.getByText("2 members are still alive. Isolate them first.").waitFor();
+    await before.getByText("2 members can't be force-left: they are still alive.").waitFor();
     await workbench.screenshot("sides-selected");
     await workbench.page.locator(".tab", { hasText: "rules.sh" }).click();
     await eventually("the page to be discarded", () => Promise.resolve(before.isDetached()));

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The button for force-leave commands. While they can't work, it is disabled and says why. */
-  import { forceLeaveObstacle, withCurrentLists } from "../../engine/view/separation/safeRemedies.ts";
+  import { whyNoForceLeave } from "../../engine/view/separation/leaveFacts.ts";
   import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
@@ -8,10 +8,7 @@
 
   let { view, members }: { view: PoolView; members: readonly MemberId[] } = $props();
 
-  const [first = 0] = $derived(members);
-  const obstacle = $derived(
-    forceLeaveObstacle(members.length === 1 ? withCurrentLists(view, first) : view, members),
-  );
+  const obstacle = $derived(whyNoForceLeave(view, members, dashboard.whole));
   const id = $props.id();
 </script>
 

@@ -1,12 +1,12 @@
 /** `lanekeeper force-leave NAME`: prints the one command that removes a failed member. */
 import { t } from "../../base/message.ts";
-import { hasRaft, hasWanPool, raftProductOf } from "../../base/products.ts";
+import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { clusterName, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
-import { leaveOne, leavePasted } from "../../remediate/forceLeave/leaveOne.ts";
+import { leaveOne, leavePasted, type NoLeave } from "../../remediate/forceLeave/leaveOne.ts";
 import { PoolWords } from "../input/accessArguments.ts";
 import { readRoster, sourcesOf, type RosterOptions, type RosterSource } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
@@ -37,12 +37,9 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   // ACLs may hide the member that is meant.
   const isOnlyOne = alike.length === 1 && all.every((each) => each.source.roster.isPartial !== true);
   const found = all.find(hasName) ?? (isOnlyOne ? alike[0] : undefined);
-  if (found !== undefined && (found.member.state === "failed" || isStillInTheWay(found)))
-    return printLeave(found);
-
   const failed = failedText(roster, all);
   const commands = alike.filter(({ member }) => member.state === "failed").map(commandText);
-  if (found !== undefined) return exitWith(1, [notFailedText(found.member, failed), ...commands].join(" "));
+  if (found !== undefined) return printLeave(found, [failed, ...commands]);
 
   const similar = all.filter((each) => alike.includes(each) || each.member.name.startsWith(`${name}.`));
   const hint =
@@ -52,14 +49,6 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
       t`If it is a server of another datacenter, run \`lanekeeper force-leave ${quoteIfNeeded(name)} URL\` with a server's URL.`,
     );
   return exitWith(1, [t`${roster.name} lists no member named ${name}. ${hint}`, ...commands].join(" "));
-}
-
-/** The old name of a rebuilt server does harm even after it has left, where Raft drops its successor for it. */
-function isStillInTheWay({ member, source: { roster } }: Listed): boolean {
-  return (
-    raftProductOf(roster.kind).raft.removesByAddress === true &&
-    successorOf(member, roster.members) !== undefined
-  );
 }
 
 function listedIn(source: RosterSource, options: RosterOptions): Listed[] {
@@ -96,38 +85,36 @@ function commandText({ member: { name }, source: { view }, options }: Listed): s
   return t`If you mean ${name}, run \`lanekeeper force-leave ${quoteIfNeeded(name)} ${words}\`.`;
 }
 
-function printLeave({ member, source, options }: Listed): number {
+/** `otherNames` helps a user who has named a member that isn't failed, and may have meant another. */
+function printLeave(listed: Listed, otherNames: readonly string[] = []): number {
+  const { member, source } = listed;
   const { view, evidence } = source;
-  const leave = view === undefined ? leavePasted(source, member, evidence) : leaveOne(view, member.id);
+  const leave =
+    view === undefined ? leavePasted(source, member, evidence) : leaveOne({ view, id: member.id });
   if (!leave.ok) {
-    const from = sourcesOf(options);
-    const check =
-      view === undefined
-        ? `diagnose ${from.map((file) => quoteIfNeeded(file)).join(" ")}`
-        : `check-pool ${new PoolWords(from[0], { poolType: "lan", ...options, cidr: [] }).checking(view)}`;
-    return exitWith(1, t`${leave.error.text} To see what is wrong, run \`lanekeeper ${check}\`.`);
+    const others = member.state === "failed" ? [] : otherNames;
+    return exitWith(1, [leave.error.text, ...nextCommand(listed, leave.error), ...others].join(" "));
   }
+
   warn(leave.value.advice);
   process.stdout.write(verbatim(`${leave.value.line}\n`));
   return 0;
 }
 
-/** A stray server may have taken over Raft, so only a runbook can say that it is safe to stop. */
-function notFailedText(member: RosterMember, failed: string): string {
-  const { name, state } = member;
-  const plan = `lanekeeper unmix plan --from URL --a OTHER_MEMBERS --b ${quoteIfNeeded(name)} -o unmix`;
+function nextCommand({ member, source: { view }, options }: Listed, { kind }: NoLeave): string[] {
+  if (kind === "runs" || kind === "left") return [];
 
-  if (state === "left") {
-    const left = t`${name} has already left, and needs no force-leave. It can still rejoin when it starts.`;
-    return isServer(member)
-      ? t`${left} If it had joined by mistake, it may have changed or copied Raft's data. A runbook checks that: \`${plan}\``
-      : t`${left} To prevent that, remove its join and set its data folder aside, or rotate the gossip key. To erase its name from the list at once, force-leave it with \`-prune\`.`;
-  }
+  // A stray server may have taken over Raft, so only a runbook can say that it is safe to stop.
+  const plan = `lanekeeper unmix plan --from URL --a OTHER_MEMBERS --b ${quoteIfNeeded(member.name)} -o unmix`;
+  if (kind === "serverRuns") return [t`If it joined by mistake, a runbook removes it: \`${plan}\`.`];
+  if (kind === "serverLeft") return [t`A runbook checks that: \`${plan}\`.`];
 
-  const runs = t`${name} is ${state}, not failed, and a member that runs comes back at once.`;
-  return isServer(member)
-    ? t`${runs} It is a server, so stopping it can cost the quorum or data: first run \`lanekeeper check-pool\`. If it joined by mistake, a runbook removes it: \`${plan}\`. ${failed}`
-    : t`${runs} Stop its agent, and run this again when it is listed as failed. ${failed}`;
+  const from = sourcesOf(options);
+  const check =
+    view === undefined
+      ? `diagnose ${from.map((file) => quoteIfNeeded(file)).join(" ")}`
+      : `check-pool ${new PoolWords(from[0], { poolType: "lan", ...options, cidr: [] }).checking(view)}`;
+  return [t`To see what is wrong, run \`lanekeeper ${check}\`.`];
 }
 
 function failedText({ isPartial }: Roster, all: readonly Listed[]): string {

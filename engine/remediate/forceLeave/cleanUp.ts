@@ -24,10 +24,16 @@ import {
 import { CLI } from "../../view/text/commandWords.ts";
 import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
-import { isActive } from "../../view/members/memberStates.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
-import { isAnswering, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
-import { withCurrentLists } from "../../view/separation/safeRemedies.ts";
+import { isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
+import { factsOfMember } from "../../view/separation/leaveFacts.ts";
+import {
+  refusalWords,
+  refuseForceLeave,
+  type BulkFacts,
+  type LeaveFacts,
+  type LeaveRefusal,
+} from "../../view/separation/mayForceLeave.ts";
 import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/members/role.ts";
@@ -40,7 +46,6 @@ import {
   stateCode,
   stateOf,
   type MemberId,
-  type MemberState,
   type PoolView,
 } from "../../view/pool/poolView.ts";
 import { stateAt, type MemberRef, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
@@ -51,6 +56,8 @@ import { forceLeaveLine } from "./leaveStyles.ts";
 import { agentsThatList, membersThatList } from "./listingAgents.ts";
 
 const NAMES_MAX = 20;
+
+type LeftOut = { readonly refusal: LeaveRefusal } | { readonly text: string };
 
 /** The commands for the `chosen` members, or by default for every member that some agent lists as failed. */
 export function cleanUpSheet(
@@ -65,20 +72,25 @@ export function cleanUpSheet(
   const divisions = new Map(rows.map((row) => [row, divisionOf(row, whole, report)]));
   const [first = divisionAt(report, whole.own)] = divisions.values();
   if (first !== undefined && rows.every((row) => divisions.get(row) !== undefined))
-    return refusedSheet(t`Don't force-leave any member yet. ${notYet(first)}`);
+    return refusedSheet(notYet(first, t`Don't force-leave any member yet.`));
 
   const troubles = troublesByRow(whole, report);
-  const byReason = groupBy(rows, (row) => {
+  const reasonOf = (row: MemberId): LeftOut | undefined => {
     const division = divisions.get(row);
-    return division === undefined
-      ? whyLeftOut(row, whole, report, troubles.get(row))
-      : t`Don't force-leave them yet. ${notYet(division)}`;
-  });
-  const removable = byReason.get(undefined) ?? [];
+    if (division !== undefined) return { text: notYet(division, t`Don't force-leave them yet.`) };
+    const refusal = refuseForceLeave(factsOf(row, whole, report, troubles.get(row)));
+    if (refusal !== undefined) return { refusal };
+    return /[\r\n]/.test(memberName(whole.view, row))
+      ? { text: t`A name with a line break can't be copied safely.` }
+      : undefined;
+  };
+  const answers = rows.map((row) => ({ row, reason: reasonOf(row) }));
+  const removable = answers.flatMap(({ row, reason }) => (reason === undefined ? row : []));
 
-  const warnings = [...byReason].flatMap(([reason, leftOut]) => {
-    const names = leftOut.map((row) => lineText(memberName(whole.view, row))).sort(compareNames);
-    return reason === undefined ? [] : t`Left out: ${listed(names, NAMES_MAX)}. ${reason}`;
+  const warnings = [...groupBy(answers, ({ reason }) => JSON.stringify(reason)).values()].flatMap((alike) => {
+    const names = alike.map(({ row }) => lineText(memberName(whole.view, row))).sort(compareNames);
+    const reason = alike[0]?.reason;
+    return reason === undefined ? [] : leftOutText(names, reason);
   });
   const { testCluster } = whole.own.info;
   const groups = [...groupBy(removable, (row) => shownDatacenter(whole.view, row))]
@@ -99,6 +111,13 @@ export function cleanUpSheet(
       ...(chosen === undefined ? aboutUnread(whole, report) : []),
     ],
   };
+}
+
+function leftOutText(names: readonly string[], leftOut: LeftOut): string {
+  const who = listed(names, NAMES_MAX);
+  if ("text" in leftOut) return t`Left out: ${who}. ${leftOut.text}`;
+  const { reason, advice } = refusalWords(leftOut.refusal, names.length);
+  return t`Left out: ${who}: ${reason}. ${advice}`.trimEnd();
 }
 
 /** A warning about the members that failed within the last ten minutes, because they may only be restarting. */
@@ -139,8 +158,11 @@ function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem
   return places.map(({ view }) => divisionAt(report, view, datacenter)).find((each) => each !== undefined);
 }
 
-function notYet({ sentence }: Problem): string {
-  return t`${sentence} ${CLI.checkPool} shows what to do.`;
+/** After a merge was cut, force-leave is the next step, but this sheet would clean only the side that we read. */
+function notYet({ kind, sentence }: Problem, wait: string): string {
+  const lead =
+    kind === "pastMerge" ? t`Each side must force-leave the other, so cleaning this one isn't enough.` : wait;
+  return t`${lead} ${sentence} ${CLI.checkPool} shows what to do.`;
 }
 
 function failedRows(whole: WholeCluster): MemberId[] {
@@ -174,49 +196,26 @@ function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Ma
   );
 }
 
-/** Why the member gets no command; undefined if it gets one. The sentence is shared by all members with that reason. */
-function whyLeftOut(
-  row: MemberId,
-  whole: WholeCluster,
-  { survey }: Report,
-  trouble: Problem | undefined,
-): string | undefined {
-  const { view } = whole;
-  const places = whole.placesOf(row);
-  if (places.every((place) => place.view.info.isForwarded))
-    return t`A force-leave works only in their own datacenter. Ask an agent there.`;
-
-  const states = places.filter((place) => isAnswering(place.view)).flatMap(currentStates);
-  if (states.some(isActive)) return t`A member that some agent still sees alive would come back at once.`;
-
+function factsOf(row: MemberId, whole: WholeCluster, { survey }: Report, trouble?: Problem): LeaveFacts {
+  const facts = factsOfMember(whole.placeOf(row), whole);
   const member = {
-    cluster: shownDatacenter(view, row),
-    isServer: places.some((place) => isServer(place.view, place.id)),
-    isClient: roleOf(view, row) === "client",
+    cluster: shownDatacenter(whole.view, row),
+    isServer: facts.isServer,
+    isClient: roleOf(whole.view, row) === "client",
   };
-  if (hasRaft(survey.kind) && member.isServer)
-    return t`Removing a server changes Raft, so use ${CLI.leaveOne} for one server at a time.`;
-  if (states.length > 0 && !states.includes("failed")) return t`A member that has left needs no force-leave.`;
-  if (places.every((place) => isOnlyInCatalog(place.view, place.id)))
-    return t`Only Consul's catalog has them, and no agent that was asked. Ask a server of their datacenter.`;
-  if (listersOf(row, whole).length === 0) return t`No agent that lists them answers now.`;
-  if (hasRaft(survey.kind) && !isKnownClient(member, survey))
-    return t`Gossip has forgotten which are servers. Add the URL of an agent that lists them.`;
-
-  if (trouble !== undefined) return t`Settle this first: ${trouble.sentence}`;
-  if (/[\r\n]/.test(memberName(view, row))) return t`A name with a line break can't be copied safely.`;
-  return undefined;
+  const inBulk = {
+    noAgent: whyNoAgent(row, whole),
+    isKnownClient: !hasRaft(survey.kind) || isKnownClient(member, survey),
+    trouble: trouble?.sentence,
+  };
+  return { ...facts, inBulk };
 }
 
-/**
- * The member's state in one pool's view and in each agent's list. Lists that haven't caught up with its failure are
- * skipped.
- */
-function currentStates(place: MemberRef): MemberState[] {
-  const lists = withCurrentLists(place.view, place.id).reporters.filter(
-    ({ problem }) => problem === undefined,
-  );
-  return [stateAt(place), ...lists.map(({ states }) => stateOf(states[place.id]))];
+function whyNoAgent(row: MemberId, whole: WholeCluster): BulkFacts["noAgent"] {
+  const places = whole.placesOf(row);
+  if (places.every(({ view }) => view.info.isForwarded)) return "otherDatacenter";
+  if (places.every(({ view, id }) => isOnlyInCatalog(view, id))) return "onlyInCatalog";
+  return listersOf(row, whole).length === 0 ? "noAnswer" : undefined;
 }
 
 function listersOf(row: MemberId, whole: WholeCluster): string[] {

@@ -8,21 +8,29 @@
  * A roster is the pool's member list, read live or from pasted text.
  */
 import { t } from "../../base/message.ts";
-import { hasRaft, isWanPool } from "../../base/products.ts";
+import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { membersAgainstRest } from "../../diagnose/census/sides.ts";
+import { membersAgainstRest, splitMembers } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { serverLeaveRisk, withCurrentLists } from "../../view/separation/safeRemedies.ts";
-import type { Report } from "../../view/report/report.ts";
+import type { MemberRef, WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { forbidsCut } from "../../view/kinds/findingKinds.ts";
+import { factsOfMember, farSideWith, withCopyNotice } from "../../view/separation/leaveFacts.ts";
+import {
+  refusalText,
+  refusalWords,
+  refuseForceLeave,
+  type LeaveFacts,
+  type LeaveRefusal,
+} from "../../view/separation/mayForceLeave.ts";
 import { afterRemoval, removalOf } from "../../view/pool/raft.ts";
-import { isReadFromMemory, type MemberId, type PoolView } from "../../view/pool/poolView.ts";
+import { isReadFromMemory, type MemberId } from "../../view/pool/poolView.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
-import { knowsWanFlag, LEAVE_DEFAULTS } from "./leavePlan.ts";
-import { requestForceLeave, type LeaveSource } from "./leaveRequest.ts";
+import { knowsWanFlag, LEAVE_DEFAULTS, planForceLeave } from "./leavePlan.ts";
+import type { LeaveSource } from "./leaveRequest.ts";
 import { forceLeaveLine } from "./leaveStyles.ts";
 import { agentsThatList } from "./listingAgents.ts";
 import { clusterCommand } from "../../view/pool/testClusterInfo.ts";
@@ -34,22 +42,23 @@ export interface OneLeave {
   readonly advice: string;
 }
 
-export interface LeaveRefusal {
+export interface NoLeave {
   readonly text: string;
-  /** Whether the user should separate the pools with a runbook instead. */
-  readonly needsRunbook: boolean;
+  /** Undefined if the reason lies in the pool, such as a version of Consul that is too old. */
+  readonly kind?: LeaveRefusal["kind"];
 }
 
-/** The command for a member of a live pool. */
-export function leaveOne(view: PoolView, id: MemberId, report?: Report): Result<OneLeave, LeaveRefusal> {
-  const hasNamesake = view.findings.some(
-    ({ kind, members }) => kind === "nameConflict" && members.includes(id),
-  );
-  return leaveMember(
-    { roster: rosterOfView(view), view: withCurrentLists(view, id), report },
-    id,
-    hasNamesake,
-  );
+/** The command for a member of a live pool. `whole` adds what the cluster's other pools say about it. */
+export function leaveOne(place: MemberRef, whole?: WholeCluster): Result<OneLeave, NoLeave> {
+  const { view, id } = place;
+  const roster = rosterOfView(view);
+  const member = roster.members.find((each) => each.id === id);
+  if (member === undefined) return fail({ text: t`This member is no longer listed.` });
+
+  const leave = leaveMember({ roster, view }, member, factsOfMember(place, whole));
+  if (!leave.ok || farSideWith(place).length === 0) return leave;
+  const advice = t`This cleans only one side. Keep the firewall rules until the other side has force-left this one too. ${leave.value.advice}`;
+  return ok({ ...leave.value, advice });
 }
 
 /**
@@ -60,42 +69,52 @@ export function leavePasted(
   source: LeaveSource,
   member: RosterMember,
   evidence: Evidence,
-): Result<OneLeave, LeaveRefusal> {
+): Result<OneLeave, NoLeave> {
+  const { roster, lists = [] } = source;
   const { findings } = examine(evidence);
-  const risk = isServer(member) ? serverLeaveRisk(findings) : "";
-  if (risk !== "") return refuse(risk, true);
-  const hasNamesake = findings.some(
-    ({ kind, members }) => kind === "nameConflict" && members.some(({ name }) => name === member.name),
-  );
-  return leaveMember(source, member.id, hasNamesake);
-}
-
-function refuse(text: string, needsRunbook = false): Result<never, LeaveRefusal> {
-  return fail({ text, needsRunbook });
+  const others = lists.filter(({ reporter }) => reporter !== member.name);
+  return leaveMember(source, member, {
+    listings: [
+      { state: member.state },
+      ...others.map((list) => ({ state: list.stateOf(member.id), by: lineText(list.reporter) || undefined })),
+    ],
+    isServer: hasRaft(roster.kind) && isServer(member),
+    hasNamesake: findings.some(
+      ({ kind, members }) => kind === "nameConflict" && members.some(({ name }) => name === member.name),
+    ),
+    mayShareRaft: findings.some(forbidsCut),
+    mayHaveLeft:
+      raftProductOf(roster.kind).raft.removesByAddress === true &&
+      successorOf(member, roster.members) !== undefined,
+  });
 }
 
 function leaveMember(
   source: LeaveSource,
-  id: MemberId,
-  hasNamesake: boolean,
-): Result<OneLeave, LeaveRefusal> {
-  const { roster } = source;
-  const member = roster.members.find((each) => each.id === id);
-  if (member === undefined) return refuse(t`This member is no longer listed.`);
+  member: RosterMember,
+  facts: LeaveFacts,
+): Result<OneLeave, NoLeave> {
+  const { roster, view } = source;
+  const { id } = member;
   const name = lineText(member.name, 128);
-  if (hasNamesake)
-    return refuse(
-      t`Two agents use the name ${name}, and a force-leave would hit both. Rename one of them first.`,
-    );
+  const refusal = refuseForceLeave(facts);
+  if (refusal !== undefined) {
+    const text = refusalText(name, refusalWords(refusal));
+    return fail({
+      kind: refusal.kind,
+      text: view === undefined ? text : withCopyNotice(view, refusal, text),
+    });
+  }
 
-  const { plan, sets, obstacle } = requestForceLeave(source, membersAgainstRest(name, [id]), LEAVE_DEFAULTS);
-  if (obstacle !== "") return refuse(obstacle, true);
   const isWan = isWanPool(roster.kind, roster.poolType);
   if (isWan && roster.members.some((each) => each.ip !== "" && !knowsWanFlag(each)))
-    return refuse(inOwnDatacenter(roster, member));
-  const [refused] = sets.flatMap((set) => set.refused);
-  if (refused !== undefined)
-    return refuse(t`${name} can't be force-left: ${refused.reason}. ${refused.advice}`);
+    return fail({ text: inOwnDatacenter(roster, member) });
+
+  // The plan knows what concerns the whole pool, such as its admin partition.
+  const split = splitMembers(roster.members, membersAgainstRest(name, [id]));
+  const plan = planForceLeave(roster, split, { a: "", b: name }, LEAVE_DEFAULTS);
+  const [refused] = plan.sets.filter(({ on }) => on === "a").flatMap((set) => set.refused);
+  if (refused !== undefined) return fail({ text: refusalText(name, refused) });
 
   const where = whereToRun(source, id);
   // If a new server runs at the failed server's address, advise removing the old name only once the new server votes.

@@ -8,7 +8,7 @@
  * The plan rests on lists that were read earlier, so the script (`forceLeaveScript.ts`) checks each name again on the
  * agent. Tested in test/netns: serfIsolation, serfTraps and serfReturns.
  */
-import { msg, series, t, type Message } from "../../base/message.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { isGone } from "../../view/members/memberStates.ts";
@@ -22,6 +22,12 @@ import { lanWanMerge } from "../firewall/refusal.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import type { MemberState, PoolType, PoolKind } from "../../view/pool/poolView.ts";
 import { CLI } from "../../view/text/commandWords.ts";
+import {
+  refusalWords,
+  refuseForceLeave,
+  type LeaveFacts,
+  type RefusalWords,
+} from "../../view/separation/mayForceLeave.ts";
 import { settleMs } from "../waitTimes.ts";
 
 /** A name that may be forced out. */
@@ -31,10 +37,8 @@ export interface LeaveTarget {
   readonly prune: boolean;
 }
 
-export interface RefusedTarget {
+export interface RefusedTarget extends RefusalWords {
   readonly name: string;
-  readonly reason: Message;
-  readonly advice: Message;
 }
 
 /** What to run on one agent of one side. */
@@ -81,6 +85,8 @@ type SidedList = AgentList & { readonly side: SideKey };
 export interface LeaveOptions {
   /** Lists that were read. If there are none, the roster's own states are used as one list. */
   readonly lists: readonly AgentList[];
+  /** For a live pool, which knows more than `lists`: the facts about a member that side `on` is to remove. */
+  readonly factsOn?: Readonly<Record<SideKey, (id: number) => LeaveFacts>> | undefined;
   /** Set for routine cleanup of failed members in a pool that shows no merge. No firewall rules are involved. */
   readonly isCleanUp?: boolean;
   /** Whether `lists` are those of all agents of both sides. */
@@ -125,8 +131,9 @@ export function planForceLeave(
     const refused = new Map<string, RefusedTarget>();
     for (const member of leaving) {
       const { name } = member;
-      const refusal =
-        poolRefusal ?? nameRefusal(member, ambiguous) ?? answerRefusal(member, on, lists) ?? notIsolated;
+      const facts = options.factsOn?.[on](member.id) ?? listedFacts(member, on, lists);
+      const own = refuseForceLeave({ ...facts, hasNamesake: facts.hasNamesake || ambiguous.has(name) });
+      const refusal = poolRefusal ?? (own && refusalWords(own)) ?? nameRefusal(name) ?? notIsolated;
       const prune = mayPrune(member, options) && targets.get(name)?.prune !== false;
       if (refusal === undefined) targets.set(name, { name, prune });
       else refused.set(name, { name, ...refusal });
@@ -184,15 +191,7 @@ function partitionNote(partition: string): string {
   return t`This is the pool of the admin partition ${commentText(partition, 64)}: the commands name it, because a server looks in the default one. This follows from Consul's source code and was not tested with Consul Enterprise.`;
 }
 
-type Refusal = Pick<RefusedTarget, "reason" | "advice">;
-
-function nameRefusal({ name }: RosterMember, ambiguous: ReadonlySet<string>): Refusal | undefined {
-  if (ambiguous.has(name)) {
-    return {
-      reason: t`this name means more than one member`,
-      advice: t`Rename one of the agents and let it rejoin its own pool. A force-leave can't distinguish them.`,
-    };
-  }
+function nameRefusal(name: string): RefusalWords | undefined {
   // Accept only names without whitespace, bars, or control characters. The script reads names from the output of commands
   // like `consul members`, where spaces and bars separate the columns.
   if (name !== "" && !/[\s|\u0000-\u001f\u007f-\u009f\u2028\u2029]/.test(name)) return undefined;
@@ -202,14 +201,14 @@ function nameRefusal({ name }: RosterMember, ambiguous: ReadonlySet<string>): Re
   };
 }
 
-/** Refuses a member that an agent of side `on` doesn't show as failed or left. */
-function answerRefusal({ id }: RosterMember, on: SideKey, lists: readonly SidedList[]): Refusal | undefined {
-  const seen = lists.filter(({ side }) => side === on).map((list) => list.stateOf(id));
-  const answering = seen.find(mayBeAlive);
-  if (answering === undefined) return undefined;
+/** Lists alone don't show whether Raft is shared. The plan has a note about that, and a runbook has its own guards. */
+function listedFacts(member: RosterMember, on: SideKey, lists: readonly SidedList[]): LeaveFacts {
   return {
-    reason: answering === "unknown" ? t`its state is not known` : t`it is still ${answering}`,
-    advice: t`First apply firewall rules on both sides and wait until every agent shows it as failed. A member that still answers comes back at once.`,
+    listings: lists.filter(({ side }) => side === on).map((list) => ({ state: list.stateOf(member.id) })),
+    isServer: isServer(member),
+    hasNamesake: false,
+    mayShareRaft: false,
+    mayHaveLeft: true,
   };
 }
 
@@ -217,19 +216,18 @@ function answerRefusal({ id }: RosterMember, on: SideKey, lists: readonly SidedL
  * The fallback if no agent of side `on` was read. If the other side's lists still show a member of side `on` as running,
  * the sides aren't isolated, and all targets are refused.
  */
-function notIsolatedRefusal(on: SideKey, split: Split, lists: readonly SidedList[]): Refusal | undefined {
+function notIsolatedRefusal(
+  on: SideKey,
+  split: Split,
+  lists: readonly SidedList[],
+): RefusalWords | undefined {
   if (lists.some(({ side }) => side === on)) return undefined;
-  const alive = split[on].find(({ id }) => lists.some((list) => mayBeAlive(list.stateOf(id))));
+  const alive = split[on].find(({ id }) => lists.some((list) => !isGone(list.stateOf(id))));
   if (alive === undefined) return undefined;
   return {
     reason: t`the other side does not show ${lineText(alive.name, 40)} as failed, so the two are not isolated`,
     advice: t`First apply firewall rules on both sides and wait until every agent shows every member of the other side as failed.`,
   };
-}
-
-/** Whether the member may still be reachable. The state `unknown` does not prove that it is gone. */
-function mayBeAlive(state: MemberState | undefined): boolean {
-  return !isGone(state);
 }
 
 /** The roster's own states as one list, for when no agent's list was read. */
@@ -288,7 +286,7 @@ export function ambiguousNames(
   return ambiguous;
 }
 
-function lanWanRefusal(roster: Roster): Refusal | undefined {
+function lanWanRefusal(roster: Roster): RefusalWords | undefined {
   const refusal = lanWanMerge(roster);
   return refusal === undefined
     ? undefined
@@ -296,7 +294,7 @@ function lanWanRefusal(roster: Roster): Refusal | undefined {
 }
 
 /** Plain memberlist has no force-leave. Source: memberlist config.go, GossipToTheDeadTime. */
-function forgettingRefusal({ kind }: Roster): Refusal | undefined {
+function forgettingRefusal({ kind }: Roster): RefusalWords | undefined {
   if (kind === "ring") return { reason: t`a ring's pool has no force-leave`, advice: RING_WAY };
   if (hasForceLeave(kind)) return undefined;
   return {
@@ -306,7 +304,7 @@ function forgettingRefusal({ kind }: Roster): Refusal | undefined {
 }
 
 /** In a WAN pool, no member is force-left if one server is too old for `force-leave -wan`. */
-function wanRefusal({ kind, poolType, members }: Roster): Refusal | undefined {
+function wanRefusal({ kind, poolType, members }: Roster): RefusalWords | undefined {
   // A member without an address was reaped, so its version doesn't matter.
   const old = isWanPool(kind, poolType)
     ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))

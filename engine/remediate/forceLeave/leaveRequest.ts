@@ -6,7 +6,7 @@
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { isGone } from "../../view/members/memberStates.ts";
-import { forceLeaveObstacle } from "../../view/separation/safeRemedies.ts";
+import { factsForScript, whyNoForceLeave } from "../../view/separation/leaveFacts.ts";
 import { divisionAt } from "../../view/report/places.ts";
 import type { Report } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
@@ -61,6 +61,7 @@ export function requestForceLeave(
       ...pace,
       isCleanUp: sides.rest !== undefined && isUnmerged && leaving.every(({ state }) => isGone(state)),
       lists: view === undefined ? reportedLists(lists, split) : agentLists(view, split),
+      factsOn: view && { a: factsForScript(view, idsOf(split.a)), b: factsForScript(view, idsOf(split.b)) },
     },
   );
   const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
@@ -75,12 +76,15 @@ export function requestForceLeave(
     return { plan: { ...plan, notes: [warning, ...plan.notes] }, sets, obstacle };
   }
 
-  const ids = leaving.map(({ id }) => id);
   return {
     plan,
     sets,
-    obstacle: view === undefined || isScript ? "" : forceLeaveObstacle(view, ids),
+    obstacle: view === undefined || isScript ? "" : whyNoForceLeave(view, [...idsOf(leaving)]),
   };
+}
+
+function idsOf(members: Roster["members"]): Set<number> {
+  return new Set(members.map(({ id }) => id));
 }
 
 export function notForTestCluster(cluster: TestClusterInfo): string {

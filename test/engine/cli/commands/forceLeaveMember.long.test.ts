@@ -22,7 +22,7 @@ it.each([
 });
 
 it.each([
-  ["s1", "s1 is alive, not failed"],
+  ["s1", "s1 can't be force-left: it is still alive"],
   ["c2", "has already left"],
   ["c3", "Listed as failed: s3, c1"],
 ])("prints no command for %s", async (name, reason) => {
@@ -30,7 +30,7 @@ it.each([
 });
 
 it.each([
-  ["alive", /^(?!.*Stop its agent).*can cost the quorum or data/s],
+  ["alive", /^(?!.*Stop or isolate).*can cost the quorum or data/s],
   ["left", /may have changed or copied Raft's data/],
 ])("sends the user to a runbook for a server that is %s", async (state, warning) => {
   const { err } = await forceLeave("s3", LIST.replace("failed", state));

@@ -53,7 +53,7 @@ it("leaves out and names a server, and a member that another source sees alive",
   const gossip = askedAt(east("east-c2:failed east-c3:failed east-s2:failed"), "east-c1");
   const { lines, warnings } = sheetOf([gossip, askedAt(east("east-c2 east-c3:failed"), "east-s1", "api")]);
   expect(lines).toEqual(["consul force-leave east-c3"]);
-  expect(warnings.join("\n")).toMatch(/Left out: east-c2\..*alive.*\nLeft out: east-s2\..*Raft/);
+  expect(warnings.join("\n")).toMatch(/Left out: east-c2: .*alive.*\nLeft out: east-s2: .*Raft/);
 });
 
 it("leaves out an open wave", () => {
@@ -61,7 +61,7 @@ it("leaves out an open wave", () => {
   const subject = { kind: "members", names: numbered("web", 6).split(" "), datacenters: ["east"] } as const;
   const { lines, warnings } = sheetOf([withFinding(pool, "clientsDown", /^web/, { subject })]);
   expect(lines).toEqual(["consul force-leave old"]);
-  expect(warnings.join()).toContain("Left out: web1, web2, web3, web4, web5 and web6.");
+  expect(warnings.join()).toContain("Left out: web1, web2, web3, web4, web5 and web6: ");
 });
 
 it.each([
@@ -69,15 +69,25 @@ it.each([
     "merge",
     withMerge(poolOf("lan", { east: "east-s1 east-c1:failed", west: "west-c1" }), "east", "west", /^west/),
   ],
-  [
-    "merge that was cut",
-    withMerge(poolOf("lan", { east: "east-s1", west: "west-c1:failed" }), "east", "west", /^west/),
-  ],
   ["split", withSplit(EAST)],
 ])("gives no command in a %s", (_, view) => {
   const { summary, lines } = sheetOf([view]);
   expect(lines).toEqual([]);
   expect(summary).toContain("Don't force-leave any member yet.");
+});
+
+it("doesn't clean only one side of a merge that was cut", () => {
+  const pool = poolOf("lan", { east: "east-s1", west: "west-c1:failed" });
+  const { summary, lines } = sheetOf([withMerge(pool, "east", "west", /^west/)]);
+  expect(lines).toEqual([]);
+  expect(summary).toContain("Each side must force-leave the other");
+});
+
+it("calls a dead server a server, while the WAN pool hasn't noticed its failure yet", () => {
+  const wan = poolOf("wan", { east: "east-s1 east-s2" });
+  expect(sheetOf([askedAt(east("east-s2:failed"), "east-s1"), wan]).warnings).toEqual([
+    "Left out: east-s2: removing a server changes Raft. Use `lanekeeper force-leave NAME` for one server at a time.",
+  ]);
 });
 
 it("names the member that is cut off as its reason, and still serves another datacenter", () => {

@@ -13,7 +13,7 @@ function consul(view: PoolView, build = "1.16.4"): PoolView {
 }
 
 function answer(view: PoolView, name: string): string {
-  const leave = leaveOne(view, findMember(view, name) ?? -1);
+  const leave = leaveOne({ view, id: findMember(view, name) ?? -1 });
   return leave.ok ? `${leave.value.advice} ${leave.value.line}` : `refused: ${leave.error.text}`;
 }
 
@@ -34,9 +34,9 @@ it("says first what it costs for a server, and for a member that may be one", ()
 });
 
 it("refuses a member that runs, one with a namesake, and a server while Raft may be shared", () => {
-  expect(answer(LAN, "a-c2")).toMatch(/^refused: a-c2 is still alive/);
+  expect(answer(LAN, "a-c2")).toMatch(/^refused: a-c2 can't be force-left: it is still alive/);
   expect(answer(withFinding(LAN, "nameConflict", /a-c1/), "a-c1")).toMatch(
-    /^refused: Two agents use the name/,
+    /^refused: .*this name means more than one member/,
   );
   expect(answer(withFinding(LAN, "raft", /a-s/), "a-s1")).toMatch(/^refused: .*can cost the quorum/);
 });
@@ -52,14 +52,14 @@ function withListOf(state: MemberState, atMs = LAN.atMs, incarnationsAhead = 0):
 it("isn't held up by a list from before the failure, but by one from after it", () => {
   expect(answer(withListOf("alive", LAN.atMs - 10_000), "a-c1")).toContain("consul force-leave a-c1");
   expect(answer(withListOf("alive"), "a-c1")).toBe(
-    "refused: a-s3 still lists a-c1 as alive. Check the network, or wait until every agent lists it as failed.",
+    "refused: a-c1 can't be force-left: a-s3 still lists it as alive. Check the network, or wait until every agent lists it as failed.",
   );
 });
 
 it("isn't held up by the suspicion that ended in the failure, but by a newer one", () => {
   expect(answer(withListOf("suspect"), "a-c1")).toContain("consul force-leave a-c1");
   expect(answer(withListOf("suspect", LAN.atMs, 1), "a-c1")).toMatch(
-    /^refused: a-s3 still lists a-c1 as suspect/,
+    /^refused: .*a-s3 still lists it as suspect/,
   );
 });
 
@@ -67,7 +67,7 @@ it("doesn't call a suspected member alive", () => {
   const suspected = consul(poolOf("lan", { east: "a-c1:suspect a-s1 a-s2" }));
   for (const view of [suspected, askedAt(suspected, "a-s1")])
     expect(answer(view, "a-c1")).toBe(
-      "refused: a-c1 is only suspected. If it has stopped, wait until it is listed as failed.",
+      "refused: a-c1 can't be force-left: it is only suspected. Wait until it is listed as failed.",
     );
 });
 

@@ -74,7 +74,7 @@ describe("whom to force out", () => {
     ];
     const result = plan(roster([ofA(1), ofB(3), ofB(4)], serf), { lists });
     expect(names(result)).toEqual([["b3"], ["a1"]]);
-    expect(reasons(result)).toEqual(["b4: it is still suspect"]);
+    expect(reasons(result)).toEqual(["b4: it is only suspected"]);
   });
 
   it("on an agent that hears another own member, of those that have not left", () => {

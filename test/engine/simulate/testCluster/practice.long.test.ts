@@ -84,7 +84,7 @@ it("has a member's force-leave command from the moment it fails, while others st
 
       const whole = new WholeCluster({ view });
       const report = makeReport({ cluster: whole });
-      expect(leaveOne(view, id, report), `seed ${seed}`).toMatchObject({ ok: true });
+      expect(leaveOne({ view, id }), `seed ${seed}`).toMatchObject({ ok: true });
       expect(cleanUpSheet(whole, report).groups, `seed ${seed}`).toHaveLength(1);
       if (suspectingIds(view, id).length === 0) break;
       momentsInBetween += 1;

@@ -1,14 +1,9 @@
-import { expect, it, describe } from "vitest";
+import { expect, it } from "vitest";
 import { toPlain, type Candidate } from "../../../../engine/diagnose/model/finding.ts";
 import { withFirstSteps } from "../../../../engine/diagnose/steps/firstStep.ts";
-import { isIsolationNext, forceLeaveObstacle } from "../../../../engine/view/separation/safeRemedies.ts";
+import { isIsolationNext } from "../../../../engine/view/separation/safeRemedies.ts";
 import { edgeOfFinding } from "../../../../engine/view/separation/mergedPool.ts";
-import {
-  type FindingRow,
-  type PoolView,
-  stateCode,
-  type MemberState,
-} from "../../../../engine/view/pool/poolView.ts";
+import type { FindingRow } from "../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
 const view = samplePool(500);
@@ -70,41 +65,4 @@ it("offers none from a list that ACLs filtered", () => {
 it("finds the edge that a finding is about", () => {
   expect(edgeOfFinding(view, finding())?.id).toBe("edge/dc1/dc2");
   expect(edgeOfFinding(view, finding({ members: [0] }))).toBeUndefined();
-});
-
-describe("force-leave", () => {
-  const sample = samplePool(12);
-
-  /** The sample, with one list for each entry: who reports it, and which members it shows as failed. */
-  function poolWith(lists: Readonly<Record<number, readonly number[]>>): PoolView {
-    const stateIn = (failed: readonly number[], id: number): MemberState =>
-      failed.includes(id) ? "failed" : "alive";
-    const [first] = sample.reporters;
-    if (first === undefined) throw new Error("the sample has no reporter");
-    const reporters = Object.entries(lists).map(([member, failed]) => ({
-      ...first,
-      member: Number(member),
-      states: Uint8Array.from({ length: sample.count }, (_, id) => stateCode(stateIn(failed, id))),
-    }));
-    return { ...sample, reporters };
-  }
-
-  it("counts the members that another agent still reports as alive", () => {
-    expect(forceLeaveObstacle(poolWith({ 0: [9] }), [8, 9, 10, 11])).toBe(
-      "3 members are still alive. Isolate them first.",
-    );
-    expect(forceLeaveObstacle(poolWith({ 0: [11], 1: [] }), [11])).toContain("edge-1 is still alive");
-  });
-
-  it("allows isolated members, although they report each other as alive", () => {
-    expect(forceLeaveObstacle(poolWith({ 0: [10, 11], 10: [0] }), [10, 11])).toBe("");
-  });
-
-  it("refuses a failed server while Raft may be merged", () => {
-    const findings = sample.findings.map((finding) => ({ ...finding, kind: "raft" }));
-    expect(forceLeaveObstacle(poolWith({ 5: [0] }), [0])).toBe("");
-    expect(forceLeaveObstacle({ ...poolWith({ 5: [0] }), findings }, [0])).toMatch(
-      /quorum\. Copy Raft's folder/,
-    );
-  });
 });

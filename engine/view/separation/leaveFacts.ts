@@ -1,0 +1,167 @@
+/**
+ * Gathers from a live pool what `refuseForceLeave` needs to know. Above all it picks the member lists that count. If srv-1
+ * lists web-7 as failed and srv-2 lists it as alive, the list of srv-2 stops the force-leave, unless it is older than the
+ * failure, or srv-2 is on the side of web-7 in a separation.
+ *
+ * A "reporter" is an agent that Lanekeeper has asked for its member list, together with its latest answer.
+ */
+import { joinMessages, msg, textOf } from "../../base/message.ts";
+import { hasRaft, raftProductOf } from "../../base/products.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
+import { forbidsCut } from "../kinds/findingKinds.ts";
+import { reportedState } from "../members/beliefs.ts";
+import { isServer } from "../members/datacenters.ts";
+import { isGone } from "../members/memberStates.ts";
+import { isAnswering } from "../members/poolFacts.ts";
+import { isObserver } from "../members/role.ts";
+import {
+  addressOf,
+  idsWith,
+  memberName,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type PoolView,
+  type Reporter,
+} from "../pool/poolView.ts";
+import {
+  refusalText,
+  refusalWords,
+  refuseForceLeave,
+  type LeaveFacts,
+  type LeaveRefusal,
+  type ListedAs,
+} from "./mayForceLeave.ts";
+import { copyNotice } from "./safeRemedies.ts";
+
+/** The facts about one member. With `whole`, its entries in the cluster's other pools count too, such as the WAN pool. */
+export function factsOfMember(place: MemberRef, whole?: WholeCluster): LeaveFacts {
+  const elsewhere = whole === undefined ? [] : otherEntries(place, whole);
+  const own = factsIn(place, [{ state: stateAt(place) }, ...listingsAbout(place)]);
+  const others = elsewhere
+    .filter(({ view }) => isAnswering(view))
+    .flatMap((other) => [{ state: stateAt(other), by: other.view.info.name }, ...listingsAbout(other)]);
+  return {
+    ...own,
+    listings: [...own.listings, ...others],
+    isServer: [place, ...elsewhere].some(({ view, id }) => hasRaft(view.info.kind) && isServer(view, id)),
+    mayHaveLeft: isInSuccessorsWay(place),
+  };
+}
+
+/**
+ * The facts about each member that a script removes. `asking` is the side on which it runs. Lists of the other side don't
+ * count, since its members see each other as alive however well they are isolated.
+ */
+export function factsForScript(view: PoolView, asking: ReadonlySet<MemberId>): (id: MemberId) => LeaveFacts {
+  const isOfOtherSide = (states: Uint8Array): boolean => {
+    const alive = idsWith(view, states, stateCode("alive")).filter((id) => !isObserver(view, id));
+    return asking.size > 0 && alive.length > 0 && !alive.some((id) => asking.has(id));
+  };
+  const showsOtherSide = isOfOtherSide(view.columns.state);
+  const reporters = view.reporters.filter(({ member, states }) =>
+    member === undefined ? !isOfOtherSide(states) : asking.has(member),
+  );
+
+  return (id) => {
+    const place = { view, id };
+    const shown = showsOtherSide ? [] : [{ state: stateAt(place) }];
+    return factsIn(place, [...shown, ...currentListings(place, reporters)]);
+  };
+}
+
+/** Why these members can't all be force-left by the rest of the pool, as sentences; "" if they can. */
+export function whyNoForceLeave(view: PoolView, members: readonly MemberId[], whole?: WholeCluster): string {
+  const chosen = new Set(members);
+  const rest = new Set([...Array(view.count).keys()].filter((id) => !chosen.has(id)));
+  const factsOf =
+    members.length === 1 ? (id: MemberId) => factsOfMember({ view, id }, whole) : factsForScript(view, rest);
+
+  const refused = members.flatMap((id) => {
+    const refusal = refuseForceLeave(factsOf(id));
+    return refusal === undefined ? [] : [{ id, refusal }];
+  });
+  // The warning about a running server holds for the whole group.
+  const first = refused.find(({ refusal }) => refusal.kind === "serverRuns") ?? refused[0];
+  if (first === undefined) return "";
+
+  const { length } = refused.filter(({ refusal }) => reasonOf(refusal) === reasonOf(first.refusal));
+  const who = length === 1 ? memberName(view, first.id) : msg`${length} members`;
+  return withCopyNotice(view, first.refusal, refusalText(who, refusalWords(first.refusal, length)));
+}
+
+/** Adds to a refusal's text what is more urgent than any force-leave while Raft is shared. */
+export function withCopyNotice(view: PoolView, { kind }: LeaveRefusal, text: string): string {
+  return textOf(joinMessages([text, kind === "sharedRaft" ? copyNotice(view) : ""]));
+}
+
+function reasonOf(refusal: LeaveRefusal): string {
+  return textOf(refusalWords(refusal).reason);
+}
+
+/**
+ * The members of the side that `id` is on, if a merge has been cut and we see that whole side as gone. Empty otherwise.
+ */
+export function farSideWith({ view, id }: MemberRef): readonly MemberId[] {
+  const side = view.census?.proposed?.find(({ ids }) => ids.includes(id))?.ids ?? [];
+  return side.every((each) => isGone(stateAt({ view, id: each }))) ? side : [];
+}
+
+function factsIn({ view, id }: MemberRef, listings: readonly ListedAs[]): LeaveFacts {
+  return {
+    listings,
+    isServer: hasRaft(view.info.kind) && isServer(view, id),
+    hasNamesake: view.findings.some(({ kind, members }) => kind === "nameConflict" && members.includes(id)),
+    mayShareRaft: view.findings.some(forbidsCut),
+    mayHaveLeft: true,
+  };
+}
+
+/** In a separation, a member of the far side is rightly alive in that side's own pool. */
+function otherEntries(place: MemberRef, whole: WholeCluster): MemberRef[] {
+  if (farSideWith(place).length > 0) return whole.otherPlaces(place);
+  const row = whole.rowOf(place);
+  return row === undefined
+    ? []
+    : whole.placesOf(row).filter(({ view }) => view.info.id !== place.view.info.id);
+}
+
+/** What the reporters say about one member, without its own list and those of its side in a separation. */
+function listingsAbout(place: MemberRef): ListedAs[] {
+  const leaving = new Set([place.id, ...farSideWith(place)]);
+  return currentListings(
+    place,
+    place.view.reporters.filter(({ member }) => member === undefined || !leaving.has(member)),
+  );
+}
+
+function currentListings(place: MemberRef, reporters: readonly Reporter[]): ListedAs[] {
+  const { view, id } = place;
+  return reporters
+    .filter((list) => list.answeredAtMs > 0 && list.problem === undefined && !isBehind(list, place))
+    .map((list) => ({
+      state: reportedState(view, list, id),
+      by: list.member === undefined ? list.address : memberName(view, list.member),
+    }));
+}
+
+/**
+ * Whether the list was read before the member went down, or still has the suspicion that ended in its failure. A large
+ * pool takes minutes to refresh all lists.
+ */
+function isBehind({ answeredAtMs, states, incarnations }: Reporter, { view, id }: MemberRef): boolean {
+  const { stateSinceMs, incarnation } = view.columns;
+  if (!isGone(stateAt({ view, id }))) return false;
+  return (
+    answeredAtMs < (stateSinceMs[id] ?? 0) ||
+    (stateOf(states[id]) === "suspect" && (incarnations[id] ?? 0) <= (incarnation[id] ?? 0))
+  );
+}
+
+/** The old name of a rebuilt server does harm even after it has left, where Raft drops its successor for it. */
+function isInSuccessorsWay({ view, id }: MemberRef): boolean {
+  if (raftProductOf(view.info.kind).raft.removesByAddress !== true || !isServer(view, id)) return false;
+  return idsWith(view, view.columns.state, stateCode("alive")).some(
+    (other) => isServer(view, other) && addressOf(view, other) === addressOf(view, id),
+  );
+}
