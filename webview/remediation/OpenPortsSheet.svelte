@@ -1,11 +1,13 @@
 <script lang="ts">
   /** The rules that open one path, and whether they have worked. Those for the whole cluster are one click further. */
+  import { untrack } from "svelte";
   import { HERE, type ClosedPath } from "../../engine/view/kinds/closedPath.ts";
   import {
     ALLOW_FORMATS,
     type AllowFormat,
     type PortsSheet,
   } from "../../engine/view/separation/commandSheet.ts";
+  import { whileClosed } from "../../engine/view/report/pathAnswers.ts";
   import { pathMark } from "../../engine/view/report/pathMark.ts";
   import { forbidsOpening } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
@@ -21,13 +23,16 @@
 
   let format = $state<AllowFormat>();
   let isForAll = $state(false);
-  /** No member can be asked to try TCP, so only this machine's own connection shows that it is open. */
+  /** No member can be asked to try TCP, so this machine's own connection is the only sign that it is open. */
   let admitsThisMachine = $derived(path?.traffic === "tcp");
   let sheet = $state.raw<PortsSheet>();
   let error = $state("");
 
   const { whole, report, remedy } = $derived(dashboard);
-  const mark = $derived(path && whole && pathMark(path, whole, report));
+  const hasCluster = $derived(whole !== undefined);
+  /** Taken once, when the sheet opens. */
+  const before = $derived(path && hasCluster ? untrack(() => whole && whileClosed(path, whole)) : undefined);
+  const mark = $derived(path && whole && before && pathMark(path, whole, report, before));
   const hasRules = $derived(sheet !== undefined && sheet.groups.length > 0);
 
   /** A merge or a separation takes the rules back. Other changes don't renew them, since the undo must fit what was applied. */

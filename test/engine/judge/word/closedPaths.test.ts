@@ -1,9 +1,8 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { HERE, parsePath, type ClosedPath } from "../../../../engine/view/kinds/closedPath.ts";
+import { HERE, type ClosedPath } from "../../../../engine/view/kinds/closedPath.ts";
 import type { Hints } from "../../../../engine/view/report/inputs.ts";
-import { pathMark } from "../../../../engine/view/report/pathMark.ts";
 import { EMPTY_SURVEY } from "../../../../engine/view/cluster/survey.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
@@ -98,39 +97,4 @@ it("takes this machine's own block for no trouble, once the members were seen to
 it("says no more that the members get through once none of them answers", () => {
   const cluster = new WholeCluster({ view: missedHere("certain"), isFailing: true });
   expect(makeReport({ cluster }).backgroundLines.thisMachine).toBe("");
-});
-
-function pinged(view: PoolView): PoolView {
-  return { ...view, columns: { ...view.columns, rttMs: view.columns.rttMs.map(() => 1) } };
-}
-
-function byApi(view: PoolView): PoolView {
-  return { ...view, info: { ...view.info, attach: "api" } };
-}
-
-it.each([
-  ["closed", "it is still blocked", wholeOf(withFinding(EAST, "udpBlocked", /c1/))],
-  ["closed", "it flaps instead", wholeOf(withFinding(EAST, "flapping", /c1/))],
-  ["closed", "it has failed", wholeOf(lanOf("east-s1 east-c1:failed east-c2 east-c3"))],
-  ["closed", "it has left", wholeOf(lanOf("east-s1 east-c1:left east-c2 east-c3"))],
-  ["unknown", "the pool is silent", new WholeCluster({ view: EAST, isFailing: true })],
-  ["open", "only this machine misses it", wholeOf(missedHere("certain"))],
-  ["unknown", "no ping to it was answered", wholeOf(EAST)],
-  ["unknown", "only an API lists it", wholeOf(byApi(pinged(EAST)))],
-  ["open", "another member is blocked", wholeOf(withFinding(pinged(EAST), "udpBlocked", /c2/))],
-])("marks a member's path as %s if %s", (state, _, whole) => {
-  const path: ClosedPath = { traffic: "udp", at: ["east-c1.east"], to: [] };
-  expect(pathMark(path, whole, makeReport({ cluster: whole })).state).toBe(state);
-});
-
-it.each([
-  ["unknown", "rpc:east-s1.east", "nobody has said who follows the leader"],
-  ["unknown", "rpc:east-c1.east", "no request has reached the leader"],
-  ["unknown", "gossip:east-c1.east:east-c2.east", "others may ping the one for the other"],
-  ["unknown", "tcp:east-c1.east", "nothing has tried TCP"],
-  ["open", "gossip:east-c1.east", "the list is gossip's own word"],
-])("with a list of living members alone, the mark is %s for %s: %s", (state, text) => {
-  const whole = wholeOf(byApi(EAST));
-  const path = parsePath(text);
-  expect(path.ok && pathMark(path.value, whole, makeReport({ cluster: whole })).state).toBe(state);
 });

@@ -1,0 +1,188 @@
+/**
+ * Finds what has answered on a path that was closed. Only an answer by the path's own protocol, between its own hosts,
+ * proves that it is open. If `udp:web-2` was closed, a ping from another member proves it. A ping from this machine
+ * doesn't, because a firewall can admit one host and drop the next.
+ *
+ * The "near" end of a path is its `at`, here web-2.
+ */
+import { t, type Message } from "../../base/message.ts";
+import { endsOf, type Ends } from "../cluster/pathEnds.ts";
+import { leadershipOf } from "../cluster/survey.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
+import { HERE, type ClosedPath, type PathTraffic } from "../kinds/closedPath.ts";
+import { isServer, shownDatacenter } from "../members/datacenters.ts";
+import { isGone } from "../members/memberStates.ts";
+import { isByGossip } from "../members/poolFacts.ts";
+import { memberName, type MemberId } from "../pool/poolView.ts";
+import { areFollowersKnown } from "../pool/raft.ts";
+import { linkMark } from "./linkMarks.ts";
+import { isOnlyMissedHere, type Report } from "./report.ts";
+
+/** The near end while the path was closed, so that an answer from before doesn't count. */
+export interface WhileClosed {
+  readonly atMs: number;
+  readonly gone: readonly MemberId[];
+  /** A view has no time for its last ping, but each answer changes the round trip. */
+  readonly roundTrips: ReadonlyMap<MemberId, number>;
+}
+
+export interface PathAnswer {
+  /** Such as "web-2 answers this machine's pings". */
+  readonly seen: string;
+  /** A sentence about the part of the path that nothing has crossed. Absent if the path is proved open. */
+  readonly untested?: string;
+}
+
+export interface PathFacts extends Ends {
+  readonly path: ClosedPath;
+  /** The near end, in words. */
+  readonly whom: Message;
+  readonly whole: WholeCluster;
+  readonly report: Report;
+  readonly before: WhileClosed;
+}
+
+export function whileClosed(path: ClosedPath, whole: WholeCluster): WhileClosed {
+  const ends = endsOf(path, whole);
+  const near = ends.ok ? ends.value.near : [];
+  return {
+    atMs: Math.max(...whole.pools.map(({ nowMs }) => nowMs)),
+    gone: near.filter((row) => isGone(stateAt(whole.placeOf(row)))),
+    roundTrips: new Map(near.map((row) => [row, roundTripOf(row, whole)])),
+  };
+}
+
+/** Call this only while the near end is listed as alive. */
+export function answerOn(facts: PathFacts): PathAnswer {
+  return facts.path.to.includes(HERE) ? fromThisMachine(facts) : ANSWERS[facts.path.traffic](facts);
+}
+
+const ANSWERS: Readonly<Record<PathTraffic, (facts: PathFacts) => PathAnswer>> = {
+  udp: (facts) =>
+    arePingedByMembers(facts)
+      ? { seen: t`the members' pings reach ${facts.whom}` }
+      : { seen: ownPings(facts) ?? listedAlive(facts), untested: t`UDP from other members wasn't tested.` },
+
+  // No member can be asked to try TCP.
+  tcp: (facts) => ({
+    seen: ownConnections(facts) ?? listedAlive(facts),
+    untested: t`TCP from other members wasn't tested.`,
+  }),
+
+  gossip: (facts) => {
+    // Between two members, the others pass pings on, so both stay alive.
+    if (facts.path.to.length > 0)
+      return { seen: listedAlive(facts), untested: t`The direct path between the two wasn't tested.` };
+    if (arePingedByMembers(facts)) return { seen: t`the members' pings reach ${facts.whom}` };
+    if (haveReturned(facts)) return { seen: t`the members reach ${facts.whom} again` };
+    return {
+      seen: ownPings(facts) ?? listedAlive(facts),
+      untested: t`Pings from other members weren't tested.`,
+    };
+  },
+
+  rpc: (facts) =>
+    facts.near.every((row) => talksToLeader(row, facts))
+      ? { seen: t`the leader is in contact with ${facts.whom}` }
+      : { seen: listedAlive(facts), untested: t`No request was seen to cross the RPC port.` },
+
+  wan: acrossLinks,
+};
+
+function fromThisMachine(facts: PathFacts): PathAnswer {
+  const udp = ownPings(facts);
+  const tcp = ownConnections(facts);
+  if (udp !== undefined && tcp !== undefined) return { seen: t`this machine reaches ${facts.whom} again` };
+  if (udp !== undefined) return { seen: udp, untested: t`No connection over TCP has been answered yet.` };
+  return { seen: tcp ?? listedAlive(facts), untested: t`No ping from this machine has been answered yet.` };
+}
+
+/** A link has two ports: pings and gossip cross one, and requests the other. */
+function acrossLinks(facts: PathFacts): PathAnswer {
+  const { path, near, far, whom, whole, report } = facts;
+  const datacentersOf = (rows: readonly MemberId[]): string[] => [
+    ...new Set(rows.map((row) => shownDatacenter(whole.view, row))),
+  ];
+  const homes = datacentersOf(near);
+  // What crosses a link may go to any server of the datacenter, so it proves nothing about a single one.
+  if (!path.at.every((name) => homes.includes(name)))
+    return haveReturned(facts)
+      ? { seen: t`the other servers reach ${whom} again` }
+      : { seen: listedAlive(facts), untested: t`The path from other datacenters wasn't tested.` };
+
+  const links = homes.flatMap((name) =>
+    datacentersOf(far).flatMap((other) => (other === name ? [] : [linkMark(report, [name, other]).proofs])),
+  );
+  const haveRequests = links.length > 0 && links.every((proofs) => proofs.includes("requests"));
+  const haveGossip = links.length > 0 && links.every((proofs) => proofs.some((each) => each !== "requests"));
+  if (haveRequests && haveGossip) return { seen: t`gossip and requests reach ${whom} again` };
+  if (haveGossip)
+    return { seen: t`gossip reaches ${whom}`, untested: t`Requests weren't tested on every link.` };
+  if (haveRequests)
+    return { seen: t`requests reach ${whom}`, untested: t`Gossip wasn't tested on every link.` };
+  return { seen: listedAlive(facts), untested: t`Not every link between the datacenters was tested.` };
+}
+
+function listedAlive({ whom }: PathFacts): string {
+  return t`the member list shows ${whom} as alive`;
+}
+
+function ownPings({ near, whom, whole, before }: PathFacts): string | undefined {
+  const hasAnswered = (row: MemberId): boolean => {
+    const rttMs = roundTripOf(row, whole);
+    return Number.isFinite(rttMs) && rttMs !== before.roundTrips.get(row);
+  };
+  return near.every(hasAnswered) ? t`this machine's pings reach ${whom}` : undefined;
+}
+
+/** We read a member's list over TCP. */
+function ownConnections({ near, whom, whole, before }: PathFacts): string | undefined {
+  const wasRead = ({ view, id }: MemberRef): boolean =>
+    view.reporters.some(
+      ({ member, problem, answeredAtMs }) =>
+        member === id && problem === undefined && answeredAtMs > before.atMs,
+    );
+  return near.every((row) => inGossip(row, whole).some(wasRead))
+    ? t`this machine connects to ${whom} over TCP`
+    : undefined;
+}
+
+function roundTripOf(row: MemberId, whole: WholeCluster): number {
+  const [place] = inGossip(row, whole);
+  return place?.view.columns.rttMs[place.id] ?? NaN;
+}
+
+function inGossip(row: MemberId, whole: WholeCluster): MemberRef[] {
+  return whole.placesOf(row).filter(({ view }) => isByGossip(view) && !whole.isOutdated(view));
+}
+
+/** The report notes it when other members, at our request, have pinged one that this machine can't reach. */
+function arePingedByMembers({ path: { at }, report }: PathFacts): boolean {
+  const reached = report.notes.filter(isOnlyMissedHere).flatMap(({ closed }) => closed?.at ?? []);
+  return at.length > 0 && at.every((name) => reached.includes(name));
+}
+
+/** A member that had failed is alive again only if the others' probes reach it. */
+function haveReturned({ path, near, whole, before }: PathFacts): boolean {
+  const isBack = ({ view, id }: MemberRef): boolean =>
+    stateAt({ view, id }) === "alive" && (view.columns.returnedAtMs[id] ?? 0) > before.atMs;
+  if (path.traffic === "wan")
+    return near.every((row) =>
+      whole.placesOf(row).some((each) => each.view.info.poolType === "wan" && isBack(each)),
+    );
+  return near.every((row) => before.gone.includes(row) || isBack(whole.placeOf(row)));
+}
+
+/**
+ * The leader calls a follower on its RPC port. Nobody need call the leader's own, and a client's path is tried only if we
+ * ask that very client.
+ */
+function talksToLeader(row: MemberId, { whole, report }: PathFacts): boolean {
+  const servers = leadershipOf(shownDatacenter(whole.view, row), report.survey);
+  if (isServer(whole.view, row))
+    return areFollowersKnown(servers) && servers.leader !== memberName(whole.view, row);
+
+  const isAsked = ({ view, id }: MemberRef): boolean =>
+    view.info.attach === "api" && view.reporters.some(({ member }) => member === id);
+  return servers.proof === "reached" && whole.placesOf(row).some(isAsked);
+}
