@@ -12,6 +12,8 @@ interface Appearance {
   readonly seenMs: number;
   /** The time of the last answer that didn't list it yet. */
   readonly unseenMs: number;
+  /** It had left or failed when it was first listed. So it hasn't arrived: one more member merely remembers it. */
+  readonly wasGone: boolean;
 }
 
 /** Answers have listed the member without a join time. */

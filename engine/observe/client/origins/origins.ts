@@ -169,6 +169,7 @@ export class Origins {
         state: "listed",
         seenMs: columns.firstSeenMs[this.seen] ?? nowMs,
         unseenMs: this.answeredAtMs,
+        wasGone: isGone(this.viewBuilder.state(this.seen)),
       });
     this.answeredAtMs = nowMs;
     this.findAnnouncedAgain(nowMs, known);
@@ -295,7 +296,8 @@ export class Origins {
 
   /** Writes each newcomer's origin, taking into account the members that appeared with it. */
   private writeOrigins(nowMs: number): boolean {
-    const foreigners = [...this.newcomers].filter(([, each]) => this.provesMerge(each));
+    const arrived = [...this.newcomers.values()].filter(({ wasGone }) => !wasGone);
+    const foreigners = [...this.newcomers].filter(([, each]) => this.provesMerge(each, arrived));
     const isMerged = [...foreigners.map(([id]) => id), ...this.cameBefore].some((id) =>
       isPresent({ state: this.viewBuilder.state(id) }),
     );
@@ -313,9 +315,7 @@ export class Origins {
     const arrivedInMerge = (each: Newcomer): boolean =>
       isAtMerge(each.seenMs) && isOfOtherPool(each, gapMin, nowMs);
 
-    const arrivals = [...this.newcomers.values()].filter((each): each is Announced =>
-      hasJoined(each, "here"),
-    );
+    const arrivals = arrived.filter((each): each is Announced => hasJoined(each, "here"));
     // The member that caused the merge announced the later of the two clocks. If none of ours did, a newcomer did.
     const joiners = arrivals.filter(
       (each) => isAtMerge(each.seenMs) && !arrivedInMerge(each) && each.gaps.after < gapMin,
@@ -345,13 +345,11 @@ export class Origins {
   }
 
   /** Whether the newcomer proves a merge. A pool has at least two members, so a second newcomer must fit. */
-  private provesMerge(one: Newcomer): boolean {
-    const fits = this.secondOf(one);
+  private provesMerge(one: Newcomer, arrived: readonly Newcomer[]): boolean {
+    const fits = one.wasGone ? undefined : this.secondOf(one);
     if (fits === undefined) return false;
     const withinMs = hasJoined(one, "elsewhere") ? LOST_MS : MERGE_MS;
-    for (const other of this.newcomers.values())
-      if (other !== one && isNear(one, other, withinMs) && fits(other)) return true;
-    return false;
+    return arrived.some((other) => other !== one && isNear(one, other, withinMs) && fits(other));
   }
 
   /** The test that a second newcomer must pass to prove a merge with this one; undefined if none can. */
@@ -384,7 +382,7 @@ export class Origins {
       one.state === "silent"
         ? nowMs - one.silence.sinceMs >= (one.silence.isConfirmed ? MERGE_MS : LOST_MS)
         : hasJoined(one, "elsewhere");
-    if (!isPassive || this.isInvited(one)) return false;
+    if (!isPassive || one.wasGone || this.isInvited(one)) return false;
     const joiners = arrivals.filter((each) => isNear(one, each, MERGE_MS));
     return joiners.length > 0 && !joiners.some(({ mayBeOurs }) => mayBeOurs);
   }

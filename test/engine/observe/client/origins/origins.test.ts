@@ -91,3 +91,32 @@ it.each([
     );
   },
 );
+
+it.each([
+  ["left", "here"],
+  ["failed", "here"],
+  ["alive", "bridge"],
+] as const)(
+  "an old name that is first listed as %s gives a new member beside it the origin %s",
+  (state, origin) => {
+    const viewBuilder = newViewBuilder();
+    const origins = new Origins(viewBuilder);
+    for (const [second, time, others] of [
+      [0, 9, {}],
+      [10, 9, {}],
+      [15, 9, { old: 4 }],
+      [20, 10, { old: 4, fresh: 9 }],
+    ] as const) {
+      const known = new Map(Object.entries({ a1: 6, a2: 7, a3: 8, ...others }));
+      for (const name of known.keys())
+        viewBuilder.setBelief(
+          viewBuilder.table.idOf(name, second * 1_000),
+          name === "old" ? state : "alive",
+          1,
+          0,
+        );
+      origins.handleAnswer(second * 1_000, "10.1.0.1:8301", { time, known, left: new Set() });
+    }
+    expect(ORIGINS[viewBuilder.table.columns.origin[viewBuilder.table.idOf("fresh", 0)] ?? 0]).toBe(origin);
+  },
+);
