@@ -61,7 +61,7 @@ export interface RaftConfiguration extends RaftAnswer {
 export interface OneSided {
   readonly lister: Member;
   readonly unlisting: Member;
-  /** Time between the first and the last answer of the unlisting member that lacked the lister, ms. */
+  /** How long the answers of the two have differed in this way, ms. */
   readonly forMs: number;
 }
 

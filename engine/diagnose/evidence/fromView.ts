@@ -1,6 +1,7 @@
 /** The evidence in a watched pool: its rows as one list, and reporters that don't list each other. */
 import { agentFacts, NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { ORIGINS } from "../../view/pool/columns.ts";
+import { isActive } from "../../view/members/memberStates.ts";
 import { ALERTMANAGER, isRingView, retriesMs, ringRoles, systemOf } from "../../view/members/ringRoles.ts";
 import {
   stateCode,
@@ -128,8 +129,15 @@ function beganAs(members: readonly Member[]): string {
   return datacenters.every((each) => each === only) && first.length >= BEGINNERS_MIN ? only : "";
 }
 
-/** For each pair of reporters: since when the first has been present but unlisted by the second, ms since 1970. */
-export type Gaps = ReadonlyMap<string, number>;
+/** One reporter is present, but another doesn't list it. */
+interface Gap {
+  /** How long the first has meanwhile listed the second as running, ms. During a cut neither does, so that doesn't count. */
+  readonly forMs: number;
+  /** Up to when that is counted, ms since 1970; undefined while the count stands still. */
+  readonly countedToMs?: number;
+}
+
+export type Gaps = ReadonlyMap<string, Gap>;
 
 /** Pairs of reporters of which only one lists the other, and the gaps to pass in next time. */
 export function oneSided(
@@ -147,7 +155,7 @@ export function oneSided(
     .slice(0, REPORTERS_MAX);
 
   const pairs: OneSided[] = [];
-  const gaps = new Map<string, number>();
+  const gaps = new Map<string, Gap>();
   for (const lister of asked) {
     for (const other of asked) {
       const listerId = lister.member;
@@ -160,16 +168,28 @@ export function oneSided(
       if (!shouldBeListed || (other.states[listerId] ?? 0) !== stateCode("unknown")) continue;
 
       const pairKey = `${listerId} ${otherId}`;
-      const sinceMs = before.get(pairKey) ?? other.answeredAtMs;
-      gaps.set(pairKey, sinceMs);
-
       const isListerOutdated = lister.answeredAtMs < other.answeredAtMs - LATELY_MS;
-      if (state !== "alive" || lister.states[otherId] !== stateCode("alive") || isListerOutdated) continue;
-      if (pairs.length >= ONE_SIDED_MAX) continue;
-      const forMs = other.answeredAtMs - sinceMs;
-      pairs.push({ lister: reader.member(view, listerId), unlisting: reader.member(view, otherId), forMs });
+      const listedAs = stateOf(lister.states[otherId]);
+      const isUneven = isActive(listedAs) && !isListerOutdated;
+      const last = before.get(pairKey) ?? { forMs: 0 };
+      const gap = isUneven ? counted(last, lister, other) : { forMs: last.forMs };
+      gaps.set(pairKey, gap);
+
+      if (isUneven && state === "alive" && listedAs === "alive" && pairs.length < ONE_SIDED_MAX)
+        pairs.push({
+          lister: reader.member(view, listerId),
+          unlisting: reader.member(view, otherId),
+          forMs: gap.forMs,
+        });
     }
   }
 
   return { pairs, gaps };
+}
+
+/** The count begins with the later of the two answers, and grows with each further one that lacks the lister. */
+function counted({ forMs, countedToMs }: Gap, lister: Reporter, other: Reporter): Gap {
+  const fromMs = countedToMs ?? Math.max(lister.answeredAtMs, other.answeredAtMs);
+  const toMs = Math.max(fromMs, other.answeredAtMs);
+  return { forMs: forMs + toMs - fromMs, countedToMs: toMs };
 }
