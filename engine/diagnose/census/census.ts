@@ -4,7 +4,7 @@
  * are also the sides that firewall rules and runbooks offer.
  */
 import { groupBy } from "../../base/collections.ts";
-import { expectedServers, isServer, type Member } from "../evidence/member.ts";
+import { expectedServers, isClient, isServer, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import { groupNames } from "../../view/text/groupNames.ts";
 import type { RaftPeer } from "../../view/pool/poolView.ts";
@@ -155,6 +155,24 @@ export function isWhole(group: readonly Member[], all: readonly Member[]): boole
 /** The size of the set that a server belongs to. */
 export function setSize(server: Member): number {
   return expectedServers(server) || USUAL_SERVERS;
+}
+
+/** Whether the group's servers could have held a first election by themselves: as many as one of them expects. */
+export function couldBootstrap(group: readonly Member[]): boolean {
+  const expects = group.filter(isServer).map(expectedServers);
+  return expects.some((expect) => expect > 0 && expect <= expects.length);
+}
+
+/**
+ * Whether a group that has joined `others` may have come with a leader. Two servers that expect three may have lost the
+ * third, but two that expect five are less than half. Servers that expect nothing never hold a first election. They count
+ * only if the setting may have been removed since: they have clients, or the others lack it too.
+ */
+export function mayHaveLeader(group: readonly Member[], others: readonly Member[]): boolean {
+  const expects = group.filter(isServer).map(expectedServers);
+  const mayBeRemoved =
+    group.some(isClient) || others.filter(isServer).every((server) => expectedServers(server) === 0);
+  return expects.some((expect) => (expect === 0 ? mayBeRemoved : expect <= 2 * expects.length));
 }
 
 /**

@@ -1,11 +1,19 @@
 /** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { mayHaveLeader } from "../census/census.ts";
 import { sidesOfPause } from "../census/clusters.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts } from "../census/raftState.ts";
 import { firstSeen, joinedHere, WAVE_MS } from "../evidence/arrivals.ts";
-import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
+import {
+  isPresent,
+  isServer,
+  isWanSelf,
+  sidesByOrigin,
+  type Member,
+  type SidesByOrigin,
+} from "../evidence/member.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
@@ -122,6 +130,12 @@ function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { ev
   const hasOwnServer = own.some(isServer);
   // Clients that found each other before they found a server weren't a cluster.
   if (!PRODUCTS[pool.product].onlyServersGossip && hasOwnServer && !hasOtherServer) return undefined;
+  // Nor were servers that had no leader. Those that have died since count, and gossip may have forgotten their tags.
+  const dead = sidesByOrigin(pool.members.filter((member) => !isPresent(member)))?.came ?? [];
+  const theirs = [...came, ...either, ...dead];
+  const wereLeaderless = dead.every(({ known }) => known !== "nothing") && !mayHaveLeader(theirs, own);
+  if (hasOwnServer && hasOtherServer && wereLeaderless) return undefined;
+
   const state = came.some(isServer) ? stateBetween({ a: own, b: came }, evidence.raft) : "unread";
   const raft = hasOwnServer && hasOtherServer ? state : "apart";
   return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), subject: aboutSidesIn(name), raft };

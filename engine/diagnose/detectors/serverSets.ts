@@ -8,6 +8,7 @@ import { joinMessages, listed, msg, type Message, type Sentence } from "../../ba
 import { PRODUCTS } from "../../base/products.ts";
 import type { Certainty } from "../../view/kinds/findingKinds.ts";
 import type { RaftPeer } from "../../view/pool/raft.ts";
+import { couldBootstrap, mayHaveLeader } from "../census/census.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
@@ -108,6 +109,7 @@ function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
     members.filter((one) => servers.includes(one)).length;
   const { earlier = [], newcomers = [], isFromOtherNetworks = false } = largestWave(pool, pool.present) ?? {};
   if (countServers(earlier) === 0 || countServers(newcomers) === 0) return undefined;
+  if (!mayHaveLeader(newcomers, earlier)) return undefined;
 
   // a-1 alone expects three, so it has no Raft yet: the newcomers are the ones it was waiting for.
   const startMs = firstSeen(newcomers) ?? 0;
@@ -117,8 +119,9 @@ function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   // Servers that bring clients were a pool before. Servers alone may be replacements.
   const hasClients = newcomers.some(isClient);
   const expects = [...new Set(servers.map(({ agent }) => agent.expect))];
-  const isStrong = hasClients && (isFromOtherNetworks || expects.length > 1);
-  const isWeak = isFromOtherNetworks && (countServers(newcomers) > 1 || expects.length > 1);
+  const isWholeSet = couldBootstrap(newcomers);
+  const isStrong = hasClients && (isFromOtherNetworks || (isWholeSet && expects.length > 1));
+  const isWeak = isFromOtherNetworks && countServers(newcomers) > 1;
   if (!isStrong && !isWeak) return undefined;
 
   const reasons = [
@@ -130,6 +133,7 @@ function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   return {
     certainty: isStrong ? "likely" : "possible",
     evidence: joinMessages(reasons, "; "),
+    isByLooks: !isStrong,
     foreign: newcomers,
   };
 }
@@ -226,24 +230,26 @@ function moreThanExpected({ servers, listed: all }: RaftGroup, pool: Pool): Sign
   if (found === undefined) return undefined;
   const sets = found.clusters.map(({ members }) => members);
 
-  // One set in 10.1.0.0/24 and one in 10.2.0.0/24, unless we saw one of them join server by server.
-  const subnets = [...new Set(sets.flat().map(({ ip }) => subnetOf(ip)))];
-  const areTwoSubnets = found.by.includes("network") && subnets.length === 2;
-  const areSizesKnown = servers.every(({ agent }) => agent.expect > 0);
-  const areTwoSites = areTwoSubnets && areSizesKnown && !sets.some((set) => set.every(joinedHere));
-
   // shop-* and mail-*. With blue-* and green-*, the census only asks.
   const haveUnrelatedNames = found.by.includes("name") && !areGenerations(sets);
+
+  // One set in 10.1.0.0/24 and one in 10.2.0.0/24, unless we saw one of them join server by server. Replacements move
+  // to a new subnet too, but they bring no clients. Nomad's pool shows none, so there the names must differ.
+  const subnets = [...new Set(sets.flat().map(({ ip }) => subnetOf(ip)))];
+  const isSite = (subnet: string): boolean =>
+    PRODUCTS[pool.product].onlyServersGossip
+      ? haveUnrelatedNames
+      : pool.present.some((member) => isClient(member) && subnetOf(member.ip) === subnet);
+  const areTwoSubnets = found.by.includes("network") && subnets.length === 2 && subnets.every(isSite);
+  const areSizesKnown = servers.every(({ agent }) => agent.expect > 0);
+  const areTwoSites = areTwoSubnets && areSizesKnown && !sets.some((set) => set.every(joinedHere));
   if (!areTwoSites && !haveUnrelatedNames) return undefined;
 
-  const hasClients = (subnet: string): boolean =>
-    PRODUCTS[pool.product].onlyServersGossip ||
-    pool.present.some((member) => isClient(member) && subnetOf(member.ip) === subnet);
   const foreign = new Set(sets.slice(1).flatMap((set) => set.map(({ name }) => name)));
   return {
     certainty: "possible",
     evidence: msg`${sets.flat().length} servers in ${listed(found.clusters.map(({ name }) => name))}: each group is a whole set by itself`,
-    isByLooks: !areTwoSites || !subnets.every(hasClients),
+    isByLooks: !areTwoSites,
     foreign: servers.filter(({ name }) => foreign.has(name)),
   };
 }

@@ -244,12 +244,15 @@ describe("kind R, server sets of one datacenter name", () => {
       region(["a", "b", "c"], "10.1.0", "global"),
       region(["d", "e", "f"], "10.2.0", "global"),
     ];
-    const finding = only(evidence([[...own, ...other]]));
-    expect(finding).toMatchObject({ kind: "raft", certainty: "possible", id: "mix/R/global" });
-    expect(finding.step).toBe("saveNomadRaft");
+    // A replacement in a new subnet looks the same, so without lanes the census asks.
+    expect(told(evidence([[...own, ...other]]))).toEqual([]);
     expect(told(evidence([[...own, ...region(["d", "e", "f"], "10.2.0", "eu")]]))).toEqual([]);
     const lanes = [lane("10.1.0.0/24"), lane("10.2.0.0/24")];
-    expect(told(evidence([[...own, ...other]]), lanes)[0]).toBe("raft likely");
+    expect(findingsIn(evidence([[...own, ...other]]), lanes)[0]).toMatchObject({
+      kind: "raft",
+      certainty: "likely",
+      step: "saveNomadRaft",
+    });
     expect(told(evidence([[...own, ...region(["d"], "10.2.0", "eu")]]), lanes)).toEqual([
       "federation certain",
     ]);
