@@ -73,6 +73,7 @@ export { canPractice } from "./remediate/runbook/commands/practiceCommands.ts";
 export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/testCluster/testCluster.ts";
 export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
+export { KnownClusters } from "./observe/cluster/knownClusters.ts";
 export { ClusterWatch, type ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
   isNamed,

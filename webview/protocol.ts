@@ -247,6 +247,8 @@ export function requestSchemas() {
     whoChanged: v.strictObject({ path: v.string(), line: index, address: shortText }),
     /** The two sides of a doubtful merge are meant to be one pool, or not after all. */
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean(), pool }),
+    /** The pool's present ID and members are right, although others are remembered. */
+    acceptChange: v.strictObject({ pool }),
     ...runbookSchemas(shortText, memberIds),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS), pool }),

@@ -83,6 +83,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
       await vscode.env.clipboard.writeText(text);
     },
     sayOnePool: ({ pool = poolId, finding, isMeant }) => sessions.setMeant(pool, finding, isMeant),
+    acceptChange: ({ pool = poolId }) => Promise.resolve(services.statuses.acceptChange(pool)),
     showLog: () => Promise.resolve(log.show()),
     closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),

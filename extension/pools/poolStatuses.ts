@@ -63,7 +63,7 @@ export class PoolStatuses implements vscode.Disposable {
     private readonly stories: Stories,
     raftReaders: () => readonly PoolSession[],
   ) {
-    this.watch = new ClusterWatch(hostOf(sessions, stories, raftReaders), Date.now);
+    this.watch = new ClusterWatch(hostOf(sessions, stories, raftReaders), Date.now, sessions.known);
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
@@ -114,6 +114,14 @@ export class PoolStatuses implements vscode.Disposable {
       return condition.value;
     });
     this.stories.accept(namedIn(cluster).pool.id, conditions, isAccepted);
+    this.renew();
+  }
+
+  /** Remembers the pool's present ID and members in place of the earlier ones. */
+  acceptChange(poolId: string): void {
+    const session = this.sessions.get(poolId);
+    if (session === undefined) throw new Error(t`Observe the pool again first.`);
+    this.watch.acceptChange(session);
     this.renew();
   }
 

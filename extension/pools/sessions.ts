@@ -5,6 +5,7 @@ import {
   escapeControlChars,
   fromPublicFields,
   isNamed,
+  KnownClusters,
   mayBeOnePool,
   namedId,
   testClusterOf,
@@ -50,6 +51,8 @@ import { StoredClusters } from "./storedClusters.ts";
 const KNOWN_POOLS = "lanekeeper.knownPools";
 /** Workspace state entry: by pool id, the groups that the user declared to be one pool. */
 const MEANT = "lanekeeper.meantPools";
+/** Workspace state entry: the ID and the members of each cluster that was observed. */
+const CLUSTER_IDS = "lanekeeper.clusterIds";
 const POOLS_REMEMBERED_MAX = 50;
 /** The setting in which a team lists its pools. */
 export const POOLS_SETTING = "lanekeeper.pools";
@@ -77,6 +80,7 @@ export class Sessions implements vscode.Disposable {
 
   readonly memories: PoolMemories;
   readonly stored: StoredClusters;
+  readonly known: KnownClusters;
 
   /** Pools from other extensions, by the id of their provider. */
   private readonly provided = new Map<string, readonly KnownPool[]>();
@@ -99,6 +103,10 @@ export class Sessions implements vscode.Disposable {
   ) {
     this.memories = new PoolMemories(memento);
     this.stored = new StoredClusters(memento);
+    this.known = new KnownClusters(
+      memento.get(CLUSTER_IDS, []),
+      (all) => void memento.update(CLUSTER_IDS, all),
+    );
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(POOLS_SETTING)) this.declared = this.readDeclared();
@@ -361,6 +369,7 @@ export class Sessions implements vscode.Disposable {
     await this.stored.set([id]);
     await this.stored.setFederation(id, undefined);
     await this.memories.forget(id);
+    this.known.forget(id);
     await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
     await this.memento.update(
       KNOWN_POOLS,

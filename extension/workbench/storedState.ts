@@ -22,6 +22,7 @@ const VERSIONS = "lanekeeper.versions";
 export const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
   "lanekeeper.clusters": t`remembered clusters`,
+  "lanekeeper.clusterIds": t`the IDs of clusters`,
   "lanekeeper.federations": t`the names of federations`,
   "lanekeeper.attachedPools": t`the pools of the last session`,
   "lanekeeper.attachedRanges": t`the IP ranges of the last session`,

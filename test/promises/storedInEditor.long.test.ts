@@ -155,7 +155,14 @@ it("leaves secrets of a newer release alone, and says why the pool cannot be rea
   expect(await storage.get(`lanekeeper.token.${POOL}`)).toBeUndefined();
 });
 
-const everything = { ...watch, ...cluster, ...workspace, ...federation, ...global };
+const everything = {
+  ...watch,
+  ...cluster,
+  ...workspace,
+  ...federation,
+  ...global,
+  ...storedIn("vscode-cluster-ids.json"),
+};
 
 it("has a sample of everything that the extension stores", () => {
   expect(Object.keys(everything).sort()).toEqual(Object.keys(TITLES).sort());

@@ -304,8 +304,13 @@ export const OUTPUT_SCHEMA = {
           pairsTried: about("ordered pairs for which a member reported on a ping", whole),
           cost: record({ requests: whole, bytes: whole, durationMs: whole }),
           otherDatacenters: about("through Consul's API", list(otherDatacenter)),
+          clusterId: about("through an API: Consul's trust domain, or the IDs of Nomad's keys", list(text)),
+          serverIds: about(
+            "the ID that each running server has; with --cidr, the other servers are asked too",
+            list(record({ name: text, isTested: { type: "boolean" }, clusterId: list(text) }, ["clusterId"])),
+          ),
         },
-        ["otherDatacenters"],
+        ["otherDatacenters", "clusterId", "serverIds"],
       ),
     ),
     checkJoin: about(

@@ -4,6 +4,7 @@
  */
 import type { Message } from "../../base/message.ts";
 import type { StepFacts } from "../../view/kinds/findingKinds.ts";
+import type { Surprise } from "../../view/pool/clusterIds.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import type { MemberId, PoolType, PoolView } from "../../view/pool/poolView.ts";
 import type { FailedStart, Failure } from "./failure.ts";
@@ -176,6 +177,8 @@ export interface Evidence extends RingReadings {
   readonly oneSided: readonly OneSided[];
   readonly claims: readonly NameClaim[];
   readonly returns: readonly Return[];
+  /** How a watched pool differs from the clusters that were seen earlier. */
+  readonly surprises: readonly Surprise[];
   /** Signals from a source that talks to the members. If empty, signals are derived from the lists and logs. */
   readonly signals: readonly PoolSignals[];
 }
@@ -198,6 +201,7 @@ export const NO_EVIDENCE: Evidence = {
   oneSided: [],
   claims: [],
   returns: [],
+  surprises: [],
   signals: [],
 };
 

@@ -1,4 +1,5 @@
 /** The list of all detectors. */
+import { clusterIds } from "../detectors/clusterIds.ts";
 import { cutRaft } from "../detectors/cutRaft.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { differentData } from "../detectors/differentData.ts";
@@ -52,6 +53,7 @@ import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "../h
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 export const DETECTORS: readonly Detector[] = [
   onePool,
+  clusterIds,
   poolClock,
   lanWanMerge,
   sharedRaft,

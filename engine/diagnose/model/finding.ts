@@ -50,6 +50,8 @@ export interface Finding extends Pick<StepSituation, "isEffect" | "affected"> {
   readonly isByLooks?: boolean | undefined;
   /** Its log line has a cause on the agent's own host. */
   readonly isLocal?: boolean;
+  /** It rests on what is remembered of a cluster, and ends if the user accepts the change. */
+  readonly mayAccept?: true;
 }
 
 /** The facts used to choose and word a first step. */
@@ -115,6 +117,7 @@ export function toPlain(finding: Finding): PlainFinding {
     certainty,
     ...(checks.includes("lanes") ? { needsLanes: true } : {}),
     ...(step === "cut" ? { mayCut: true } : {}),
+    ...(finding.mayAccept && { mayAccept: true }),
     sentence: escape(finding.sentence),
     evidence: finding.evidence.map(escape),
     toBeCertain: escape(checksText(checks, finding.program)),

@@ -371,6 +371,23 @@ export const FIRST = {
     ),
     NO_RULES,
   ],
+  returnStrays: ({ members = [], program }) => [
+    say(msg`Stop ${namesOf(members)}, and correct ${setting(program, "join")} there.`),
+    caution(
+      msg`Before the next start, delete serf/local.snapshot there, or that agent joins the two clusters.`,
+    ),
+    say(msg`If the move was intended, ${CLI.acceptMove}.`),
+    NO_RULES,
+  ],
+  copyOrAccept: ({ program }) => [
+    ...copy(program, msg`If you didn't plan that, copy Raft's folder on every server, now:`),
+    say(msg`If you did, ${CLI.acceptId}.`),
+    detail(
+      program === "nomad"
+        ? msg`The ID also changes once all earlier keys have been rotated out.`
+        : msg`A datacenter that becomes a secondary also gets another ID, that of its primary.`,
+    ),
+  ],
   removeWanJoins: msg`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,
   removeNomadJoins: msg`If these regions shouldn't be federated, remove the other region's servers from \`server_join\` on the servers of both. Don't do anything else yet.`,
   renameOne: [

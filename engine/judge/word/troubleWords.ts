@@ -68,6 +68,7 @@ const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>
     count === 0
       ? msg`A ring of ${place} has unhealthy instances`
       : msg`${who} ${count}{is|are} unhealthy in a ring of ${place}`,
+  replacedData: ({ place }) => msg`The data of ${place} was replaced or rebuilt`,
   split: ({ place }) => splitIn(place),
   cutOff: ({ pool, who }) => msg`${who} runs, but is probably cut off from ${pool}`,
 };

@@ -2,6 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { howToConfirm } from "../../diagnose/steps/findingText.ts";
 import { CLI } from "../../view/text/commandWords.ts";
+import type { IdReading } from "../../view/pool/clusterIds.ts";
 import type { FederatedDatacenter } from "../../view/pool/otherDatacenters.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
@@ -9,7 +10,11 @@ import { gapsIn, toAssessment, toCheckVerdict } from "../../view/report/released
 import { findingsIn, type Report } from "../../view/report/report.ts";
 import type { CheckRun } from "./checkRun.ts";
 
-export function checkJson({ scope, poolSize, members, pairs, pairsTried, cost }: CheckRun, report: Report) {
+export function checkJson(
+  { scope, poolSize, members, pairs, pairsTried, cost }: CheckRun,
+  report: Report,
+  ids?: IdReading,
+) {
   return {
     version: 1,
     verdict: toCheckVerdict(report),
@@ -25,6 +30,8 @@ export function checkJson({ scope, poolSize, members, pairs, pairsTried, cost }:
     pairs,
     pairsTried,
     cost,
+    clusterId: ids?.own,
+    serverIds: ids?.servers.map(({ name, id }) => ({ name, isTested: id !== undefined, clusterId: id })),
     otherDatacenters: report.survey.federated?.datacenters.map(toPublicDatacenter),
   };
 }

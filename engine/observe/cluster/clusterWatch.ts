@@ -1,4 +1,5 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft and rings among them. */
+import { withPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import { asOnePool } from "../../view/separation/declaredPools.ts";
@@ -18,6 +19,7 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, meantIn, rangesLeftOut } from "./clusterFinder.ts";
 import { FederatedPools, type UnreadPool } from "./federatedPools.ts";
+import { KnownClusters, type SeenPool } from "./knownClusters.ts";
 import {
   isNamed,
   isReachedAlike,
@@ -48,6 +50,7 @@ export class ClusterWatch<Own extends Session> {
   constructor(
     private readonly host: SessionHost<Own>,
     private readonly clock: () => number,
+    private readonly known = new KnownClusters(),
   ) {
     this.finder = new ClusterFinder(host);
     this.federatedPools = new FederatedPools(host, clock);
@@ -65,12 +68,21 @@ export class ClusterWatch<Own extends Session> {
     for (const session of sessions) {
       const others =
         groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
+      const seen = this.seenOf(session);
+      const surprises = seen === undefined ? [] : this.known.compare(seen);
       this.shareWith(session, {
         ...this.raftFor(session),
+        ...(surprises.length > 0 && { surprises }),
         ...(others.length > 0 && { rings: ringsOf(others) }),
       });
     }
     return this.federatedPools.renew();
+  }
+
+  /** The user says that this pool's members and ID are right as they are now. It shows after the next `renew`. */
+  acceptChange(session: Own): void {
+    const seen = this.seenOf(session);
+    if (seen !== undefined) this.known.accept(seen);
   }
 
   clusters(): ObservedCluster<Own>[] {
@@ -144,6 +156,18 @@ export class ClusterWatch<Own extends Session> {
     const named = sessions.find((each) => each.pool.id === namedId(pool.id))?.view;
     const api = named && apis.find((each) => isApiOf(named, each));
     return api === undefined ? own : { configurations: [], answers: forwardedFor(view, api) };
+  }
+
+  private seenOf({ pool, view, role }: Own): SeenPool | undefined {
+    if (view === undefined || role === "followed") return undefined;
+    // Both clusters may be called "dc1 LAN", so the address is part of the name.
+    const address = withPort(pool.host, pool.port);
+    const isOwnName = !/ [LW]AN$/.test(pool.name) && !pool.name.includes(pool.host);
+    return {
+      poolId: pool.id,
+      view: this.host.isOnePool === true ? asOnePool(view) : view,
+      nameFor: (datacenter) => (isOwnName ? pool.name : t`${datacenter} at ${address}`),
+    };
   }
 
   private sourceOf(session: Own, { main, compared = [] }: SessionGroup<Own>): ClusterSource {

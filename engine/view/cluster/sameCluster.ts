@@ -17,6 +17,7 @@ import { serversOf } from "./linkedPools.ts";
 import { isActive } from "../members/memberStates.ts";
 import { isAnswering, isRaftOnly } from "../members/poolFacts.ts";
 import { rpcAddressOf } from "../members/role.ts";
+import type { Surprise } from "../pool/clusterIds.ts";
 import type { RaftAnswer } from "../pool/raft.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "../pool/poolView.ts";
 
@@ -27,6 +28,8 @@ export interface SharedRaft {
   readonly answers: readonly RaftAnswer[];
   /** For Loki, Mimir and Tempo, which have no Raft: the hash rings that the cluster's other sources have read. */
   readonly rings?: RingReadings;
+  /** How the pool differs from the clusters that were seen earlier. Absent if it doesn't. */
+  readonly surprises?: readonly Surprise[];
 }
 
 /**

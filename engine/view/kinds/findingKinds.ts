@@ -130,6 +130,7 @@ export const KINDS = {
     check: "merges",
     nature: "merge",
     runbook: { title: msg`bridging agent`, detail: msg`One agent is in both pools.` },
+    when: [{ otherExplanation: "moved", step: "returnStrays" }],
     step: "stopBridge",
   },
 
@@ -208,6 +209,7 @@ export const KINDS = {
     nature: "fault",
     step: "saveEachServer",
   },
+  replacedData: { title: msg`Replaced data`, check: "merges", nature: "fault", step: "copyOrAccept" },
   sharedNodeId: {
     title: msg`One node ID, two agents`,
     check: "members",

@@ -114,6 +114,7 @@ export interface StepFacts {
    * Another explanation that the evidence doesn't rule out. `findingKinds.ts` has the first step for each.
    * - `intended`: the members are meant to share one pool.
    * - `misnamed`: only their names suggest that the members belong to another product.
+   * - `moved`: the members were moved here from another cluster on purpose.
    * - `namedTwice`: the user gave two addresses of the same pool.
    * - `oneAgent`: a single agent is in the wrong pool, and the pools as a whole haven't merged.
    * - `otherKey`: the refused agent belongs here, but has another gossip key.
@@ -123,6 +124,7 @@ export interface StepFacts {
   readonly otherExplanation?:
     | "intended"
     | "misnamed"
+    | "moved"
     | "namedTwice"
     | "oneAgent"
     | "otherKey"

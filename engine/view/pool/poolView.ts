@@ -267,6 +267,8 @@ export interface FindingRow {
   readonly needsLanes?: true;
   /** Set if the first step is to cut the sides apart with firewall rules. */
   readonly mayCut?: true;
+  /** Set if it rests on what is remembered of a cluster, and ends if the user accepts the change. Not in recordings. */
+  readonly mayAccept?: true;
   /** The first safe step. */
   readonly firstStep: Message;
   /** Absent in older recordings. */

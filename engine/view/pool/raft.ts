@@ -9,6 +9,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { PathFault } from "../kinds/kindRow.ts";
+import type { IdReading } from "./clusterIds.ts";
 
 /** Source: consul /v1/operator/raft/configuration. */
 export interface RaftPeer {
@@ -63,6 +64,8 @@ export interface RaftAnswer {
   readonly peerings?: readonly Peering[] | undefined;
   /** The ID of Consul's service mesh. It is stored in Raft, and federated datacenters share it. */
   readonly clusterId?: string | undefined;
+  /** The cluster's ID as the agent and each server have it now. Only in a watch's answer from an API. */
+  readonly ids?: IdReading | undefined;
 }
 
 interface AutopilotFacts {

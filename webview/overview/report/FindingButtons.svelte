@@ -58,6 +58,8 @@
           isMeant: true,
         }),
     ],
+    acceptId: [t`Accept the New ID`, acceptChange],
+    acceptMembers: [t`They Belong Here`, acceptChange],
     copySummary: [t`Copy Incident Summary`, copySummary],
     saveReport: [t`Save Incident Report…`, command("saveReport")],
     checkHealth: [t`Check Pool Health…`, command("checkHealth")],
@@ -75,6 +77,10 @@
     actions[1]?.id === "rules" && !situation.hasRunbook && isIsolationNext(own, finding),
   );
   const buttonCount = $derived(hasRulesButton ? 2 : 1);
+
+  function acceptChange(): void {
+    dashboard.send("acceptChange", { pool: source.view.info.id });
+  }
 
   function showMembers(): void {
     dashboard.openMember(finding.members[0]);

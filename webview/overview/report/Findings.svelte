@@ -18,7 +18,7 @@
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { CERTAINTY_LABELS, toBeCertainText } from "../../words.ts";
-  import { runbookStepFor } from "./findingActions.ts";
+  import { leadsWithButtons, runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
   import TestStep from "./TestStep.svelte";
@@ -114,7 +114,7 @@
       {#if finding.toBeCertain !== ""}<p class="quiet">
           <Sentence text={toBeCertainText(source.view, source.finding)} />
         </p>{/if}
-      {#if problem !== lead || !isMerge(finding)}<FindingButtons {finding} {whole} />{/if}
+      {#if problem !== lead || !leadsWithButtons(finding)}<FindingButtons {finding} {whole} />{/if}
       {#if evidence.length > 0}
         <details class="quiet" open={isAboutHealth(finding)}>
           <summary>{t`Evidence`}</summary>

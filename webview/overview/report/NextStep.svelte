@@ -8,7 +8,6 @@
    * If the worst problem is a merge with a runbook (a guided procedure that separates the pools) under way, the
    * runbook's current step is shown instead.
    */
-  import { isMerge } from "../../../engine/view/kinds/findingKinds.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
   import { datacentersIn } from "../../../engine/view/kinds/subject.ts";
@@ -18,7 +17,7 @@
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import AcceptButton from "./AcceptButton.svelte";
-  import { runbookStepFor } from "./findingActions.ts";
+  import { leadsWithButtons, runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
   import TestStep from "./TestStep.svelte";
@@ -90,7 +89,7 @@
       />
     </p>
   {/if}
-  {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
+  {#if lead !== undefined && leadsWithButtons(lead)}<FindingButtons finding={lead} {whole} />{/if}
   {#if worst?.toAccept !== undefined && !isLeftovers(worst)}<p>
       <AcceptButton problem={worst} />
     </p>{/if}

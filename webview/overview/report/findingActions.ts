@@ -21,6 +21,8 @@ export type FindingAction =
   | "rules"
   | "includeMembers"
   | "onePool"
+  | "acceptId"
+  | "acceptMembers"
   | "copySummary"
   | "saveReport"
   | "checkHealth"
@@ -44,6 +46,11 @@ export function actionsOf(view: PoolView, finding: FindingRow, situation: Action
   return offered.filter((action) => action !== false);
 }
 
+/** Whether the buttons of the report's first finding stand below the step, and not beside the finding. */
+export function leadsWithButtons(finding: FindingRow): boolean {
+  return isMerge(finding) || finding.mayAccept === true;
+}
+
 type Offered = readonly (FindingAction | false)[];
 
 function ofMerge(
@@ -51,7 +58,8 @@ function ofMerge(
   finding: FindingRow,
   { isObserved, hasRunbook, isOwn }: ActionContext,
 ): Offered {
-  if (isOwn === false) return ["otherPool", isObserved && mayBeOnePool(finding) && "onePool"];
+  const accept = isObserved && finding.mayAccept === true && "acceptMembers";
+  if (isOwn === false) return ["otherPool", isObserved && mayBeOnePool(finding) && "onePool", accept];
   // A merge that was found only by comparing two observed pools names no members, so only the runbook applies.
   if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
@@ -60,16 +68,20 @@ function ofMerge(
     ({ member }) => member !== undefined && finding.members.includes(member),
   );
   return [
+    // A stray client needs no runbook to be stopped, so accepting it is the main button.
+    finding.kind === "bridge" && accept,
     hasRunbook ? "openRunbook" : "startRunbook",
     offersRules(view, finding) && edgeOfFinding(view, finding) !== undefined && "rules",
     view.info.attach === "shadow" && !isAsked && !isOver(view, finding) && "includeMembers",
     mayBeOnePool(finding) && "onePool",
+    finding.kind !== "bridge" && accept,
     "copySummary",
     "saveReport",
   ];
 }
 
 function ofOther(view: PoolView, finding: FindingRow, { isObserved }: ActionContext): Offered {
+  if (finding.mayAccept && isObserved) return ["acceptId", "timeline"];
   const check = isObserved && canPing(view) && isAboutHealth(finding) && "checkHealth";
   const members = finding.members.length > 0 && "members";
   // More pings can confirm a cause. Once it is certain, looking at the members is the better next step.

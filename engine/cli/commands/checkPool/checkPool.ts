@@ -5,6 +5,7 @@ import { t } from "../../../base/message.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { checkJson } from "../../../observe/check/checkJson.ts";
 import { checkReportText, pingHints } from "../../../observe/check/reportText.ts";
+import { idsIn } from "../../../view/pool/clusterIds.ts";
 import type { Hints } from "../../../view/report/inputs.ts";
 import {
   CHECK_CODES,
@@ -74,7 +75,10 @@ async function printCheck(
   const hints = isJson ? {} : await hintsOf(checked.value, answering, options);
   const report = makeReport(readings, { ...hints, isOneLook: true });
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
-  const text = isJson ? jsonText(checkJson(run, report)) : hideSecrets(checkReportText(run, report, layout));
+  const ids = idsIn(readings.cluster?.pools.flatMap(({ view }) => view.raftAnswers ?? []));
+  const text = isJson
+    ? jsonText(checkJson(run, report, ids))
+    : hideSecrets(checkReportText(run, report, layout));
   streams().stdout.write(`${text}\n`);
   return report;
 }

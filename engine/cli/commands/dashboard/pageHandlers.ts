@@ -63,6 +63,7 @@ export function pageHandlers({
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
     sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
+    acceptChange: () => refuse("Restart `lanekeeper dashboard`, which then forgets what it has seen."),
     startRunbook: ({ members }) =>
       members === undefined
         ? runbook()

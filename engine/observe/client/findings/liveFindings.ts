@@ -1,4 +1,5 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
+import { proposeRemembered } from "../../../diagnose/detectors/clusterIds.ts";
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import { deadInstances, hasLoneIngester, ringsIn } from "../../../diagnose/evidence/rings.ts";
 import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
@@ -15,6 +16,7 @@ import { isWanCut } from "../../../diagnose/model/finding.ts";
 import { poolsOf } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
 import { isOnePartition } from "../../../view/members/poolFacts.ts";
+import type { Surprise } from "../../../view/pool/clusterIds.ts";
 import { NO_RINGS, type RingCopy } from "../../../view/pool/ringCopy.ts";
 import type { MemberId, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
 import { LiveSignals } from "./liveSignals.ts";
@@ -65,6 +67,7 @@ export class LiveFindings {
   private readonly ringCopies = new RingCopies();
   private stores: readonly SeenStore[] = [];
   private pods: readonly PodList[] = [];
+  private surprises: readonly Surprise[] = [];
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
@@ -105,6 +108,14 @@ export class LiveFindings {
     this.ringCopies.shared = rings;
     this.hurry();
     this.evaluate(nowMs);
+  }
+
+  /** Takes how the pool differs from the clusters that were seen earlier. Returns whether that is news. */
+  handleSurprises(surprises: readonly Surprise[]): boolean {
+    if (JSON.stringify(surprises) === JSON.stringify(this.surprises)) return false;
+    this.surprises = surprises;
+    this.hurry();
+    return true;
   }
 
   /** Takes what an API's answer has besides members and Raft. */
@@ -223,6 +234,7 @@ export class LiveFindings {
       stores: this.stores,
       ...this.ringCopies.all(reporters),
       oneSided: pairs,
+      surprises: this.surprises,
       claims: this.claims.lasting(this.nameOf, this.addressOf),
       returns: this.returns.list(this.nameOf, nowMs),
     };
@@ -249,7 +261,8 @@ export class LiveFindings {
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
       const census = withMemberIds(censusOf(pool, evidence), pool);
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);
-      const sides = merge && proposeSides(pool, evidence.raft, merge);
+      const sides =
+        merge && (proposeRemembered(pool, this.surprises) ?? proposeSides(pool, evidence.raft, merge));
       this.show("census", { ...census, ...sides });
       this.isCensusStale = false;
       this.censusDueAtMs = nowMs + 2 * count;

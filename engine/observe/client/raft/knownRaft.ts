@@ -50,10 +50,11 @@ export class KnownRaft {
   }
 
   /** Takes what other APIs of the same cluster have said. */
-  handleShared(nowMs: number, { configurations, answers }: SharedRaft): void {
+  handleShared(nowMs: number, { configurations, answers, surprises = [] }: SharedRaft): void {
     if (this.viewBuilder.get("info").attach !== "api") this.viewBuilder.set("raft", configurations);
     this.shared = answers;
-    if (this.publish(nowMs)) this.findings.evaluate(nowMs);
+    const isNews = this.findings.handleSurprises(surprises);
+    if (this.publish(nowMs) || isNews) this.findings.evaluate(nowMs);
   }
 
   /** Takes a round of answers from the servers' RPC ports. */

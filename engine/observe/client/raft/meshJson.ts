@@ -1,8 +1,14 @@
-/** Reads what Consul's API says about its service mesh. Source: consul api/peering.go, api/connect_ca.go. */
+/**
+ * Reads what Consul's API says about its service mesh, and the ID of a cluster. Source: consul api/peering.go,
+ * api/connect_ca.go; nomad command/agent/keyring_endpoint.go.
+ */
 import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { Peering } from "../../../view/pool/raft.ts";
+import type { ClusterId } from "../../../view/pool/clusterIds.ts";
+
+const KEYS_MAX = 32;
 
 export interface ListedPeering extends Peering {
   /** This leader has dialled it, and has never had an answer. */
@@ -51,10 +57,20 @@ function stateOf(state: string, isRemoteKnown: boolean): Peering["state"] {
 }
 
 /** `/v1/connect/ca/roots`: the UUID in the trust domain. */
-export function readClusterId(text: string): Result<string, string> {
+export function readTrustDomain(text: string): Result<ClusterId, string> {
   const json = parseJson(text);
   if (!json.ok) return json;
 
   const [id] = /^[\da-f-]{36}/.exec(asText(field(asRecord(json.value), "TrustDomain")) ?? "") ?? [];
-  return id === undefined ? fail(t`the body has no trust domain`) : ok(id);
+  return id === undefined ? fail(t`the body has no trust domain`) : ok([id]);
+}
+
+/** Nomad's `/.well-known/jwks.json`: the IDs of its keys, in a fixed order. */
+export function readKeyIds(text: string): Result<ClusterId, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+
+  const keys = asList(field(asRecord(json.value), "keys")) ?? [];
+  const ids = keys.flatMap((key) => /^[\da-f-]{36}$/.exec(asText(field(asRecord(key), "kid")) ?? "") ?? []);
+  return ids.length === 0 ? fail(t`the body has no keys`) : ok(ids.sort().slice(0, KEYS_MAX));
 }

@@ -17,7 +17,15 @@ import { Elections } from "./elections.ts";
 /** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
 export interface RaftReport extends Pick<
   RaftAnswer,
-  "health" | "apiHost" | "forwardedTo" | "isOfSeveral" | "proof" | "autopilot" | "peerings" | "clusterId"
+  | "health"
+  | "apiHost"
+  | "forwardedTo"
+  | "isOfSeveral"
+  | "proof"
+  | "autopilot"
+  | "peerings"
+  | "clusterId"
+  | "ids"
 > {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
@@ -70,6 +78,7 @@ export class RaftAnswers {
         autopilot: report.autopilot,
         peerings: report.peerings,
         clusterId: report.clusterId,
+        ids: report.ids,
         elections: this.countElections(nowMs, report),
         hasOnlyAddresses: raft === undefined,
       };

@@ -95,6 +95,7 @@ export class ConsulAgent implements ApiAgent {
     const { members } = list.value;
     const name = self.ok ? this.memberName(self.value) : undefined;
     const ownPeers = self.ok ? namedPeers(self.value, members) : [];
+    const hasNoId = self.ok && self.value.disabled.connect;
     const federated = () => this.otherDatacenters(now, self, members);
     const lost = () => this.lostDatacenters(now);
     const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
@@ -103,7 +104,7 @@ export class ConsulAgent implements ApiAgent {
       this.scope === "listOnly"
         ? { problems: [] }
         : await this.withMesh(
-            await this.raft.read({ now, status, members, self: name, ownPeers, federated, lost }),
+            await this.raft.read({ now, status, members, self: name, ownPeers, hasNoId, federated, lost }),
             now,
           );
     const catalog = await this.catalog?.read(now, raft);

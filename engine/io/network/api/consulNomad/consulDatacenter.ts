@@ -118,7 +118,7 @@ export class ConsulDatacenter {
 
     const theirs = await this.ask("mesh", now, () => this.http.clusterIdIn(this.name));
     if (!theirs.ok) return isFailure(theirs.error) ? "failed" : "unproved";
-    this.hasOtherMesh = theirs.value !== ours;
+    this.hasOtherMesh = !theirs.value.includes(ours);
     return this.hasOtherMesh ? "stranger" : "ours";
   }
 

@@ -39,10 +39,16 @@ import { readAgentMetrics } from "../../../../protocol/products/agentMetrics.ts"
 import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts";
 import { httpRefusal, isFailure, notConsul } from "../../../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../../../observe/client/connection/keyringJson.ts";
-import { readClusterId, readPeerings, type ListedPeering } from "../../../../observe/client/raft/meshJson.ts";
+import {
+  readKeyIds,
+  readPeerings,
+  readTrustDomain,
+  type ListedPeering,
+} from "../../../../observe/client/raft/meshJson.ts";
 import { isWellFormed, type RaftStatus } from "../../../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../../../protocol/serf/tags.ts";
+import type { ClusterId } from "../../../../view/pool/clusterIds.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import type { KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { PoolType, PoolProblem } from "../../../../view/pool/poolView.ts";
@@ -115,6 +121,7 @@ const LEADER_PATHS = { consul: "/v1/catalog/node/none?consistent&", nomad: "/v1/
 const HEALTH_PATH = "/v1/operator/autopilot/health";
 const FAILED_NODES_PATH = "/v1/health/state/critical?stale&filter=CheckID%3D%3DserfHealth&";
 const ROOTS_PATH = "/v1/connect/ca/roots?stale";
+const KEYS_PATH = "/.well-known/jwks.json?stale&";
 /** Long, because listing keys queries all members and waits for unresponsive ones. */
 const KEYRING_TIMEOUT_MS = 60_000;
 
@@ -153,6 +160,8 @@ export class ConsulHttp {
   private statusNeedsToken = false;
   /** Set once `askLeader` was refused without the token, and worked with it. */
   private leaderNeedsToken = false;
+  /** The same for `clusterId`. */
+  private idNeedsToken = false;
   /** For each connection, how many member lists had been read before its first answer. */
   private readonly connections = new WeakMap<object, number>();
   private lists = 0;
@@ -366,15 +375,27 @@ export class ConsulHttp {
     return this.read(this.inPartition(path), readPeerings, ASIDE_TIMEOUT_MS);
   }
 
-  /** The ID of Consul's service mesh, from its CA roots. Federated datacenters share it. */
-  clusterId(): Promise<Result<string, PoolProblem>> {
-    return this.read(ROOTS_PATH, readClusterId, ASIDE_TIMEOUT_MS);
+  /**
+   * The cluster's ID, as the asked server has it. It needs no token, and a server of another cluster wouldn't know
+   * ours. So the token is added only if a proxy turns the request away.
+   */
+  async clusterId(product: RaftKind): Promise<Result<ClusterId, PoolProblem>> {
+    const path = product === "nomad" ? this.inRegion(KEYS_PATH) : ROOTS_PATH;
+    const reader = product === "nomad" ? readKeyIds : readTrustDomain;
+    if (!this.idNeedsToken) {
+      const id = await this.read(path, reader, ASIDE_TIMEOUT_MS, this.proxyHeaders());
+      if (id.ok || id.error.kind !== "forbidden" || this.token === undefined) return id;
+    }
+
+    const id = await this.read(path, reader, ASIDE_TIMEOUT_MS);
+    this.idNeedsToken ||= id.ok;
+    return id;
   }
 
   /** The mesh ID of another datacenter. It is requested without the token. */
-  clusterIdIn(datacenter: string): Promise<Result<string, PoolProblem>> {
+  clusterIdIn(datacenter: string): Promise<Result<ClusterId, PoolProblem>> {
     const path = `${ROOTS_PATH}&${clusterQuery("consul", datacenter)}`;
-    return this.read(path, readClusterId, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+    return this.read(path, readTrustDomain, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
   }
 
   failedNodes(): Promise<Result<FailedNodes, PoolProblem>> {

@@ -101,8 +101,8 @@ export class MeshReader implements Home {
   }
 
   private async readId(now: Instant): Promise<void> {
-    const id = await this.failed.ask("clusterId", now, () => this.http.clusterId());
-    if (id.ok) this.clusterId = id.value;
+    const id = await this.failed.ask("clusterId", now, () => this.http.clusterId("consul"));
+    if (id.ok) [this.clusterId] = id.value;
   }
 
   private async readPeerings(now: Instant): Promise<void> {

@@ -6,7 +6,8 @@
  * - The status: the addresses of the leader and the peers. It needs no token.
  * - The proof: whether a request really gets through to the leader. An agent can name a leader that it can't reach.
  * - The voters, from Raft's configuration, and their health, from Autopilot.
- * - In a watch (an attachment that judges the cluster's health): the leaders of the other datacenters or regions.
+ * - In a watch (an attachment that judges the cluster's health): the cluster's ID, and the leaders of the other
+ *   datacenters or regions.
  *
  * For example, with a token that may not read Raft's configuration, a round still shows that srv-1 leads and is
  * reachable, and adds a problem that says the voters are unknown.
@@ -38,13 +39,14 @@ import type { FederatedDatacenter } from "../../../../view/pool/otherDatacenters
 import type { LeaderProof, PeerHealth } from "../../../../view/pool/raft.ts";
 import type { PoolProblem, RaftPeer } from "../../../../view/pool/poolView.ts";
 import { BalancerCheck } from "./balancerCheck.ts";
+import { ClusterIdReader } from "./clusterIdReader.ts";
 import { ConsulDatacenter, type Home } from "./consulDatacenter.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import type { FailedRequests } from "./failedRequests.ts";
 import { SOCKETS_MAX } from "../../http/agentClient.ts";
 import { briefly, LeaderProbe } from "./leaderProbe.ts";
 import { NomadRegion } from "./nomadRegion.ts";
-import type { OtherServers } from "./otherServers.ts";
+import { runningServers, type ListedServer, type OtherServers } from "./otherServers.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
 export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
@@ -61,6 +63,8 @@ export interface PollRound {
   readonly self: string | undefined;
   /** The peers in the agent's own statistics, which it gives without a leader too. */
   readonly ownPeers?: readonly RaftPeer[];
+  /** Set if Consul's service mesh is turned off, so that a request for the cluster's ID would only log an error. */
+  readonly hasNoId?: boolean;
   /** Lists the other datacenters or regions. */
   readonly federated: () => Promise<Answer<readonly string[]>>;
   /** Lists the datacenters that have no alive server in the WAN list. */
@@ -71,6 +75,7 @@ export class RaftReader {
   private readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
   private readonly ownLeader: LeaderProbe;
+  private readonly ids: ClusterIdReader | undefined;
   /** A probe for the leader of each other datacenter or region in the latest list, by name. */
   private otherLeaders = new Map<string, LeaderProbe>();
   /** Nomad's other regions, whose Autopilot is read too. */
@@ -109,6 +114,7 @@ export class RaftReader {
     private readonly home?: Home,
   ) {
     this.balancer = new BalancerCheck(http, kind);
+    this.ids = otherServers && new ClusterIdReader(http, failed, kind, otherServers);
     this.ownLeader = new LeaderProbe(
       () => http.status(ASIDE_TIMEOUT_MS),
       (now) => this.askOwnLeader(now),
@@ -143,13 +149,15 @@ export class RaftReader {
     this.selfAsLeader = status && this.isSelf(status.leader, round) ? status.leader : undefined;
     this.otherServers?.learn(round.members, status);
 
-    const [proof, voters] = await Promise.all([
+    const [proof, voters, ids] = await Promise.all([
       this.prove(round.now, round.status),
       this.readVoters(round, status),
+      round.hasNoId ? undefined : this.ids?.read(round.now, ownServers(round, status), round.self),
     ]);
     const own = {
       status,
       proof,
+      ids,
       apiHost: this.http.host,
       health: this.unhealthy,
       ...voters,
@@ -286,7 +294,7 @@ export class RaftReader {
   private isUndecided(hasFailed: boolean): boolean {
     const probes = [this.ownLeader, ...this.otherLeaders.values()];
     if (this.ownLeader.path.proof?.outcome === "broken") return false;
-    if (this.hadLeader && this.followers.isAnyLate) return true;
+    if ((this.hadLeader && this.followers.isAnyLate) || this.ids?.isUndecided) return true;
     if ([...this.regions.values()].some(({ isUndecided }) => isUndecided)) return true;
     return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
   }
@@ -408,6 +416,13 @@ export class RaftReader {
     this.datacenters.set(cluster, datacenter);
     return datacenter.probe;
   }
+}
+
+/** The running servers of the datacenter or region that has these Raft peers, whether they are peers or not. */
+function ownServers({ members }: PollRound, status: RaftStatus | undefined): ListedServer[] {
+  const servers = runningServers(members);
+  const peer = servers.find((server) => status?.peers.includes(rpcAddressOf(server)));
+  return servers.filter(({ cluster }) => cluster === peer?.cluster);
 }
 
 async function sendAll(probes: readonly LeaderProbe[], now: Instant): Promise<void> {

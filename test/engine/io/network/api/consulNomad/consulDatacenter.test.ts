@@ -33,7 +33,7 @@ class Ams {
       hasToken: true,
       statusIn: () => Promise.resolve(ok({ leader: SERVER.peer.address, peers: [SERVER.peer.address] })),
       askLeaderIn: () => Promise.resolve(ok(null)),
-      clusterIdIn: () => Promise.resolve(typeof this.mesh === "string" ? ok(this.mesh) : this.mesh),
+      clusterIdIn: () => Promise.resolve(typeof this.mesh === "string" ? ok([this.mesh]) : this.mesh),
       autopilotIn: (_: string, __: string, withToken: boolean) =>
         Promise.resolve(isLetIn(withToken) ? ok({ servers: [SERVER], mayFail: 0, term: 2 }) : REFUSED),
       failedNodesIn: (_: string, withToken: boolean) =>

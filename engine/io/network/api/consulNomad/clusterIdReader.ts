@@ -1,0 +1,103 @@
+/**
+ * Reads the cluster's ID from the agent that the user named, and from each running server that may be asked.
+ * `RaftReader` adds the result to each poll of a watch.
+ *
+ * An ID that changes, or that differs between servers, is passed on only after a second reading. For example, a restore
+ * reaches the followers a moment after the leader, and that moment must not look like a merge.
+ */
+import type { RaftKind } from "../../../../base/products.ts";
+import type { Instant } from "../../../../base/time.ts";
+import { areSeveral, type ClusterId, type IdReading } from "../../../../view/pool/clusterIds.ts";
+import type { ConsulHttp } from "./consulHttp.ts";
+import type { FailedRequests } from "./failedRequests.ts";
+import type { ListedServer, OtherServers } from "./otherServers.ts";
+
+const EVERY_MS = 15_000;
+/** The least time between the two readings. */
+const SECOND_READING_MS = 2_500;
+
+export class ClusterIdReader {
+  private dueAt: Instant = -Infinity;
+  /** The running servers at the last reading, as one string. */
+  private readAmong = "";
+  private passedOn: IdReading | undefined;
+  /** The agent's own ID, when it last gave one that was passed on. */
+  private lastOwn: ClusterId | undefined;
+  /** The first reading of something surprising. */
+  private unconfirmed: IdReading | undefined;
+
+  constructor(
+    private readonly http: Pick<ConsulHttp, "clusterId">,
+    private readonly failed: FailedRequests,
+    private readonly kind: RaftKind,
+    private readonly otherServers: Pick<OtherServers, "askEach">,
+  ) {}
+
+  get isUndecided(): boolean {
+    return this.unconfirmed !== undefined;
+  }
+
+  /** `servers` are the running ones of the agent's own datacenter or region, and `self` is the agent's name. */
+  async read(
+    now: Instant,
+    servers: readonly ListedServer[],
+    self: string | undefined,
+  ): Promise<IdReading | undefined> {
+    // An ID that was read among other servers may be another cluster's, as when a forwarded port leads elsewhere now.
+    const among = String(servers.map(({ agent }) => agent.nodeId).sort());
+    const areOthers = among !== this.readAmong;
+    if (servers.length === 0) return undefined;
+    if (now < this.dueAt && !areOthers) return this.passedOn;
+    if (areOthers) this.passedOn = this.unconfirmed = undefined;
+    this.readAmong = among;
+
+    const reading = await this.ask(now, servers, self);
+    const isConfirmed = !this.isSurprising(reading) || this.confirms(reading);
+    this.unconfirmed = isConfirmed ? undefined : reading;
+    this.dueAt = now + (isConfirmed ? EVERY_MS : SECOND_READING_MS);
+    if (!isConfirmed) return this.passedOn;
+
+    this.lastOwn = reading.own ?? this.lastOwn;
+    return (this.passedOn = reading);
+  }
+
+  private async ask(
+    now: Instant,
+    servers: readonly ListedServer[],
+    self: string | undefined,
+  ): Promise<IdReading> {
+    const { http, failed, kind, otherServers } = this;
+    const others = servers.filter(({ name }) => name !== self);
+    const [answer, ofOthers] = await Promise.all([
+      failed.ask("clusterId", now, () => http.clusterId(kind)),
+      otherServers.askEach(now, others, (server) => server.clusterId(kind)),
+    ]);
+
+    const own = answer.ok ? answer.value : undefined;
+    const idOf = (server: ListedServer): ClusterId | undefined => {
+      const its = server.name === self ? answer : ofOthers.get(server);
+      return its?.ok ? its.value : undefined;
+    };
+    return {
+      cluster: servers[0]?.cluster ?? "",
+      own,
+      servers: servers.map((server) => ({ name: server.name, id: idOf(server) })),
+    };
+  }
+
+  private isSurprising(reading: IdReading): boolean {
+    return areSeveral([this.lastOwn, reading.own]) || hasSeveralIds(reading);
+  }
+
+  /** Whether the reading before this one had the same surprise. */
+  private confirms(reading: IdReading): boolean {
+    const before = this.unconfirmed ?? this.passedOn;
+    if (before === undefined || areSeveral([before.own, reading.own])) return false;
+    if (before.own === undefined && reading.own !== undefined) return false;
+    return !hasSeveralIds(reading) || hasSeveralIds(before);
+  }
+}
+
+function hasSeveralIds({ servers }: IdReading): boolean {
+  return areSeveral(servers.map(({ id }) => id));
+}

@@ -1,0 +1,265 @@
+/**
+ * Remembers each cluster's ID with the node IDs of its members, as ssh remembers hosts, and tells how a pool differs
+ * from that. `ClusterWatch` passes those `Surprise`s on to the pool, where `diagnose/detectors/clusterIds.ts` reports
+ * them. For example, web-7 was seen in staging, and now runs in production.
+ *
+ * Invariants: a remembered ID or member changes its cluster only by `accept`. Nothing is added to a cluster while its
+ * pool has a surprise or looks merged. Datacenters and regions are never compared with each other.
+ */
+import { groupBy, memoize } from "../../base/collections.ts";
+import { hasRaft, isWanPool } from "../../base/products.ts";
+import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
+import { takesPart } from "../../view/members/memberStates.ts";
+import { isAnswering } from "../../view/members/poolFacts.ts";
+import { roleOf } from "../../view/members/role.ts";
+import { idsIn, isSameId, type ClusterId, type Surprise } from "../../view/pool/clusterIds.ts";
+import { isTest, memberDatacenter, stateOf, type PoolView } from "../../view/pool/poolView.ts";
+
+/** One datacenter or region of one cluster. The editor stores these. */
+export interface KnownCluster {
+  /** What the user knows it as, such as `dc1 at 10.1.0.4:8500`. */
+  readonly name: string;
+  /** The product and the datacenter or region, such as `consul/dc1`. */
+  readonly place: string;
+  readonly id: ClusterId;
+  /** The ids of the pools through which it was last read. */
+  readonly pools: readonly string[];
+  /** Node IDs, the latest last. Members that are gone stay, since they may turn up elsewhere. */
+  readonly servers: readonly string[];
+  readonly clients: readonly string[];
+}
+
+/** A pool that is being read. `nameFor` makes the name of a cluster from that of its datacenter or region. */
+export interface SeenPool {
+  readonly poolId: string;
+  readonly view: PoolView;
+  readonly nameFor: (datacenter: string) => string;
+}
+
+/** The running members of one datacenter or region in a pool, and its ID if that has just been read. */
+interface Seen extends Pick<KnownCluster, "name" | "place" | "servers" | "clients"> {
+  readonly poolId: string;
+  readonly cluster: string;
+  readonly id: ClusterId | undefined;
+}
+
+const CLUSTERS_MAX = 100;
+const MEMBERS_MAX = 20_000;
+/** Of Nomad's keys. The older ones let us recognize a restore of an old snapshot. */
+const KEYS_MAX = 32;
+const POOLS_MAX = 20;
+
+export class KnownClusters {
+  /** By pool and place: the last ID that was read. A change isn't over just because the ID can't be read any more. */
+  private readonly lastIds = new Map<string, ClusterId>();
+
+  /** `known` has the latest first. `save` is called with all of them after each change. */
+  constructor(
+    private known: readonly KnownCluster[] = [],
+    private readonly save: (known: readonly KnownCluster[]) => void = () => undefined,
+  ) {}
+
+  /** Remembers what the pool shows, unless that is in doubt, and returns how it differs from what was remembered. */
+  compare(pool: SeenPool): readonly Surprise[] {
+    const { view } = pool;
+    const mayLearn = isAnswering(view) && !view.findings.some(hasTwoSides);
+
+    return seenIn(pool).flatMap((seen) => {
+      if (seen.id !== undefined) this.lastIds.set(keyOf(seen), seen.id);
+      if (mayLearn) this.learn(seen);
+      return this.surpriseOf(seen) ?? [];
+    });
+  }
+
+  /** The user says that all running members belong here, and that the present ID is right. */
+  accept(pool: SeenPool): void {
+    for (const seen of seenIn(pool)) {
+      const own = this.ownOf(seen);
+      const surprise = this.surpriseOf(seen);
+      if (own === undefined || surprise === undefined) continue;
+
+      // If another cluster answers at the same address, or has the same node IDs, the earlier one may still exist.
+      const id = surprise.changed?.to ?? own.id;
+      const isContinued = !surprise.changed || (own.pools.includes(seen.poolId) && sharesMembers(own, seen));
+      const others = this.known.filter((each) => each !== own || !isContinued);
+      this.known = others.map((each) => without(each, seen));
+      this.put(withMembers(isContinued ? { ...own, id } : emptyCluster(seen, id), seen), seen);
+    }
+  }
+
+  /** Forgets the clusters that were read only through this pool. */
+  forget(poolId: string): void {
+    this.known = this.known.filter(({ pools }) => pools.length === 0 || pools.some((id) => id !== poolId));
+    this.save(this.known);
+  }
+
+  private learn(seen: Seen): void {
+    const { id, poolId } = seen;
+    if (id === undefined || seen.servers.length === 0) return;
+
+    const own = this.ownOf(seen);
+    if (own === undefined) {
+      const elsewhere = this.inPlace(seen).filter((each) => !isSameId(each.id, id));
+      const clients = seen.clients.filter((nodeId) => !elsewhere.some((each) => has(each, nodeId)));
+      return this.put(withMembers(emptyCluster(seen, id), { ...seen, clients }), seen);
+    }
+
+    const isNews =
+      !own.pools.includes(poolId) ||
+      id.some((key) => !own.id.includes(key)) ||
+      membersOf(seen).some((nodeId) => !has(own, nodeId));
+    if (isNews && this.surpriseOf(seen) === undefined)
+      this.put(withMembers({ ...own, id: latest(own.id, id, KEYS_MAX) }, seen), seen, own);
+  }
+
+  private surpriseOf(seen: Seen): Surprise | undefined {
+    const own = this.ownOf(seen);
+    if (own === undefined) return undefined;
+
+    const all = this.inPlace(seen);
+    const homes = groupBy(membersOf(seen), (nodeId) =>
+      has(own, nodeId) ? own : all.find((each) => has(each, nodeId)),
+    );
+    // With the same ID, the other is a copy from a snapshot. Only its servers are a second cluster: clients may be moving over.
+    const others = all.filter(
+      (each) =>
+        each !== own &&
+        homes.get(each)?.some((nodeId) => !isSameId(each.id, own.id) || seen.servers.includes(nodeId)),
+    );
+
+    const to = this.lastIds.get(keyOf(seen));
+    const isChanged = to !== undefined && !isSameId(to, own.id);
+    if (others.length === 0 && !isChanged) return undefined;
+
+    const here = (each: KnownCluster) => ({ name: each.name, id: each.id, nodeIds: homes.get(each) ?? [] });
+    return {
+      cluster: seen.cluster,
+      own: here(own),
+      others: others.map(here),
+      ...(isChanged && { changed: { to, owner: all.find(({ id }) => isSameId(id, to))?.name } }),
+    };
+  }
+
+  /**
+   * The remembered cluster that this is supposed to be: one whose servers run here. If all servers are new, as after a
+   * rebuild, it is the one that was last read through this pool, or else one most of whose clients run here.
+   */
+  private ownOf(seen: Seen): KnownCluster | undefined {
+    const all = this.inPlace(seen);
+    const id = this.lastIds.get(keyOf(seen)) ?? [];
+    const isOfPool = ({ pools }: KnownCluster): boolean => pools.includes(seen.poolId);
+    const countIn = (known: KnownCluster, nodeIds: readonly string[]): number =>
+      nodeIds.filter((nodeId) => has(known, nodeId)).length;
+
+    const byServers = all.filter((each) => countIn(each, seen.servers) > 0);
+    return (
+      byServers.find(isOfPool) ??
+      byServers.find((each) => isSameId(each.id, id)) ??
+      byServers[0] ??
+      all.find(isOfPool) ??
+      all.find((each) => 2 * countIn(each, seen.clients) > each.clients.length)
+    );
+  }
+
+  private inPlace({ place }: Seen): KnownCluster[] {
+    return this.known.filter((each) => each.place === place);
+  }
+
+  /** Stores `cluster` in place of `before`, as the one that this pool leads to. */
+  private put(cluster: KnownCluster, { place, poolId }: Seen, before?: KnownCluster): void {
+    const others = this.known
+      .filter((each) => each !== before && membersOf(each).length > 0)
+      .map((each) =>
+        each.place === place ? { ...each, pools: each.pools.filter((id) => id !== poolId) } : each,
+      );
+    const pools = latest(cluster.pools, [poolId], POOLS_MAX);
+    this.known = [{ ...cluster, pools }, ...others].slice(0, CLUSTERS_MAX);
+    this.save(this.known);
+  }
+}
+
+/** Empty for a test cluster, whose addresses and names are used again and again, and for Consul's WAN pool. */
+function seenIn({ poolId, view, nameFor }: SeenPool): Seen[] {
+  const { kind, poolType } = view.info;
+  if (!hasRaft(kind) || isWanPool(kind, poolType) || isTest(view)) return [];
+
+  const reading = idsIn(view.raftAnswers);
+  const cached = byColumns(view.columns.state)(view.columns.tags);
+  cached.running ??= runningIn(view);
+  return [...cached.running].map(([cluster, members]) => ({
+    poolId,
+    cluster,
+    name: nameFor(cluster),
+    place: `${kind}/${cluster}`,
+    id: reading?.cluster === cluster ? reading.own : undefined,
+    servers: members.flatMap(({ nodeId, isServer }) => (isServer ? nodeId : [])),
+    clients: members.flatMap(({ nodeId, isServer }) => (isServer ? [] : nodeId)),
+  }));
+}
+
+/** Most updates of a view leave its columns as they are, and a large pool takes milliseconds to go through. */
+const byColumns = memoize((_states: object) =>
+  memoize((_tags: object): { running?: ReturnType<typeof runningIn> } => ({})),
+);
+
+/** The running members that have a node ID, by datacenter or region. */
+function runningIn(view: PoolView) {
+  const { count, columns, strings, tagSets } = view;
+  const members = [];
+  for (let id = 0; id < count; id += 1) {
+    const tags = takesPart(stateOf(columns.state[id])) ? (tagSets[columns.tags[id] ?? 0] ?? []) : [];
+    const at = tags.findIndex((text, index) => index % 2 === 0 && strings[text] === "id");
+    const nodeId = at < 0 ? "" : (strings[tags[at + 1] ?? 0] ?? "");
+    if (nodeId !== "") members.push({ id, nodeId, isServer: roleOf(view, id) === "server" });
+  }
+  return groupBy(members, ({ id }) => memberDatacenter(view, id));
+}
+
+function keyOf({ poolId, place }: Seen): string {
+  return `${poolId} ${place}`;
+}
+
+type Members = Pick<KnownCluster, "servers" | "clients">;
+
+function membersOf({ servers, clients }: Members): string[] {
+  return [...servers, ...clients];
+}
+
+const memberSet = memoize((members: Members) => new Set(membersOf(members)));
+
+function has(members: Members, nodeId: string): boolean {
+  return memberSet(members).has(nodeId);
+}
+
+function sharesMembers(known: KnownCluster, seen: Seen): boolean {
+  return membersOf(seen).some((nodeId) => has(known, nodeId));
+}
+
+function emptyCluster({ name, place }: Seen, id: ClusterId): KnownCluster {
+  return { name, place, id, pools: [], servers: [], clients: [] };
+}
+
+function withMembers(known: KnownCluster, { servers, clients }: Members): KnownCluster {
+  return {
+    ...known,
+    servers: latest(known.servers, servers, MEMBERS_MAX),
+    clients: latest(known.clients, clients, MEMBERS_MAX),
+  };
+}
+
+/**
+ * Takes the members that run in another cluster now out of this one. If both have exactly the same servers, they were
+ * set up with the same node IDs, and each keeps its members.
+ */
+function without(known: KnownCluster, seen: Seen): KnownCluster {
+  const stays = (nodeId: string): boolean => !has(seen, nodeId);
+  const isCloned = !known.servers.some(stays) && seen.servers.every((nodeId) => has(known, nodeId));
+  if (known.place !== seen.place || isCloned) return known;
+  return { ...known, servers: known.servers.filter(stays), clients: known.clients.filter(stays) };
+}
+
+/** Both lists as one, without repeats. If that is too long, the oldest go. */
+function latest(old: readonly string[], added: readonly string[], most: number): string[] {
+  const fresh = new Set(added);
+  return [...old.filter((each) => !fresh.has(each)), ...fresh].slice(-most);
+}

@@ -1,0 +1,90 @@
+/** VS Code remembers two Consul clusters called dc1, whose names and networks tell nothing, across a reload. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findAgent, skip } from "../support/agents/agents.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { startAgent, type RunningAgent } from "../support/agents/start.ts";
+import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { canBoot, Workbench } from "../support/vscode/workbench.ts";
+
+const isSkipped = skip(
+  "vscode",
+  canBoot() && findAgent("consul") !== undefined,
+  "chromium or consul is not installed",
+);
+const [PROD, STAGE, CLIENT] = [1, 2, 3];
+const folder = mkdtempSync(path.join(tmpdir(), "lk-cluster-ids-"));
+const agents = new Map<number, RunningAgent>();
+let workbench: Workbench;
+
+const ipOf = (node: number): string => `${LOOPBACK}.72.${node}`;
+
+/** A server starts with empty data. A client, which joins a server, keeps its node ID. */
+async function start(node: number, joins?: number): Promise<void> {
+  await agents.get(node)?.stop();
+  const connect = { enabled: true };
+  const role =
+    joins === undefined
+      ? { server: true, extra: { connect } }
+      : { join: ipOf(joins), extra: { connect, node_id: "3b0c5a1e-0000-4000-8000-000000000003" } };
+  agents.set(node, await startAgent("consul", { name: `node-${node}`, ip: ipOf(node), ...role }));
+}
+
+const pageWith = (text: string) => workbench.webview(`body:has-text("${text}")`);
+
+beforeAll(async () => {
+  if (isSkipped) return;
+  await Promise.all([start(PROD), start(STAGE)]);
+  await start(CLIENT, STAGE);
+  workbench = await Workbench.open({ folder, extension: path.resolve(".") });
+  await workbench.showViews();
+
+  for (const node of [STAGE, PROD]) {
+    await workbench.run("View: Close All Editors");
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, `http://${ipOf(node)}:8500`);
+    await pageWith(`node-${node}`);
+  }
+});
+
+afterAll(async () => {
+  await Promise.all([...agents.values()].map((agent) => agent.stop()));
+  if (!isSkipped) await workbench.close();
+  rmSync(folder, { recursive: true });
+});
+
+describe.skipIf(isSkipped)("two clusters that were both observed", () => {
+  it("name a client that has moved, also after a reload, until one click accepts it", async () => {
+    await agents.get(CLIENT)?.command("leave");
+    await start(CLIENT, PROD);
+    const stray = `node-3 was last seen in dc1 at ${ipOf(STAGE)}:8500`;
+    await pageWith(stray);
+    await workbench.reload();
+    const page = await pageWith(stray);
+    await workbench.screenshot("cluster-ids-stray");
+
+    await page.getByRole("button", { name: "They Belong Here" }).click();
+    await page.getByRole("button", { name: "Merges: passed" }).waitFor();
+    expect(await page.locator("body").innerText()).not.toContain("They Belong Here");
+  });
+
+  it("say that a rebuilt cluster has another ID, until one click accepts it", async () => {
+    await agents.get(CLIENT)?.command("leave");
+    await start(PROD);
+    const page = await pageWith("was replaced or rebuilt");
+    await workbench.screenshot("cluster-ids-rebuilt");
+
+    await page.getByRole("button", { name: "Accept the New ID" }).click();
+    await page.getByRole("button", { name: "Merges: passed" }).waitFor();
+    expect(await page.locator("body").innerText()).not.toContain("Accept the New ID");
+  });
+
+  it("name both clusters when their servers meet", async () => {
+    await agents.get(STAGE)?.command("join", ipOf(PROD));
+    const page = await pageWith("has servers of 2 clusters");
+    await workbench.screenshot("cluster-ids-merged");
+    expect(await page.locator("body").innerText()).toContain(`dc1 at ${ipOf(STAGE)}:8500`);
+  });
+});

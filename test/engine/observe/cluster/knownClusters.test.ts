@@ -1,0 +1,229 @@
+/** From what the APIs of several clusters answer, through their memory, to each pool's findings. */
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { KnownClusters, type KnownCluster } from "../../../../engine/observe/cluster/knownClusters.ts";
+import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
+import { memberName, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
+
+/** Members are numbers, and all are called node-N in one network. Those from 100 on are clients. */
+function member(number: number, dc: string): ListedMember {
+  const role =
+    number < 100 ? { role: "consul", port: "8300", expect: "3", wan_join_port: "8302" } : { role: "node" };
+  const tags = {
+    dc,
+    id: `00000000-0000-0000-0000-${String(number).padStart(12, "0")}`,
+    vsn: "2",
+    build: "1.21.4:",
+    ...role,
+  };
+  const versions = [1, 5, 2, 2, 5, 4] as const;
+  return {
+    name: `node-${number}`,
+    ip: `10.1.0.${number}`,
+    port: 8301,
+    status: "alive",
+    tags: Object.entries(tags),
+    versions,
+  };
+}
+
+class Watch {
+  stored: readonly KnownCluster[] = [];
+  private known = this.open();
+  private observers = new Map<string, Observer>();
+  private nowMs = 1_000_000;
+
+  constructor(private readonly info: Partial<PoolInfo> = {}) {}
+
+  reload(): void {
+    this.known = this.open();
+    this.observers = new Map();
+  }
+
+  /** The pool's findings about merges and IDs, once it has answered with this ID and these members. */
+  read(pool: string, id: string | undefined, numbers: readonly number[], dc = "dc1"): string[] {
+    const info = {
+      id: pool,
+      name: pool,
+      kind: "consul",
+      poolType: "lan",
+      attach: "api",
+      environment: "unknown",
+      encrypted: false,
+    } as const;
+    const observer = this.observers.get(pool) ?? new Observer({ ...info, ...this.info });
+    this.observers.set(pool, observer);
+
+    const peers = numbers.filter((number) => number < 100).map((number) => `10.1.0.${number}:8300`);
+    observer.handleReading((this.nowMs += 100_000), {
+      reporter: pool,
+      self: `node-${numbers[0]}`,
+      members: numbers.map((number) => member(number, dc)),
+      status: { leader: peers[0] ?? "", peers },
+      ids: { cluster: dc, own: id?.split("+"), servers: [] },
+      partial: undefined,
+      isEncrypted: false,
+      problems: [],
+      coordinates: [],
+    });
+    const surprises = this.known.compare(this.seen(pool));
+    observer.raft.handleShared((this.nowMs += 1_000), { configurations: [], answers: [], surprises });
+    return this.seen(pool).view.findings.flatMap(({ kind, sentence, mayAccept }) =>
+      mayAccept ? `${kind}: ${textOf(sentence)}` : [],
+    );
+  }
+
+  accept(pool: string): void {
+    this.known.accept(this.seen(pool));
+  }
+
+  forget(pool: string): void {
+    this.known.forget(pool);
+  }
+
+  seen(poolId: string) {
+    const view = (this.observers.get(poolId) as Observer).viewBuilder.snapshot(this.nowMs);
+    return { poolId, view, nameFor: () => poolId };
+  }
+
+  private open(): KnownClusters {
+    const stored = JSON.parse(JSON.stringify(this.stored)) as KnownCluster[];
+    return new KnownClusters(stored, (known) => (this.stored = known));
+  }
+}
+
+const PROD = [1, 3, 5, 101];
+const STAGE = [2, 4, 6, 102];
+
+function seenBoth(stageId = "bbbb", info?: Partial<PoolInfo>): Watch {
+  const watch = new Watch(info);
+  expect([watch.read("prod", "aaaa", PROD), watch.read("stage", stageId, STAGE)]).toEqual([[], []]);
+  return watch;
+}
+
+describe("members of two remembered clusters", () => {
+  const MERGED = "raft: dc1 has servers of 2 clusters: prod and stage.";
+
+  it("are a merge with both names and sides, also after a reload, with a server gone, and without an ID", () => {
+    const watch = seenBoth();
+    watch.reload();
+    expect(watch.read("prod", undefined, [...PROD, 2, 4, 102])).toEqual([MERGED]);
+
+    const { view } = watch.seen("prod");
+    const sides = view.census?.proposed?.map(({ label, ids }) => [
+      label,
+      ...ids.map((id) => memberName(view, id)),
+    ]);
+    expect(sides).toEqual([
+      ["prod", "node-1", "node-3", "node-5", "node-101"],
+      ["stage", "node-2", "node-4", "node-102"],
+    ]);
+  });
+
+  it("say whose data has won", () => {
+    expect(seenBoth().read("prod", "bbbb", [...PROD, 2])).toEqual([
+      `${MERGED} The data of prod was replaced: it now has the ID of stage.`,
+    ]);
+  });
+
+  it("are a merge even if one is a copy of the other, but a client may move to the copy", () => {
+    expect(seenBoth("aaaa").read("prod", "aaaa", [...PROD, 2])).toEqual([MERGED]);
+    expect(seenBoth("aaaa").read("stage", "aaaa", [...STAGE, 101])).toEqual([]);
+  });
+
+  it("name a stray client until the user accepts it, and again when it moves back", () => {
+    const watch = seenBoth();
+    const stray = "bridge: node-102 was last seen in stage, and now runs in prod.";
+    expect(watch.read("prod", "aaaa", [...PROD, 102])).toEqual([stray]);
+    watch.reload();
+    expect(watch.read("prod", "aaaa", [...PROD, 102])).toEqual([stray]);
+
+    watch.accept("prod");
+    expect(watch.read("prod", "aaaa", [...PROD, 102])).toEqual([]);
+    expect(watch.read("stage", "bbbb", STAGE)).toEqual([
+      "bridge: node-102 was last seen in prod, and now runs in stage.",
+    ]);
+  });
+
+  it("name a stray client in a cluster that is seen for the first time", () => {
+    const watch = new Watch();
+    watch.read("prod", "aaaa", [...PROD, 103, 104]);
+    expect(watch.read("stage", "bbbb", [...STAGE, 104])).toEqual([
+      "bridge: node-104 was last seen in prod, and now runs in stage.",
+    ]);
+  });
+
+  it("aren't compared across datacenters, in test clusters, or with a cluster that was removed", () => {
+    expect(seenBoth().read("ams", "cccc", [7, 102], "ams")).toEqual([]);
+
+    const test = seenBoth("bbbb", { testCluster: { name: "demo" } });
+    expect([test.read("prod", "cccc", [...PROD, 2]), test.stored]).toEqual([[], []]);
+
+    const watch = seenBoth();
+    watch.forget("stage");
+    expect(watch.read("prod", "aaaa", [...PROD, 102])).toEqual([]);
+  });
+});
+
+describe("a cluster's own ID", () => {
+  const REPLACED = "replacedData: The data of dc1 was replaced or rebuilt: its ID was aaaa, and is now cccc.";
+
+  it("is still known from what an earlier release has stored", () => {
+    const sample = readFileSync("test/fixtures/stored/v1/vscode-cluster-ids.json", "utf8");
+    const watch = new Watch();
+    watch.stored = (JSON.parse(sample) as Record<string, KnownCluster[]>)["lanekeeper.clusterIds"] ?? [];
+    watch.reload();
+    expect(watch.read("prod", "cccc", [1])).toEqual([REPLACED.replace("aaaa", "c28a68e3")]);
+  });
+
+  it("stays through growth, new servers, and rotated keys", () => {
+    const watch = seenBoth();
+    expect([
+      watch.read("prod", "aaaa+dddd", [...PROD, 7, 8]),
+      watch.read("prod", "dddd", [7, 8, 9, 101]),
+      watch.read("prod", "aaaa", [10, 11, 12]),
+    ]).toEqual([[], [], []]);
+  });
+
+  it.each([
+    ["the same servers", "prod", PROD],
+    ["rebuilt servers", "prod", [7, 8, 9]],
+    ["rebuilt servers at another address, with the old clients", "new", [7, 8, 9, 101]],
+  ])("is reported when it changes on %s, until the user accepts it", (_, pool, members) => {
+    const watch = seenBoth();
+    expect(watch.read(pool, "cccc", members)).toEqual([REPLACED]);
+    expect(watch.read(pool, undefined, members)).toEqual([REPLACED]);
+    watch.reload();
+    expect(watch.read(pool, "cccc", members)).toEqual([REPLACED]);
+
+    watch.accept(pool);
+    watch.reload();
+    expect(watch.read(pool, "cccc", members)).toEqual([]);
+  });
+
+  it("is back after a restore into the rebuilt servers", () => {
+    const watch = seenBoth();
+    watch.read("prod", "cccc", [7, 8, 9]);
+    expect(watch.read("prod", "aaaa", [7, 8, 9, 101])).toEqual([]);
+  });
+
+  it("may be that of another known cluster, if the address leads there now", () => {
+    expect(seenBoth().read("prod", "bbbb", STAGE)).toEqual([]);
+  });
+
+  it("is kept when the user accepts another cluster at the same address", () => {
+    const watch = seenBoth();
+    watch.read("prod", "cccc", [7, 8, 9]);
+    watch.accept("prod");
+    expect(watch.read("prod", "aaaa", PROD)).toEqual([]);
+  });
+
+  it("is accepted once for two clusters that were given the same node IDs", () => {
+    const watch = seenBoth();
+    expect(watch.read("clone", "cccc", PROD)).toEqual([REPLACED]);
+    watch.accept("clone");
+    expect([watch.read("clone", "cccc", PROD), watch.read("prod", "aaaa", PROD)]).toEqual([[], []]);
+  });
+});
