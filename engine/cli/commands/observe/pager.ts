@@ -64,7 +64,9 @@ export class Pager {
     const { incident } = event;
     if (event.kind === "ended") return this.end(event);
     if (event.kind !== "opened" && event.kind !== "worsened") return;
-    if (incident.topic !== "merge" && !this.receiver.wantsTrouble) return;
+    // Replaced data may be all that shows of a merge with a lone server.
+    const isOfMerge = incident.topic === "merge" || event.problem.kind === "replacedData";
+    if (!isOfMerge && !this.receiver.wantsTrouble) return;
 
     const finding = alarmFinding(event.problem, report, incident.startedAtMs);
     const labels = this.unusedLabels(labelsOf(owner.label, pool, finding), incident, atMs);

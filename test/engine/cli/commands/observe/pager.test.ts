@@ -98,6 +98,12 @@ describe("a receiver that shows each message", () => {
     expect(sent).toEqual([]);
   });
 
+  it("gets a cluster's replaced data without asking for other troubles", async () => {
+    const { see, sent } = alarmWith("json");
+    await see([{ ...CERTAIN, id: "replaced", kind: "replacedData", sentence: "The ID is new." }], 30);
+    expect(sent.map(({ text }) => text)).toEqual([expect.stringContaining("The ID is new.")]);
+  });
+
   it("gets other troubles on request, and that no member answers", async () => {
     const { see, sent } = alarmWith("json", [], true);
     await see([DOWN, { ...DOWN, id: "perhaps", certainty: "possible" }], 10);
