@@ -9,7 +9,7 @@ inputs:
     description: Findings that fail the step, error or warning.
     default: error
   since:
-    description: The commit that changed values are compared with. The checkout must have it.
+    description: The commit that changed values are compared with. The checkout must have it. By default, the base of the pull request.
     default: ${{ github.event.pull_request.base.sha }}
 runs:
   using: composite
@@ -17,9 +17,16 @@ runs:
     - run: npm ci --ignore-scripts --no-audit --no-fund && node esbuild.mjs
       shell: bash
       working-directory: ${{ github.action_path }}
-    - run: node "$GITHUB_ACTION_PATH/dist/lanekeeper.mjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} $PLACES
+    - run: |
+        # GitHub merges a pull request into the newest commit of its branch. The event's base may be an older one.
+        if [ "$SINCE" = "$EVENT_BASE" ] && merged=$(git rev-parse --quiet --verify HEAD^2 2>/dev/null) && [ "$merged" = "$EVENT_HEAD" ]; then
+          SINCE=HEAD^1
+        fi
+        node "$GITHUB_ACTION_PATH/dist/lanekeeper.mjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} $PLACES
       shell: bash
       env:
         PLACES: ${{ inputs.places }}
         FAIL_ON: ${{ inputs.fail-on }}
         SINCE: ${{ inputs.since }}
+        EVENT_BASE: ${{ github.event.pull_request.base.sha }}
+        EVENT_HEAD: ${{ github.event.pull_request.head.sha }}
