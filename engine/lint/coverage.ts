@@ -21,6 +21,7 @@ import { isLoopbackHost, isShortName } from "./model/host.ts";
 import { portOf, type Join } from "./model/join.ts";
 import type { ConfigLane } from "./model/lane.ts";
 import { isBelowAny, overlaysOf } from "./model/overlay.ts";
+import { environmentWord, siteOf } from "./model/site.ts";
 import type { Location } from "./model/source.ts";
 
 export interface LintCoverage {
@@ -32,6 +33,8 @@ export interface LintCoverage {
   readonly unread: readonly UnreadLocation[];
   /** The agents that may get a join list from settings that no file shows. */
   readonly incomplete: readonly Location[];
+  /** Such as `prod`, if there is a `prod.tfvars` or a `prod/main.tf`. */
+  readonly terraformEnvironments: readonly string[];
 }
 
 export function coverageOf(
@@ -57,6 +60,7 @@ export function coverageOf(
     computed,
     unread: [
       ...unread,
+      ...uncomparedAgents(fleet),
       ...unappliedOverlays(files, agents),
       ...(pathsWithGaps.size + openAgents.length === 0
         ? lanes.flatMap((lane) => missingJoin(lane, fleet))
@@ -68,20 +72,29 @@ export function coverageOf(
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
     ],
     incomplete: distinct(openAgents).map(({ at }) => at),
+    terraformEnvironments: terraformEnvironmentsIn(files),
   };
 }
 
-/** The places that prevent an all-clear. Those that hold a join come first. */
+function terraformEnvironmentsIn(files: readonly FileFacts[]): string[] {
+  const paths = files.map(({ source }) => source.path).filter((path) => /\.tf(?:vars)?$/.test(path));
+  const names = paths.map((path) => environmentWord(path) ?? siteOf(path, new Set()));
+  return [...new Set(names)].filter((name) => /^[\w-]+$/.test(name));
+}
+
+/** The places that prevent an all-clear. What was skipped comes first, then those that hold a join. */
 export function gapsOf({ computed, unread, incomplete }: LintCoverage): UnreadLocation[] {
+  const read = unread.filter(({ isSkipped }) => isSkipped !== true);
   return [
+    ...unread.filter(({ isSkipped }) => isSkipped),
     ...computed.map((at): UnreadLocation => ({
       at,
       what: t`this join address is computed`,
       join: "computed",
     })),
-    ...unread.filter(({ join }) => join !== undefined),
+    ...read.filter(({ join }) => join !== undefined),
     ...incomplete.map((at) => ({ at, what: t`this agent may have joins elsewhere` })),
-    ...unread.filter(({ join }) => join === undefined),
+    ...read.filter(({ join }) => join === undefined),
   ];
 }
 
@@ -95,6 +108,24 @@ export function isComputed({ target, written }: Join): boolean {
 export function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
   const hasList = joins.some(({ source, written }) => source === "setting" && written !== "chart");
   return !isClosed && !isDev && !hasList;
+}
+
+/**
+ * Most rules leave out agents with `-dev`. That hides nothing if the agent is the only one, or keeps to itself: it has
+ * no join or key, and no other server joins it.
+ */
+function uncomparedAgents({ agents, contacts }: Fleet): UnreadLocation[] {
+  const trials = agents.filter(({ isDev }) => isDev);
+  if (trials.length === 0) return [];
+
+  const byProduct = groupBy(agents, ({ product }) => product);
+  const servers = agents.filter(({ isServer }) => isServer !== false);
+  const joined = new Set(servers.flatMap((server) => contacts.of(server)).flatMap(({ owners }) => owners));
+  const what = t`agents with \`-dev\` aren't compared with the others`;
+  return trials
+    .filter(({ product }) => (byProduct.get(product)?.length ?? 0) > 1)
+    .filter((agent) => agent.joins.length > 0 || agent.key !== undefined || joined.has(agent))
+    .map(({ home }) => ({ at: home, what, isSkipped: true }));
 }
 
 /** Whether `part`, a unit or fragment that names no cluster, lies near a complete config that no command starts. */

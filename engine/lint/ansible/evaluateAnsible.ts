@@ -16,7 +16,7 @@ import { ALONE, type FileContext } from "../sources/fileContext.ts";
 import { readAgent } from "../sources/readAgent.ts";
 import { fileKind, readFacts } from "../sources/readFacts.ts";
 import { findMachines, type ProvisionedHost } from "./plays.ts";
-import { classify, factsOf, findRelevant, nameOf, Project } from "./project.ts";
+import { classify, factsOf, findRelevant, importsOf, nameOf, Project } from "./project.ts";
 import { asConditional } from "./render.ts";
 import { renderedSource } from "./renderedSource.ts";
 import type { WrittenFile } from "./tasks.ts";
@@ -42,6 +42,7 @@ export interface AnsibleRun extends Evaluation {
   readonly outline: readonly unknown[];
   readonly used: readonly SourceText[];
   readonly doubts: readonly UnreadLocation[];
+  readonly skipped: readonly UnreadLocation[];
   readonly leftovers: ReadonlySet<string>;
 }
 
@@ -52,6 +53,7 @@ const NOTHING: AnsibleRun = {
   outline: [],
   used: [],
   doubts: [],
+  skipped: [],
   leftovers: new Set(),
 };
 
@@ -67,7 +69,7 @@ export class AnsibleEvaluator {
 
     const outline = [
       ...relevant,
-      ...sources.flatMap((source) => [source.path, ...factsOf(source)]),
+      ...sources.flatMap((source) => [source.path, ...factsOf(source), ...importsOf(source)]),
       ...(plain === undefined ? [] : [plain, ...sources.map(outlineOf)]),
     ];
     const current = new Set(sources);
@@ -81,7 +83,9 @@ export class AnsibleEvaluator {
 
     const doubts = [...project.doubts].flat();
     for (const { at } of doubts) project.read(at.path);
-    this.last = { ...evaluation, outline, used: [...project.used], doubts, leftovers: project.leftovers };
+    const skipped = evaluation.agents.length === 0 ? [] : skippedIn(project);
+    const { used, leftovers } = project;
+    this.last = { ...evaluation, outline, used: [...used], doubts, skipped, leftovers };
     return this.last;
   }
 
@@ -147,6 +151,16 @@ function givenUp(used: readonly SourceText[]): Evaluation {
   return { ...NOTHING, remainderOf };
 }
 
+/** Each skipped inventory at its first host, or else at its first file. */
+function skippedIn({ skipped, sources }: Project): UnreadLocation[] {
+  const what = t`no playbook was found for this inventory`;
+  return skipped.flatMap(({ path, hosts }) => {
+    const [host] = hosts.values();
+    const at = host?.at ?? sources.find((source) => `${source.path}/`.startsWith(`${path}/`))?.firstLine();
+    return at === undefined ? [] : [{ at, what, isSkipped: true }];
+  });
+}
+
 /** The places that may change a join of the plain evaluation, or add one. */
 export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleRun[]): UnreadLocation[] {
   const certain = joinsOf(plain);
@@ -157,6 +171,7 @@ export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleR
   const doubts = new Set([...(certain.isOpen ? plain.doubts : []), ...(runsDiffer ? wary.doubts : [])]);
   const what = t`this join depends on a variable that may be set elsewhere, such as by --extra-vars`;
   return [
+    ...plain.skipped,
     ...doubts,
     ...(added.length > 0 ? added : lost).map(([, at]): UnreadLocation => ({ at, what, join: "computed" })),
   ];

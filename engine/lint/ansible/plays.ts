@@ -64,6 +64,8 @@ class PlayRunner {
   private readonly budget = new Budget();
   private readonly machines = new Map<string, ProvisionedHost>();
   private readonly variables = new Map<string, HostVariables>();
+  /** The inventories that each play was run with. Without a playbook, there is no play. */
+  private readonly runs = new Map<Written | undefined, Set<Inventory>>();
 
   /** Facts set by the playbook's earlier plays and skipped roles, as unknown values. Facts outlast their play. */
   private readonly earlierFacts = memoize(({ node, source }: Written): Layer => {
@@ -85,7 +87,7 @@ class PlayRunner {
 
     const folder = folderOf(play.source.path);
     const own = childrenOf(childOf(play, "vars")).map(layerOf);
-    const all = this.variablesFor(folder);
+    const all = this.variablesFor(folder, play.source.path);
 
     for (const variables of all) {
       const { inventory } = variables;
@@ -131,6 +133,7 @@ class PlayRunner {
           earlierFacts: NO_LAYER,
         });
         walker.renderAlone(template, classify(template).role);
+        this.noteRun(undefined, variables);
 
         const environment = environmentOf(host, variables.inventory, folder);
         this.machineOf({ ...host, at: undefined }, variables, environment, all.length > 1).files.push(
@@ -147,12 +150,28 @@ class PlayRunner {
     for (const { host } of machines) counts.set(host, (counts.get(host) ?? 0) + 1);
     // If a host could be set up for several environments, none of them gets its addresses.
     for (const machine of machines) if (counts.get(machine.host) !== 1) machine.addresses = [];
+    this.project.skipped = this.skippedInventories(machines);
     return machines;
   }
 
-  private variablesFor(folder: string): HostVariables[] {
+  /** Those without a machine, in which a play that configures other inventories has hosts too. */
+  private skippedInventories(machines: readonly ProvisionedHost[]): Inventory[] {
+    const used = new Set(machines.map(({ inventory }) => inventory));
+    const plays = [...this.runs].filter(([, tried]) => [...tried].some((each) => used.has(each)));
+    return this.project.inventories
+      .filter((inventory) => !used.has(inventory))
+      .filter((inventory) =>
+        plays.some(([play, tried]) => !tried.has(inventory) && mayRunOn(play, inventory)),
+      );
+  }
+
+  private noteRun(play: Written | undefined, { inventory }: HostVariables): void {
+    this.runs.set(play, (this.runs.get(play) ?? new Set()).add(inventory));
+  }
+
+  private variablesFor(folder: string, playbook?: string): HostVariables[] {
     const playFolder = this.project.variablesFolderOf(folder);
-    const found = this.project.inventoriesFor(folder);
+    const found = this.project.inventoriesFor(folder, playbook);
     const none = { path: joinPath(playFolder, "hosts"), folder: playFolder, isDynamic: true };
     return (found.length > 0 ? found : [buildInventory(none, [])]).map((inventory) => {
       const key = `${inventory.path}\n${playFolder}`;
@@ -211,6 +230,7 @@ class PlayRunner {
         earlierFacts: this.earlierFacts(play),
       });
       walker.walkPlay(play);
+      this.noteRun(play, variables);
       if (walker.files.length > 0)
         this.machineOf(host, variables, ofHost ?? ofPlay ?? ofFiles, hasOtherInventories).files.push(
           ...walker.files,
@@ -261,13 +281,22 @@ class PlayRunner {
       id,
       inventory,
       host,
-      sitePath: sitePathOf(inventory, environment, hasOtherInventories),
+      sitePath: sitePathOf(
+        inventory,
+        environment ?? (hasOtherInventories ? inventoryName(inventory, this.project.inventories) : undefined),
+      ),
       addresses,
       files: [],
     };
     this.machines.set(id, machine);
     return machine;
   }
+}
+
+function mayRunOn(play: Written | undefined, inventory: Inventory): boolean {
+  const pattern = play && childOf(play, "hosts")?.node;
+  if (pattern?.kind !== "string" || /^~|\{\{/.test(pattern.value) || inventory.isDynamic) return true;
+  return matchHosts(pattern.value, inventory).length > 0;
 }
 
 /** A string with one variable, such as `vars/{{ stage }}.yml`: the text before it, its name, and the text after it. */
@@ -328,13 +357,17 @@ function environmentOf(
   return ofInventory ?? chosen ?? (others.length === 0 ? ofGroups : undefined) ?? ofFile;
 }
 
-/** Builds `Machine.sitePath`. If a playbook has several inventories, each is an environment, whatever its name. */
-function sitePathOf(
-  { path, folder }: Inventory,
-  environment: string | undefined,
-  hasOtherInventories: boolean,
-): string {
+/**
+ * If a playbook has several inventories, each is an environment, whatever its name: `moor` of `moor.ini`, or of
+ * `moor/hosts` beside `fen/hosts`.
+ */
+function inventoryName({ path }: Inventory, all: readonly Inventory[]): string {
+  const hasNamesake = all.some((other) => other.path !== path && nameOf(other.path) === nameOf(path));
+  return (hasNamesake && nameOf(folderOf(path))) || nameOf(path).replace(/\.\w+$/, "");
+}
+
+/** Builds `ProvisionedHost.sitePath`. */
+function sitePathOf({ folder }: Inventory, name: string | undefined): string {
   const isNamedByFolder = /(?:^|\/)(?:inventories|environments|envs)\/[^/]+/.test(folder);
-  const name = environment ?? (hasOtherInventories ? nameOf(path).replace(/\.\w+$/, "") : undefined);
   return `${isNamedByFolder || name === undefined ? folder : joinPath(folder, `inventories/${name}`)}/`;
 }

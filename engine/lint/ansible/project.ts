@@ -79,6 +79,12 @@ const mentionsOf = memoize(
     text.match(/(?<=(?:role:|name:|[-[,]) ?["']?)[\w.][\w./-]*/g)?.map(nameOf) ?? [],
 );
 
+/** The paths of the playbooks that a file imports. */
+export const importsOf = memoize(({ path, text }: SourceText): readonly string[] => {
+  const names = OF_TESTS.test(path) ? [] : text.matchAll(/^[ -]+[\w.]*import_playbook: *["']?([\w./-]+)/gm);
+  return [...names].map(([, name = ""]) => joinPath(folderOf(path), name));
+});
+
 /** The variables that the tasks in this text set while they run. */
 export function factsIn(text: string): string[] {
   const bodies = [...text.matchAll(/\b(?:set_fact|add_host):(.*(?:\n {1,40}[^-\s].*)*)/g)];
@@ -118,6 +124,8 @@ export class Project {
   readonly used = new Set<SourceText>();
   /** The places that weren't read, and made a value unknown. */
   readonly doubts = new Set<Doubt>();
+  /** The inventories that no play was run with, although one would configure their hosts. */
+  skipped: readonly Inventory[] = [];
   /** The variables that tasks have set or loaded. They outlast their play. */
   readonly leftovers = new Set<string>();
   /** Layers that may outrank all others; only in a wary evaluation. */
@@ -131,6 +139,8 @@ export class Project {
   private readonly byRolePart = new Map<string, string[]>();
   /** By the name of a role that isn't evaluated. */
   private readonly skippedFacts = new Map<string, Set<string>>();
+  /** By the path of a playbook: those that import it. */
+  private readonly importers = new Map<string, string[]>();
   private facts: ReadonlySet<string> | undefined;
 
   constructor(
@@ -158,6 +168,8 @@ export class Project {
           this.skippedFacts.set(nameOf(role), new Set([...before, ...factsOf(source)]));
         }
       }
+
+      for (const imported of importsOf(source)) addTo(this.importers, imported, path);
 
       const [, above, kind, name] = VARIABLES.exec(path) ?? [];
       if (above === undefined || OF_TESTS.test(path)) continue;
@@ -204,11 +216,15 @@ export class Project {
       : this.variablesFolderOf(folderOf(folder));
   }
 
-  /** The inventories that a playbook in this folder is run with. */
-  inventoriesFor(folder: string): Inventory[] {
-    return nearest(this.inventories, folder, ({ path }) =>
-      folderOf(INVENTORIES.exec(`${path}/`)?.[1] ?? path),
+  /** The inventories that are nearest to the folder, or to a playbook that imports this one. */
+  inventoriesFor(folder: string, playbook?: string): Inventory[] {
+    const importers = new Set(playbook === undefined ? [] : [playbook]);
+    for (const path of importers) for (const each of this.importers.get(path) ?? []) importers.add(each);
+
+    const found = [folder, ...[...importers].map(folderOf)].flatMap((from) =>
+      nearest(this.inventories, from, ({ path }) => folderOf(INVENTORIES.exec(`${path}/`)?.[1] ?? path)),
     );
+    return [...new Set(found)];
   }
 
   /**

@@ -54,6 +54,8 @@ export interface Rejoin {
 
 /** A location that may configure or start an agent, in a form that the linter can't read. */
 export interface UnreadLocation {
+  /** It is a whole inventory or agent that wasn't compared with the others. */
+  readonly isSkipped?: true;
   readonly at: Location;
   /** The reason, for the user, such as `a value that is computed`. */
   readonly what: string;

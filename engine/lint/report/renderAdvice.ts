@@ -9,7 +9,8 @@ const COMMANDS_MAX = 6;
 
 /** The one command that would check the rest, if there is one. */
 export function renderAdvice(coverage: LintCoverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
-  const paths = [...new Set(gapsOf(coverage).map(({ at }) => at.path))];
+  const gaps = gapsOf(coverage).filter(({ isSkipped }) => isSkipped !== true);
+  const paths = [...new Set(gaps.map(({ at }) => at.path))];
   const renderers = [
     ...new Set(paths.flatMap((path) => rendererOf(fleet.shownPath(path), fleet.text(path)) ?? [])),
   ];
@@ -17,8 +18,14 @@ export function renderAdvice(coverage: LintCoverage, fleet: Fleet, command: "lin
   const pipes = renderers.slice(0, COMMANDS_MAX).map((renderer) => `<(${renderer})`);
   if (renderers.length > COMMANDS_MAX) pipes.push("…");
   if (renderers.length === 0 && paths.some((path) => /\.(?:tf|tftpl|tfvars)$/.test(path)))
-    pipes.push("prod=<(terraform show -json PROD_PLAN)", "staging=<(terraform show -json STAGING_PLAN)");
+    pipes.push(...plansOf(coverage));
   return pipes.length === 0 ? [] : [t`To check the rest: ${`lanekeeper ${command} ${pipes.join(" ")}`}`];
+}
+
+/** One plan for each environment that Terraform's files name. A single one has nothing to merge with. */
+function plansOf({ terraformEnvironments: names }: LintCoverage): string[] {
+  const shown = names.length < 2 ? [] : names.slice(0, COMMANDS_MAX);
+  return shown.map((name) => `${name}=<(terraform show -json ${name.toUpperCase()}_PLAN)`);
 }
 
 /** The command that prints the file's settings as an agent gets them. */
@@ -33,7 +40,8 @@ function rendererOf(path: string, text: string): string | undefined {
   if (chart !== null && /\.(?:Values|Release)\b/.test(text))
     return `helm template ${quoteIfNeeded(chart[1] ?? ".")}`;
   if (!/\.ya?ml$/.test(path)) return undefined;
-  if (/^services:/m.test(text)) return `docker compose -f ${file} config`;
+  if (/^services:/m.test(text))
+    return /\$[{\w]|^ *(?:extends|include):/m.test(text) ? `docker compose -f ${file} config` : undefined;
   if (/^releases:/m.test(text)) return `helmfile -f ${file} template`;
   if (/^kind: *(?:HelmRelease|Application)/m.test(text)) return "kubectl get cm,sts,deploy,ds,svc -A -o yaml";
   return /values[^/]*$|(?:^|\/)values\//.test(path) ? `helm template RELEASE CHART -f ${file}` : undefined;

@@ -30,11 +30,13 @@ export interface LintReport {
   readonly verdict: LintVerdict;
   /** The places that prevent an all-clear. Those that hold a join come first. */
   readonly notChecked: readonly UncheckedPlace[];
+  /** Why the comparison with the base commit didn't run. */
+  readonly baseProblem?: string | undefined;
   /** Whether the text format lists all of those places. */
   readonly listsPlaces?: boolean;
   /** How many findings are below the severity that is shown. */
   readonly minor?: number;
-  /** Sentences that say how to check what is unread or computed. */
+  /** At most one sentence, which says how to check what is unread or computed. */
   readonly advice?: readonly string[];
   /** Version of Lanekeeper. */
   readonly version: string;

@@ -1,11 +1,12 @@
 /**
  * `--format stylish`, for a terminal: each file with its findings, and related locations under each finding.
  */
+import { t } from "../../base/message.ts";
 import { wrapped, type Terminal } from "../../base/terminal.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { excerptRows, type Excerpt } from "./excerpt.ts";
 import { byPath, countOrNothing, findingCounts, type LintReport } from "./report.ts";
-import { sentencesOf, uncheckedSentences, type Question } from "./verdict.ts";
+import { placesText, sentencesOf, type Question } from "./verdict.ts";
 
 const COLOUR: Readonly<Record<Severity, number>> = { error: 31, warning: 33, information: 34, hint: 34 };
 const UNDERLINE = 4;
@@ -20,7 +21,8 @@ export function stylishReport(report: LintReport, terminal: Terminal, excerptOf?
   const blocks = byPath(report.findings)
     .sort(([, a], [, b]) => worst(a) - worst(b))
     .map(([path, here]) => fileBlock(path, here, paint, terminal, excerptOf));
-  return `${[...blocks, summary(report).join("\n")].join("\n\n")}\n`;
+  const places = report.listsPlaces === true ? uncheckedLines(report).join("\n") : "";
+  return `${[...blocks, places, summary(report).join("\n")].filter((block) => block !== "").join("\n\n")}\n`;
 }
 
 export type ExcerptOf = (finding: LintFinding) => Excerpt | undefined;
@@ -67,6 +69,7 @@ function fileBlock(
   return [paint(path, UNDERLINE), ...lines].join("\n");
 }
 
+/** At most three lines: the verdict, what wasn't checked, and the command that would check it. */
 function summary(report: LintReport): string[] {
   const { findings, files, agents, verdict, notChecked, listsPlaces, minor = 0, advice = [] } = report;
   const read = `${files} ${files === 1 ? "file" : "files"}`;
@@ -81,19 +84,34 @@ function summary(report: LintReport): string[] {
       ? `${read}: ${answerOf(report)}`
       : `${findingCounts(findings)} in ${read}.${fixesText(findings)}`,
     ...sentencesOf(verdict, "doubt"),
+    ...(worst === undefined ? [] : [`Details: lanekeeper rules ${worst.rule}`]),
   ];
-  if (minor > 0) headline.push(`--show information lists ${countOrNothing(minor, "minor finding")}.`);
-  else if (notChecked.length > 0 && listsPlaces !== true)
-    headline.push("--show information says what wasn't checked, and why.");
-  if (worst !== undefined) headline.push(`Details: lanekeeper rules ${worst.rule}`);
 
-  return [
-    ...(listsPlaces === true ? uncheckedLines(report) : []),
-    headline.join(" "),
-    ...uncheckedSentences(verdict),
-    ...sentencesOf(verdict, "gap"),
-    ...advice,
+  const unchecked = uncheckedCount(report);
+  const hidden = [
+    ...(unchecked.length === 0 || listsPlaces === true ? [] : ["what wasn't checked"]),
+    ...(minor === 0 ? [] : [countOrNothing(minor, "minor finding")]),
   ];
+  const rest = [
+    ...unchecked,
+    ...(report.baseProblem === undefined ? [] : [report.baseProblem]),
+    ...(hidden.length === 0 ? [] : [`--show information lists ${hidden.join(", and ")}.`]),
+  ];
+
+  return [headline.join(" "), rest.join(" "), ...advice].filter((line) => line !== "");
+}
+
+/** Counts the files for all three questions. It names what was skipped whole, or else the first gap. */
+function uncheckedCount({ notChecked, verdict: { unchecked } }: LintReport): string[] {
+  const { size } = new Set([...notChecked, ...unchecked.start, ...unchecked.join].map(({ path }) => path));
+  if (size === 0) return [];
+
+  const count = t`${size}{1 file wasn't|# files weren't} fully checked`;
+  const skipped = notChecked.filter(({ isSkipped }) => isSkipped);
+  const named = skipped.length > 0 ? skipped : notChecked.slice(0, 1);
+  if (named.length === 0) return [`${count}.`];
+  const areAll = new Set(named.map(({ path }) => path)).size === size;
+  return [`${count}${areAll ? ":" : ", such as"} ${placesText(named)}.`];
 }
 
 /** A file that is listed with a line isn't repeated for the same reason. */

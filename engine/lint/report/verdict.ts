@@ -19,6 +19,8 @@ export interface UncheckedPlace extends UncheckedFile {
   readonly holdsJoin: boolean;
   /** Whether the values that lead to its join are compared with the base commit. */
   readonly isWatched: boolean;
+  /** Whether it is a whole inventory or agent that wasn't compared with the others. */
+  readonly isSkipped: boolean;
 }
 
 export interface LintFacts {
@@ -32,9 +34,7 @@ export interface LintFacts {
   readonly notChecked: readonly UncheckedPlace[];
   /** The files that weren't fully checked for the other two questions. */
   readonly unchecked: LintVerdict["unchecked"];
-  /** The commit that changes are compared with. */
-  readonly since: string;
-  /** Why that comparison didn't run. */
+  /** Why the comparison with the base commit didn't run. */
   readonly baseProblem: string | undefined;
 }
 
@@ -79,12 +79,11 @@ function* reasonsOf(facts: LintFacts): Iterable<LintVerdict["reasons"][number]> 
   for (const sentence of gapSentences(facts)) yield { kind: "gap", sentence };
 }
 
-function* gapSentences({ agents, notChecked, since, baseProblem }: LintFacts): Iterable<string> {
-  const watched = notChecked.filter(({ isWatched }) => isWatched);
-  const joins = notChecked.filter(({ holdsJoin, isWatched }) => holdsJoin && !isWatched);
-  const others = notChecked.filter(({ holdsJoin }) => !holdsJoin);
-  if (watched.length > 0)
-    yield t`${watched.length}{1 computed join wasn't|# computed joins weren't} checked: ${placesText(watched)}. Edits since ${since} were searched only for copied and hard-coded values.`;
+function* gapSentences({ agents, notChecked, baseProblem }: LintFacts): Iterable<string> {
+  const skipped = notChecked.filter(({ isSkipped }) => isSkipped);
+  const joins = notChecked.filter(({ holdsJoin, isSkipped }) => holdsJoin && !isSkipped);
+  const others = notChecked.filter(({ holdsJoin, isSkipped }) => !holdsJoin && !isSkipped);
+  if (skipped.length > 0) yield t`Not compared with the rest: ${placesText(skipped)}.`;
   if (joins.length > 0)
     yield t`${joins.length}{1 join wasn't|# joins weren't} checked: ${placesText(joins)}.`;
   if (others.length > 0)
@@ -95,6 +94,6 @@ function* gapSentences({ agents, notChecked, since, baseProblem }: LintFacts): I
   if (baseProblem !== undefined) yield baseProblem;
 }
 
-function placesText(places: readonly UncheckedPlace[]): string {
+export function placesText(places: readonly UncheckedPlace[]): string {
   return textOf(listed(places.map(({ path, line }) => `${path}:${line}`)));
 }

@@ -66,7 +66,7 @@ export async function runLint(args: LintArguments, streams: StandardStreams = pr
   }
 }
 
-interface Base extends Pick<LintFacts, "since" | "baseProblem"> {
+interface Base extends Pick<LintFacts, "baseProblem"> {
   readonly texts: ReadonlyMap<string, string>;
 }
 
@@ -79,7 +79,7 @@ async function readBase({ root, texts }: Workspace, ref: string | undefined): Pr
     why ??= t`Git can't read that commit here. If this checkout is shallow or partial, fetch it first.`;
   const baseProblem =
     why && t`Changes since ${since} weren't checked: ${escapeControlChars(hideSecrets(why))}`;
-  return { texts: base.texts, since, baseProblem };
+  return { texts: base.texts, baseProblem };
 }
 
 async function compareWithLivePool(
@@ -131,10 +131,8 @@ async function report(
 
   const { shownPath = (name: string) => name } = run.options;
   const coverage = session.coverage();
-  const { notChecked, unchecked } = whatIsUnchecked(
-    uncheckedPlaces(coverage, session, workspace, base),
-    session,
-  );
+  const places = uncheckedPlaces(coverage, session, workspace, base);
+  const { notChecked, unchecked } = whatIsUnchecked(places, session);
   const agents = session.fleet.agents.length;
   const problems = mergeDuplicates(fresh.filter(isErrorOrWarning), session.fleet).size;
   const counts = {
@@ -142,6 +140,7 @@ async function report(
     agents,
     verdict: lintVerdict({ ...base, agents, problems, known, suppressed, notChecked, unchecked }),
     notChecked,
+    baseProblem: base.baseProblem,
     listsPlaces: SEVERITY_RANK[args.show] <= SEVERITY_RANK.information,
     advice: renderAdvice(coverage, session.fleet, "lint").map(escapeControlChars),
     minor: fresh.filter((finding) => finding.severity !== "hint" && !isShown(finding)).length,
@@ -186,7 +185,7 @@ function uncheckedPlaces(
   base: Base,
 ): UncheckedPlace[] {
   const places = [
-    ...gapsOf(coverage).map(({ at, what, join }) => {
+    ...gapsOf(coverage).map(({ at, what, join, isSkipped = false }) => {
       const source = session.sourceOf(at.path);
       const isCompared = source !== undefined && base.texts.has(at.path) && base.baseProblem === undefined;
       return {
@@ -195,9 +194,10 @@ function uncheckedPlaces(
         reason: what,
         holdsJoin: join !== undefined,
         isWatched: join === "computed" && isCompared && hasFollowedJoin(source),
+        isSkipped,
       };
     }),
-    ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false })),
+    ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false, isSkipped: true })),
   ];
 
   return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()].flatMap((ofLine) =>

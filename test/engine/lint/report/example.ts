@@ -12,7 +12,7 @@ export function judged(given: Partial<LintFacts>): Pick<LintReport, "agents" | "
     notChecked: [],
     unchecked: { start: [], join: [] },
   };
-  const facts = { ...clean, since: "HEAD", baseProblem: undefined, ...given };
+  const facts = { ...clean, baseProblem: undefined, ...given };
   return { agents: facts.agents, notChecked: facts.notChecked, verdict: lintVerdict(facts) };
 }
 

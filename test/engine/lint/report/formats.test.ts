@@ -40,14 +40,28 @@ it("stylish colours the severity only when asked", () => {
   expect(stylishReport(REPORT, { colours: true })).toContain("\u001b[31merror\u001b[0m");
 });
 
-const COMPUTED = { path: "a.hcl", line: 2, reason: "computed", holdsJoin: true, isWatched: true };
-const ENCRYPTED = { path: "vault.yml", line: 1, reason: "encrypted", holdsJoin: false, isWatched: false };
+const COMPUTED = {
+  path: "a.hcl",
+  line: 2,
+  reason: "computed",
+  holdsJoin: true,
+  isWatched: true,
+  isSkipped: false,
+};
+const ENCRYPTED = {
+  path: "vault.yml",
+  line: 1,
+  reason: "encrypted",
+  holdsJoin: false,
+  isWatched: false,
+  isSkipped: false,
+};
 const PARTIAL = { ...NOTHING, ...judged({ notChecked: [COMPUTED, ENCRYPTED] }) };
 
 it("stylish gives no all-clear if a join is computed, and names only the join", () => {
   const text = stylishReport({ ...PARTIAL, advice: ["Render it."] }, { colours: false });
   expect(text).toMatch(
-    /^1 file: can't tell .*\n1 computed join wasn't checked: a\.hcl:2\. .* only for copied and hard-coded values\.\n.*\nRender it\.\n$/,
+    /^1 file: can't tell .*\n2 files weren't fully checked, such as a\.hcl:2\. --show .*\nRender it\.\n$/,
   );
   expect(text).not.toContain("vault.yml");
   expect(stylishReport({ ...PARTIAL, listsPlaces: true }, { colours: false })).toContain(
@@ -85,6 +99,21 @@ it("stylish says what was looked at when nothing was found", () => {
   );
 });
 
+it("stylish has three lines at most, however much wasn't checked, and names what was skipped", () => {
+  const skipped = { ...ENCRYPTED, path: "staging/hosts", isSkipped: true };
+  const files = [{ path: "a.nix", reason: "converted" }];
+  const facts = { notChecked: [skipped, COMPUTED, ENCRYPTED], unchecked: { start: files, join: files } };
+  const more = { baseProblem: "Git failed.", minor: 2, advice: ["Render it."] };
+
+  const text = stylishReport({ ...NOTHING, ...judged({ ...facts, known: 1 }), ...more }, { colours: false });
+  expect(text.split("\n")).toEqual([
+    "1 file: can't tell whether gossip pools could merge. 1 known finding in the baseline.",
+    "4 files weren't fully checked, such as staging/hosts:1. Git failed. --show information lists what wasn't checked, and 2 minor findings.",
+    "Render it.",
+    "",
+  ]);
+});
+
 const UNCHECKED = {
   ...NOTHING,
   ...judged({ unchecked: { start: [{ path: "a.nix", reason: "converted" }], join: [] } }),
@@ -93,8 +122,9 @@ const UNCHECKED = {
 it("stylish doesn't clear a question for which a file wasn't checked", () => {
   expect(stylishReport({ ...UNCHECKED, listsPlaces: true }, { colours: false }).split("\n")).toEqual([
     "not checked for start a.nix: converted",
+    "",
     "1 file: nothing found that could merge gossip pools, or keep an agent from joining.",
-    "Not fully checked whether agents start: a.nix.",
+    "1 file wasn't fully checked.",
     "",
   ]);
 });

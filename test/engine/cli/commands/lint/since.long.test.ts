@@ -3,6 +3,7 @@ import { chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { parse } from "yaml";
 import { commit, COPIED, git, STAGING, TERRAFORM } from "../../../../support/lint/repository.ts";
 import { itOnUnix } from "../../../../support/system.ts";
 
@@ -44,6 +45,31 @@ it("compares with --since, and a shallow checkout says that it can't", () => {
   expect(lint(path.join(top, "shallow"), "--since", "HEAD~1")).toMatchObject({
     status: 0,
     stderr: expect.stringContaining("HEAD~1"),
+  });
+});
+
+itOnUnix("the Action compares a pull request with the commit that it was merged into", () => {
+  const base = git(folder, "rev-parse", "HEAD");
+  commit(folder, {});
+  const head = git(folder, "rev-parse", "HEAD");
+  git(folder, "checkout", "-b", "moved", base);
+  commit(folder, { "notes.txt": "Somebody else's work\n" });
+  git(folder, "merge", "--no-edit", head);
+  git(top, "clone", "--depth=2", `file://${folder}`, "checkout");
+
+  const { runs } = parse(readFileSync("action.yml", "utf8")) as { runs: { steps: { run: string }[] } };
+  const event = { SINCE: base, EVENT_BASE: base, EVENT_HEAD: head };
+  const env = {
+    ...process.env,
+    ...event,
+    GITHUB_ACTION_PATH: process.cwd(),
+    PLACES: ".",
+    FAIL_ON: "warning",
+  };
+  const step = ["-e", "-o", "pipefail", "-c", runs.steps.at(-1)?.run ?? ""];
+  expect(spawnSync("bash", step, { cwd: path.join(top, "checkout"), env, encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining(RULE),
   });
 });
 
@@ -89,9 +115,10 @@ itOnUnix("fetches nothing that a partial clone lacks", () => {
 });
 
 it("says that edits to a computed join were searched only if Git has its file", () => {
-  expect(lint(folder).stdout).toContain("mesh/consul.hcl.tftpl:1. Edits since HEAD");
+  const places = (): unknown => JSON.parse(lint(folder, "--format=json").stdout);
+  expect(places()).toMatchObject({ notChecked: [{ path: "mesh/consul.hcl.tftpl", isWatched: true }] });
   rmSync(path.join(folder, ".git"), { recursive: true });
-  expect(lint(folder).stdout).toContain("1 join wasn't checked: mesh/consul.hcl.tftpl:1.\n");
+  expect(places()).toMatchObject({ notChecked: [{ path: "mesh/consul.hcl.tftpl", isWatched: false }] });
 });
 
 it.runIf(process.getuid?.() === 0)("says why Git refuses the checkout of another user", () => {
