@@ -58,10 +58,8 @@ export class BaseCommit {
       const objects = await readObjects(root, wanted);
       for (const [id, bytes] of objects.ok ? objects.value : []) contents.set(id, decodeConfig(bytes));
 
-      for (const { name, id } of stored) {
-        const text = contents.get(id);
-        if (text !== undefined) base.texts.set(name, text);
-      }
+      // A file that can't be read counts as unchanged. Left out, it would seem to be new.
+      for (const { name, text, id } of stored) base.texts.set(name, contents.get(id) ?? text);
       base.isFound = true;
       base.isPartial ||= wanted.some((id) => !contents.has(id));
     }

@@ -1,32 +1,31 @@
 /**
  * Compares the values that lead to a join with those of a base commit. It finds the edit that gives one
- * environment another's value, or all environments the same one. What it doesn't find proves nothing.
+ * environment another's value, or all environments the same one, and the new environment that keeps another's.
+ * What it doesn't find proves nothing.
  */
-import { addTo, changeBetween, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
+import { addTo, changeBetween, groupBy, memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { findingAt, JOIN_HARD_CODED, VALUE_COPIED } from "../config/ruleNames.ts";
 import type { FindingLocation, LintFinding, ResolvedFix } from "../finding.ts";
 import { isPlaceholderAddress } from "../model/placeholder.ts";
-import { environmentWord, siteOf } from "../model/site.ts";
+import { environmentWord } from "../model/site.ts";
 import { SourceText } from "../model/source.ts";
 import { statementsOf, type StatedValue, type ConfigStatement } from "./statements.ts";
-import { findChains, type ChainLink } from "./referenceChains.ts";
-
-type Placed = Pick<ChainLink, "source" | "statement">;
+import {
+  areCounterparts,
+  asWords,
+  environmentOf,
+  environmentOfPath,
+  isTelling,
+  type Placed,
+} from "./counterparts.ts";
+import { keptValues, type KeptValue } from "./newEnvironments.ts";
+import { findChains, linksAfter, type ChainLink } from "./referenceChains.ts";
 
 /** A statement as it is now, and what it said in the base commit. */
 interface Edited extends Placed {
   readonly before: readonly StatedValue[];
 }
-
-/** Folders, files and keys that tell the machines of one cluster apart, not environments. */
-const MACHINE = /server|client|agent|worker|master|node|host|leader|follower|bootstrap|^\d+$/i;
-
-/** These run side by side in one environment, and refuse each other's members. */
-const NEIGHBOR = /^(?:consul|nomad|vault)$/i;
-
-/** Files that are for one host or one job, so that their names say nothing of environments. */
-const NOT_OF_ENVIRONMENT = /(?:^|\/)(?:host_vars|playbooks|tasks|handlers|bin|scripts)\//;
 
 /** A Terraform reference, which has the same value throughout a file. */
 const REFERENCE = /^(?:var|local|module|data)\.[\w.-]+$/;
@@ -37,6 +36,19 @@ export class ChangedValues {
     return before === undefined
       ? new Map()
       : compare(source, before.saved === source.saved ? source : before);
+  });
+  private readonly ofNewEnvironments = memoize((source: SourceText): readonly ConfigStatement[] => {
+    if (this.base.size === 0 || this.base.get(source.path) === source.saved) return [];
+    const before = this.sourceBefore(source.path);
+    if (before === undefined && this.isInOldEnvironment(source.path)) return [];
+
+    const environmentsIn = (file: SourceText) =>
+      statementsOf(file).map((statement) => environmentOf({ source: file, statement }));
+    const old = new Set([undefined, ...(before === undefined ? [] : environmentsIn(before))]);
+    const now = environmentsIn(source);
+    // In a new file outside of any environment, a key such as `prod` may have moved here.
+    const isPlaced = before !== undefined || environmentOfPath(source.path) !== undefined;
+    return isPlaced ? statementsOf(source).filter((_, index) => !old.has(now[index])) : [];
   });
   private readonly sources = new Map<string, SourceText>();
 
@@ -51,15 +63,21 @@ export class ChangedValues {
       .filter(({ path, saved }) => (this.base.get(path) ?? saved) !== saved)
       .flatMap((source) => [...this.edits(source).values()])
       .filter((edited) => addedBy(edited).length > 0);
-    const chains = changed.length === 0 ? new Map<ConfigStatement, ChainLink>() : findChains(sources);
+    const added = new Set(sources.flatMap(this.ofNewEnvironments));
+    if (changed.length + added.size === 0) return [];
+
+    const chains = findChains(sources);
     const byValue = new Map<string, ChainLink[]>();
     for (const link of chains.values())
       for (const { text } of link.statement.values) addTo(byValue, text, link);
-    return changed.flatMap((own) => {
+    const edited = changed.flatMap((own) => {
       const chain = chains.get(own.statement);
       if (chain === undefined) return [];
       return this.firstCopy(own, chain, byValue) ?? hardCodedJoin(own, chain) ?? [];
     });
+
+    const kept = keptValues([...chains.values()], ({ statement }) => added.has(statement));
+    return [...edited, ...kept.map((each) => keptFinding(each, this.shownPath))];
   }
 
   /** Whether the lines are in a new file, or between the first and the last change of their file. */
@@ -87,6 +105,13 @@ export class ChangedValues {
           return findingOf(own, value, source.locate(theirs.span), chain, this.shownPath);
       }
     return undefined;
+  }
+
+  /** Whether the commit has the folder that names the file's environment: `envs/prod/` of `envs/prod/eu/a.tf`. */
+  private isInOldEnvironment(path: string): boolean {
+    const folders = [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index + 1));
+    const top = folders.find((folder) => environmentOfPath(folder) === environmentOfPath(path));
+    return top !== undefined && [...this.base.keys()].some((each) => each.startsWith(top));
   }
 
   private sourceBefore(path: string): SourceText | undefined {
@@ -127,11 +152,6 @@ function without(values: readonly StatedValue[], others: readonly StatedValue[])
   return values.filter(({ text }) => !texts.has(text));
 }
 
-/** Whether the value could identify a cluster. Booleans, numbers and a machine's own address are alike everywhere. */
-function isTelling({ text }: StatedValue): boolean {
-  return !/^(?:\W*|\d+|true|false|yes|no|null|none|localhost|127\.0\.0\.1|0\.0\.0\.0)(?::\d+)?$/i.test(text);
-}
-
 /** Whether each had a value that the other lacked. */
 function differed(one: Edited, other: Edited): boolean {
   return (
@@ -140,67 +160,10 @@ function differed(one: Edited, other: Edited): boolean {
   );
 }
 
-/** Whether both are the same variable in two environments. In one file, it is enough that both feed the same name. */
-function areCounterparts(one: ChainLink, other: ChainLink): boolean {
-  if (withoutEnvironment(one.name) === withoutEnvironment(other.name)) return areTwoEnvironments(one, other);
-  if (one.source !== other.source || one.next === undefined || other.next === undefined) return false;
-  return one.next.name === other.next.name && areTwoEnvironments(one.next, other.next);
-}
-
-function areTwoEnvironments(one: Placed, other: Placed): boolean {
-  const own = environmentOf(one);
-  const theirs = environmentOf(other);
-  if (own !== undefined || theirs !== undefined) return own !== theirs;
-  if (one.source === other.source && one.statement.branch !== other.statement.branch)
-    return !MACHINE.test(testedValue(one.statement) + testedValue(other.statement));
-  // Recognize environments with unfamiliar names, such as `sites/live` and `sites/trial`, by a difference of one word
-  // in their paths and keys. Within one file, an extra word counts too, as in `mesh` and `mesh-spare`.
-  const here = wordsOfPlace(one);
-  const there = wordsOfPlace(other);
-  const words = [...here, ...there].filter((word) => here.has(word) !== there.has(word));
-  const areValues = one.source === other.source || !NOT_OF_ENVIRONMENT.test(one.source.path);
-  const isOneWord =
-    here.size === there.size ? words.length === 2 : words.length === 1 && one.source === other.source;
-  const areNeighbors = words.every((word) => NEIGHBOR.test(word));
-  return areValues && isOneWord && !areNeighbors && !words.some((word) => MACHINE.test(word));
-}
-
-const wordsOfPlace = memoize(
-  ({ source, statement: { within, name } }: Placed) =>
-    new Set([source.path, ...within, name].join(" ").match(/[a-z\d]+/gi)),
-);
-
-/** `"qa"` of `stage == "qa"`. */
-function testedValue({ branch }: ConfigStatement): string {
-  return branch.replace(/.*=(?!\W*(?:true|false|yes|no|\d)\W*$)/i, "");
-}
-
-/** The statement's environment. If its name, condition, keys and path name several, the innermost wins. */
-const environmentOf = memoize(({ source: { path }, statement }: Placed) => {
-  const words = [...statement.within, testedValue(statement), statement.name]
-    .reverse()
-    .map((each) => environmentWord(asWords(each)));
-  const site = siteOf(path, new Set());
-  return (
-    words.find((word) => word !== undefined) ?? environmentWord(path) ?? (site === "" ? undefined : site)
-  );
-});
-
 function namesEnvironmentOf(text: string, other: Edited): boolean {
   const word = environmentWord(asWords(text));
   return word !== undefined && word === environmentOf(other);
 }
-
-function asWords(text: string): string {
-  return text.replace(/\W/g, "-");
-}
-
-const withoutEnvironment = memoizeByText(5_000, (name) =>
-  name
-    .split("_")
-    .filter((word) => environmentWord(word) === undefined)
-    .join("_"),
-);
 
 /** The finding for a copied value. It quotes no values, since any of them may be a secret. */
 function findingOf(
@@ -210,10 +173,7 @@ function findingOf(
   chain: ChainLink,
   shownPath: (path: string) => string,
 ): LintFinding {
-  const links: ChainLink[] = [];
-  for (let link = chain.next; link !== undefined; link = link.next) links.push(link);
-  const last = links.at(-1);
-
+  const last = linksAfter(chain).at(-1);
   const describe = ({ path, line }: FindingLocation): string => `${shownPath(path)}:${line}`;
   const same = t`\`${writtenName(chain)}\` now says what ${describe(other)} says`;
   const setting = last?.source.locate(last.statement.span);
@@ -222,15 +182,27 @@ function findingOf(
       ? t`${same}. Before this change, they differed.`
       : t`${same}, and it leads to the ${chain.goal} at ${describe(setting)}.`;
 
-  const related = links.map((link) => ({
+  return {
+    ...findingAt(own.source, VALUE_COPIED, value.span, message),
+    related: relatedTo(chain, other),
+    choices: restoring(own, value),
+  };
+}
+
+function keptFinding({ own, value, original }: KeptValue, shownPath: (path: string) => string): LintFinding {
+  const other = original.source.locate(original.statement.span);
+  const there = `${shownPath(other.path)}:${other.line}`;
+  const message = t`This environment is new, and its \`${writtenName(own)}\` says what ${there} says. The agents of both would join the same members. Give it a value of its own.`;
+  return { ...findingAt(own.source, VALUE_COPIED, value.span, message), related: relatedTo(own, other) };
+}
+
+/** The other environment's value, and the way from the variable to the setting. */
+function relatedTo(chain: ChainLink, other: FindingLocation): LintFinding["related"] {
+  const way = linksAfter(chain).map((link) => ({
     ...link.source.locate(link.statement.span),
     message: t`goes into \`${writtenName(link)}\``,
   }));
-  return {
-    ...findingAt(own.source, VALUE_COPIED, value.span, message),
-    related: [{ ...other, message: t`the other environment's value` }, ...related],
-    choices: restoring(own, value),
-  };
+  return [{ ...other, message: t`the other environment's value` }, ...way];
 }
 
 /** Reports a variable replaced by a literal, if environments share the join or the literal names another one. */

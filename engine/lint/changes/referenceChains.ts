@@ -71,6 +71,11 @@ export function findChains(all: readonly SourceText[]): ReadonlyMap<ConfigStatem
   return chains;
 }
 
+/** The rest of the chain. Its last link is the setting. */
+export function linksAfter({ next }: ChainLink): ChainLink[] {
+  return next === undefined ? [] : [next, ...linksAfter(next)];
+}
+
 function linksDefining(name: string, next: ChainLink, sources: readonly SourceText[]): ChainLink[] {
   const word = name.replace("[]", "");
   return sources

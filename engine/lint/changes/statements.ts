@@ -38,7 +38,7 @@ export const FLAG =
 
 /** Tags of templates. They may have blanks and quotes, so they are masked before a line is split. */
 const TAG =
-  /[$%#]\{[^{}]*\}|\{\{.{0,200}?\}\}|\{%.{0,200}?%\}|<%.{0,200}?%>|\$\([^()]*\)|%\(\w+\)s|\(\([\w.-]+\)\)/g;
+  /[$%#]\{[^{}]*\}|\{\{.{0,200}?\}\}|\{%.{0,200}?%\}|<%.{0,200}?%>|\$\([^()]*\)|%\(\w+\)\d*[sd]|\(\([\w.-]+\)\)/g;
 const VARIABLE = new RegExp(`${TAG.source}|\\$[\\w:]+`, "g");
 const TOKEN = new RegExp(
   [

@@ -120,7 +120,8 @@ function ownerOf(
     whyNoWanPool(other) !== undefined
   )
     return undefined;
-  if (agent.isDev) return evidence === "address" && other?.isDev === false ? "realCluster" : undefined;
+  if (agent.isDev && (evidence !== "address" || other === undefined)) return undefined;
+  if (agent.isDev && other?.isDev === false) return "realCluster";
 
   if (other?.isDev === false && areTwoEnvironments(agent.site, site)) {
     if ((name !== own || own === undefined) && mayFederate(join, agent, other, fleet)) return "neighbor";

@@ -15,18 +15,30 @@ export function destinationsOf(join: Join, agent: Agent, fleet: Fleet): JoinDest
     .machinesOf(join, agent)
     .map((owners) => owners.filter(({ product }) => product === agent.product))
     .filter(({ length }) => length > 0);
-  if (described.length > 0) return described.map((owners) => owners.map((owner) => byAddress(join, owner)));
+  if (described.length > 0) {
+    // An agent of an unknown datacenter is still in only one, so two that join it can't both be right.
+    const isUnnamed = described.flat().every((owner) => clusterOf(owner) === undefined);
+    const rivals = isUnnamed ? bySeed(join, agent, fleet) : [];
+    return [
+      ...described.map((owners) => owners.map((owner) => byAddress(join, owner))),
+      ...rivals.filter(({ name }) => name !== clusterOf(agent)).map((rival) => [rival]),
+    ];
+  }
 
   const named =
     agent.product === "memberlist"
       ? undefined
       : (byDnsName(join, agent, fleet) ?? byInventory(join, agent, fleet));
-  if (named !== undefined) return [[named]];
+  return named === undefined ? bySeed(join, agent, fleet).map((rival) => [rival]) : [[named]];
+}
 
+function bySeed(join: Join, agent: Agent, fleet: Fleet): JoinDestination[] {
   const evidence = join.target.kind === "host" ? "seed" : "selector";
-  return rivalsForSeed(join, agent, fleet).map((use) => [
-    { ...inClusterOf(use.agent), evidence, at: use.join.at },
-  ]);
+  return rivalsForSeed(join, agent, fleet).map((use) => ({
+    ...inClusterOf(use.agent),
+    evidence,
+    at: use.join.at,
+  }));
 }
 
 function inClusterOf(other: Agent): Pick<JoinDestination, "other" | "name" | "site"> {

@@ -166,7 +166,8 @@ export class FleetClusters {
       addTo(groups, links.find(at), agent);
     });
 
-    return { sets: [...groups.values()].flatMap((group) => this.splitGroup(group)), components, joined };
+    const sets = [...groups.values()].flatMap((group) => this.splitGroup(group));
+    return { sets: withClientsAtHome(sets), components, joined };
   }
 
   private edgesOf(members: readonly Agent[]): readonly Edge[] {
@@ -393,7 +394,7 @@ function linkEdges(members: readonly Agent[], edges: readonly Edge[]): UnionFind
 
 /** The cluster name in the agent's own files; undefined if there is none. All unnamed Serf agents get the same name. */
 function nameOf({ product, cluster, isDev }: Agent): string | undefined {
-  if (isDev) return `${product} -dev`;
+  if (isDev) return `${product} -dev ${cluster.kind === "named" ? cluster.name : ""}`;
   if (cluster.kind !== "unknown") return `${product} ${cluster.name}`;
   return product === "serf" && cluster.setting === undefined ? product : undefined;
 }
@@ -424,18 +425,52 @@ function isElector({ product, isServer }: Agent): boolean {
 
 /**
  * Merges self-bootstrapping servers of one config folder into one set: they are one misconfigured cluster,
- * not several.
+ * not several. Nomad's servers that join nobody and name different datacenters are several.
  */
 function mergeSelfBootstrapping(sets: readonly Agent[][]): Agent[][] {
   const alone = new Map<string, Agent[]>();
   return sets.flatMap((set) => {
     const [only] = set;
     if (only === undefined || set.length > 1 || expectedServers(only) !== 1) return [set];
-    const rivals = alone.get(configFolderOf(only));
-    if (rivals === undefined) alone.set(configFolderOf(only), set);
+    const key = `${configFolderOf(only)}|${only.joins.length === 0 ? nomadDatacenterOf(only) : undefined}`;
+    const rivals = alone.get(key);
+    if (rivals === undefined) alone.set(key, set);
     else rivals.push(only);
     return rivals === undefined ? [set] : [];
   });
+}
+
+/**
+ * Most Nomad clusters keep the default region. If two have all their servers, and those name different datacenters, a
+ * client belongs to the one of its datacenter, whichever it joins.
+ */
+function withClientsAtHome(sets: readonly (readonly Agent[])[]): readonly (readonly Agent[])[] {
+  if (sets.length < 2 || sets[0]?.[0]?.product !== "nomad") return sets;
+
+  const placeOf = (agent: Agent): string => `${agent.site}|${nomadDatacenterOf(agent)}`;
+  const complete = new Set<readonly Agent[]>();
+  const byPlace = new Map<string, (readonly Agent[])[]>();
+  for (const set of sets) {
+    const servers = set.filter(isElector);
+    for (const place of new Set(servers.map(placeOf))) addTo(byPlace, place, set);
+    const expected = Math.max(0, ...servers.map(expectedServers));
+    const areNamed = servers.every((server) => nomadDatacenterOf(server) !== undefined);
+    if (areNamed && expected > 0 && servers.length >= expected) complete.add(set);
+  }
+
+  const moved = new Map<readonly Agent[], Agent[]>();
+  for (const set of sets)
+    for (const agent of set) {
+      const [home = set, ...others] = byPlace.get(placeOf(agent)) ?? [];
+      const isAway = !isElector(agent) && others.length === 0 && complete.has(set) && complete.has(home);
+      addTo(moved, isAway ? home : set, agent);
+    }
+  return [...moved.values()];
+}
+
+function nomadDatacenterOf({ product, settings }: Agent): string | undefined {
+  const name = product === "nomad" ? known(settings.scalar("datacenter")) : undefined;
+  return typeof name === "string" ? name : undefined;
 }
 
 /**

@@ -2,11 +2,12 @@
 import { parseIp } from "../../base/address.ts";
 import { memoizeByText } from "../../base/collections.ts";
 
-/** Canonical IP literal without brackets, or a name in lower case without the dot at its end. */
+/** Canonical IP literal without brackets, or a name in lower case without the dot at its end. `localhost` is an IP. */
 export function canonicalHost(text: string): { readonly host: string; readonly isName: boolean } {
   const ip = ipOfHost(text);
   if (ip !== undefined) return { host: ip, isName: false };
-  return { host: text.trim().toLowerCase().replace(/\.$/, ""), isName: true };
+  const name = text.trim().toLowerCase().replace(/\.$/, "");
+  return name === "localhost" ? { host: "127.0.0.1", isName: false } : { host: name, isName: true };
 }
 
 /** The canonical spelling of an IP literal, with brackets or without; `undefined` for names. */

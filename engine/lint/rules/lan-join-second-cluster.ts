@@ -43,7 +43,8 @@ function adviceFor(crossing: Crossing): string {
   const { agent, join, barrier } = crossing;
   if (barrier === "key")
     return t`Only the gossip key keeps them apart. If these are two clusters, remove this address. If they are one, give them one key.`;
-  if (join.list === "rpc") return t`This client may run the jobs of either. List the servers of only one.`;
+  if (join.list === "rpc")
+    return t`This client may run the jobs of that cluster. List only the servers of its own.`;
   if (!isCertain(crossing)) return t`If these are two clusters, this address merges them, so remove it.`;
 
   // No setting shows whether two servers that elect themselves were meant to be one cluster.

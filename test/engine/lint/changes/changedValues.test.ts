@@ -218,3 +218,52 @@ it.each(['"', "${", "{{", "[a=", "a", '"{{a}}$a', "a: {\n", '"#{a}<%a%>'])(
     expect(process.cpuUsage(started).user).toBeLessThan(3_000_000);
   },
 );
+
+describe("an environment that is new since the base commit", () => {
+  const findAdded = (old: Files, added: Files): string[] => {
+    const sources = Object.entries({ ...old, ...added }).map(([path, text]) => new SourceText(path, text));
+    return new ChangedValues(new Map(Object.entries(old)))
+      .find(sources)
+      .map(({ path, line }) => `${path}:${line}`);
+  };
+  const SEEDS = { "consul.j2": "retry_join = {{ seeds | to_json }}\n" };
+  const PARTS = { "a.tpl": 'retry_join = ["provider=aws region=${area} tag_value=${team}-${stage}"]\n' };
+
+  it.each<[string, Files, string, string, number]>([
+    ["the tag", JOIN, 'size = 3\nfleet = "blue"\n', 'size = 5\nfleet = "blue"\n', 2],
+    ["one of the seeds", SEEDS, "seeds:\n- 10.1.0.1\n- 10.1.0.2\n", "seeds:\n- 10.2.0.1\n- 10.1.0.2\n", 3],
+    ["a seed's name", SEEDS, "seeds: [mesh.example.net]\n", "seeds: [mesh.example.net]\n", 1],
+  ])("is reported if it keeps %s", (_, join, old, copy, line) => {
+    const base = { ...join, "staging/vars.yml": old };
+    expect(findAdded(base, { "prod/vars.yml": copy })).toEqual([`prod/vars.yml:${line}`]);
+  });
+
+  it("is reported if it is a new entry of a map", () => {
+    const map = (more: string): string => `pools = {\n  qa = "blue"\n${more}}\nfleet = local.pools[stage]\n`;
+    expect(findAdded({ ...JOIN, "a.tf": map("") }, { "a.tf": map('  prod = "blue"\n') })).toEqual(["a.tf:3"]);
+  });
+
+  it.each<[string, Files, string, string]>([
+    ["a tag of its own", JOIN, 'fleet = "blue"\n', 'fleet = "red"\n'],
+    ["one part of the tag of its own", PARTS, 'team = "a"\nstage = "b"\n', 'team = "a"\nstage = "c"\n'],
+    [
+      "only the cloud's region in common",
+      { "a.tpl": 'retry_join = ["provider=aws region=${region}"]' },
+      'region = "eu"\n',
+      'region = "eu"\n',
+    ],
+    [
+      "a name that each cluster answers itself",
+      SEEDS,
+      "seeds: [mesh, a.logs.svc]\n",
+      "seeds: [mesh, a.logs.svc]\n",
+    ],
+  ])("isn't reported with %s", (_, join, old, copy) => {
+    expect(findAdded({ ...join, "staging/vars.yml": old }, { "prod/vars.yml": copy })).toEqual([]);
+  });
+
+  it("isn't one if the commit has its folder, as with a file that Git ignores", () => {
+    const base = { ...JOIN, "staging/a.tfvars": 'fleet = "blue"\n', "prod/main.tf": "" };
+    expect(findAdded(base, { "prod/a.tfvars": 'fleet = "blue"\n' })).toEqual([]);
+  });
+});
