@@ -30,7 +30,11 @@ export function renderedSource(path: string, { pieces, string }: TracedString, f
       pieces[first]?.origin !== undefined ||
       !/[\s"=[]/.test(string.slice(start, end));
     const origin = isValue ? mainPiece(pieces.slice(first, last + 1))?.origin : undefined;
-    if (origin !== undefined) return { ...origin, isIndirect: true };
+    if (origin !== undefined) {
+      const span = { start: inTemplate(last, starts[last] ?? 0, "start"), end: inTemplate(last, end, "end") };
+      const ending = pieces[last]?.origin ?? { path: from.path, span };
+      return { ...origin, isIndirect: true, ...(ending === origin ? {} : { ending }) };
+    }
 
     const templateStart = inTemplate(first, start, "start");
     const span = { start: templateStart, end: Math.max(templateStart, inTemplate(last, end, "end")) };

@@ -8,7 +8,7 @@ import type { AgentCluster, Division } from "../model/clusters.ts";
 import { seedKey } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { advertisedAddress } from "../model/gossip.ts";
-import { portOf, type Join, type JoinList } from "../model/join.ts";
+import { portLocation, portOf, type Join, type JoinList } from "../model/join.ts";
 import { SERVERS_MAX } from "../model/lane.ts";
 import { isWhollyInSight, stateOf } from "../model/settingState.ts";
 import type { Location } from "../model/source.ts";
@@ -179,7 +179,7 @@ function joinReport(
       : t`\`${join.text}\` has the wrong port.`;
 
   return {
-    at: join.at,
+    at: portLocation(join),
     severity: isCutOff(agent, join.list, fleet) ? "error" : "warning",
     restsOn: [fleet.reaches(join, [target])],
     message: t`${dials} ${agentName(target)} listens on ${String(listening)} (${fleet.describe(there)}). Put that port into the address.`,

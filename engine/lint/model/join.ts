@@ -98,6 +98,12 @@ export function portOf({ target }: Join): number | undefined {
   return target.kind === "host" || target.kind === "unknown" ? target.port : undefined;
 }
 
+/** Where the entry's port is written. A template may add it to an address from elsewhere. */
+export function portLocation(join: Join): Location {
+  const { ending } = join.at;
+  return ending === undefined || portOf(join) === undefined ? join.at : { ...ending, isIndirect: true };
+}
+
 /**
  * Reads `host` or `host:port` as memberlist would, and says what is wrong with it. Source: memberlist
  * resolveAddr.

@@ -10,7 +10,7 @@ const TAGS: readonly RegExp[] = [
   /\$[A-Za-z_]/, // $RETRY_JOINS
   /\$\d/, // $1 of a script
   /%[A-Za-z][A-Za-z0-9_]*%/, // %NODE%
-  /%\([A-Za-z]\w*\)s/, // %(ENV_NODE)s of supervisord
+  /%\([A-Za-z]\w*\)[#+-]?[\d.]*[a-z]/, // %(ENV_NODE)s  %(process_num)02d of supervisord
   /<%|%>|\{%|\{#|\[\[/, // <%= x %>  {% if %}  [[ x ]]
   /@@?[A-Za-z][A-Za-z0-9_.-]*@/, // @X@  @@X@@
   /<[A-Za-z_][^<>]*>/, // <node name>
@@ -19,7 +19,7 @@ const TAGS: readonly RegExp[] = [
   /^_[A-Za-z][A-Za-z0-9_.-]*_(?::\d+)?$/, // _encrypt_
   /\(\([^()]*\)\)/, // ((x))
   /\{_{0,2}[A-Z][A-Z0-9_-]+\}|\[_{0,2}[A-Z][A-Z0-9_-]+\]/, // {_KEY_}  [KEY]
-  /`[^`]*`/, // `hostname` in a heredoc
+  /`/, // `hostname`, or the first word of `hostname -i`
 ];
 
 const SOCKADDR = /^\{\{\s*(?:Get|"|`)/;

@@ -85,7 +85,13 @@ export class SourceText {
       const value = parts[first]?.value;
       const from = starts[first] ?? 0;
       if (value === undefined) return this.where(offsetIn(first, start, "start"), offsetIn(last, end, "end"));
-      return { ...value.where(start - from, Math.min(end - from, value.text.length)), isIndirect: true };
+      const at = { ...value.where(start - from, Math.min(end - from, value.text.length)), isIndirect: true };
+      if (first === last) return at;
+      const lastValue = parts[last]?.value;
+      const ending =
+        lastValue?.where(0, lastValue.text.length) ??
+        this.where(parts[last]?.span.start ?? 0, offsetIn(last, end, "end"));
+      return { ...at, ending };
     });
   }
 
@@ -198,6 +204,8 @@ export interface Location {
   readonly span: Span;
   /** A template makes the setting from what is written here, so no fix can tell what an edit would do. */
   readonly isIndirect?: boolean;
+  /** Where the end of a value is written, if that is elsewhere: `:4646` of `{{ address }}:4646`. */
+  readonly ending?: Location;
 }
 
 /** The location of a setting's value, and of its whole entry, which a fix may remove. */

@@ -7,6 +7,7 @@ import type { Agent } from "../model/agent.ts";
 import { isSameLocation, type Location, type SourceText } from "../model/source.ts";
 import { wrongNamesOf } from "../settings/names.ts";
 import { WRONG_FLAG } from "../sources/commandLine.ts";
+import { STRAY_WORD } from "../sources/strayWord.ts";
 
 /** A line, and the offsets of its marked part. */
 export interface Excerpt {
@@ -52,7 +53,8 @@ const secretPlacesOf = memoize((agent: Agent): Location[] => {
   const misshapen = agent.settings.all
     .filter(({ from, key }) => from === "intended" || key === WRONG_FLAG)
     .filter(({ at, entry }) => !isSameLocation(at, entry));
-  return [agent.key?.setting ?? [], misnamed, misshapen].flat().map(({ at }) => at);
+  const stray = agent.settings.history(STRAY_WORD);
+  return [agent.key?.setting ?? [], misnamed, misshapen, stray].flat().map(({ at }) => at);
 });
 
 const secretsOf = memoize(({ text }: SourceText) => ({

@@ -3,7 +3,7 @@ import { msg, t } from "../../base/message.ts";
 import { CONSUL, NOMAD, PRODUCTS } from "../../base/products.ts";
 import { setPort } from "../fixes/edits.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
-import { portOf, type Join } from "../model/join.ts";
+import { portLocation, portOf, type Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
 
 export const joinNonGossipPort: Rule = {
@@ -28,7 +28,7 @@ export const joinNonGossipPort: Rule = {
       // unknown.
       const isUsual = join.list === "rpc" || agent.ports[join.list] === right;
       yield {
-        at: join.at,
+        at: portLocation(join),
         message: t`\`${join.text}\` uses the ${service} port. Joins need port ${right}.`,
         fix: {
           title: t`Use port ${right}`,

@@ -5,7 +5,7 @@ import { listBeside, moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../fixes/ed
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";
-import { portOf, type Join } from "../model/join.ts";
+import { portLocation, portOf, type Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
 
 export const lanJoinWanPort: Rule = {
@@ -24,7 +24,7 @@ export const lanJoinWanPort: Rule = {
       const fix = { title: t`Use the LAN port ${right}`, edits: [setPort(join, right)], isSafe: true };
       const isOwn = areInDatacenterOf(agent, owners);
       yield {
-        at: join.at,
+        at: portLocation(join),
         message: t`\`${join.text}\` is the WAN gossip port (${port}) in a LAN join list. This merges the LAN pool with the WAN pool. ${advice(right, agent, isOwn)}`,
         // If the address is in another datacenter, it is in the wrong list, which another rule reports.
         ...(isOwn === true ? { fix } : {}),

@@ -1,15 +1,18 @@
 /** GM310: a value that the agent refuses. */
-import { msg, t } from "../../base/message.ts";
+import { msg, listed, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Fix } from "../finding.ts";
 import { wrongNameFixes } from "../fixes/moveSetting.ts";
 import { keyLocation, programName, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
+import { stringOf } from "../parse/tree.ts";
 import type { Rule, RuleReport, Texts } from "../rule.ts";
+import { flagOf } from "../settings/flags.ts";
 import { KV_STORE } from "../settings/memberlist.ts";
 import { nameOf, shapeOf, type ValueProblem } from "../settings/setting.ts";
 import { rowOf, SETTINGS } from "../settings/table.ts";
 import { valueProblem } from "../settings/values.ts";
+import { STRAY_WORD } from "../sources/strayWord.ts";
 
 export const settingInvalid: Rule = {
   code: "GM310",
@@ -19,6 +22,8 @@ export const settingInvalid: Rule = {
   scope: "agent",
   *check(agent, texts) {
     const { product, settings } = agent;
+    for (const word of settings.history(STRAY_WORD)) yield strayReport(product, word);
+
     for (const assignment of settings.all) {
       const { key, node, written } = assignment;
       if (written.includes(" ")) yield* missingEquals(product, assignment);
@@ -29,6 +34,7 @@ export const settingInvalid: Rule = {
 
       // The agent checks the types in every file, but the content only of the value that wins.
       const isOverridden = key !== KV_STORE && settings.history(key).at(-1) !== assignment;
+      if (row.readWith !== undefined && !settings.has(row.readWith)) continue;
       if (isOverridden && node.kind === shapeOf(row)) continue;
 
       yield misplacedPort(agent, assignment, texts) ?? reportOf(agent, assignment, problem);
@@ -52,6 +58,33 @@ function reportOf(agent: Agent, assignment: Assignment, problem: ValueProblem): 
     message: repair === undefined ? reason : t`${reason} Did you mean \`${JSON.stringify(repair)}\`?`,
     ...fixOf(assignment, problem),
   };
+}
+
+/** It doesn't quote the word, which may be a key, as in `-encrypt= KEY`. */
+function strayReport(product: GossipProduct, { at, written, node }: Assignment): RuleReport {
+  const { name } = PRODUCTS[product];
+  const lost =
+    stringOf(node)
+      ?.match(/\S+/g)
+      ?.map((flag) => `\`${flag}\``) ?? [];
+  const ignored =
+    lost.length === 0
+      ? t`${name} ignores this word, because it is no flag.`
+      : t`${name} reads no flags after this word, so it ignores ${listed(lost, Infinity)}.`;
+  const effect = product === "consul" ? t`${name} won't start, because this word is no flag.` : ignored;
+
+  switch (flagOf(product, written.slice(1))?.kind) {
+    case "switch":
+      return { at, message: t`${effect} Write \`${written}\` alone, or \`${written}=false\`.` };
+    case "list":
+    case "config":
+      return {
+        at,
+        message: t`${effect} Give each value its own \`${written}\`, and put one with blanks in quotes.`,
+      };
+    default:
+      return { at, message: t`${effect} \`${written}\` takes one value. Put one with blanks in quotes.` };
+  }
 }
 
 /** `serf_lan = 8301`: outside `ports`, the same name takes an address or a switch. */

@@ -99,7 +99,7 @@ function versionReport(at: Location, written: string, product: string): RuleRepo
   return { at, severity: "information", message };
 }
 
-function messageOf({ kind, assignment, meant }: WrongName, product: string): string {
+function messageOf({ kind, assignment, meant, opposite = "" }: WrongName, product: string): string {
   const written = writtenName(assignment);
   const [first = ""] = meant;
   const choices = (partOf: (path: string) => string) =>
@@ -115,6 +115,8 @@ function messageOf({ kind, assignment, meant }: WrongName, product: string): str
         : t`${product} has no setting \`${written}\` here. It belongs in ${choices(blockOf)}.`;
     case "removed":
       return t`${product} no longer has \`${written}\`, and won't start with it. Use \`${first}\`.`;
+    case "opposite":
+      return t`${product} has no setting \`${written}\`. It has \`${opposite}\`, which means the opposite.`;
     case "unknown":
       return t`\`${written}\` isn't a known setting of ${product} in this place. Check it against the documentation of your version.`;
   }

@@ -5,7 +5,7 @@ import { listBeside, moveJoin, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import { whyNoWanPool, type Agent } from "../model/agent.ts";
 import { areInDatacenterOf, type Fleet } from "../model/fleet.ts";
-import { portOf, type Join } from "../model/join.ts";
+import { portLocation, portOf, type Join } from "../model/join.ts";
 import type { Rule } from "../rule.ts";
 
 export const wanJoinLanPort: Rule = {
@@ -31,7 +31,7 @@ export const wanJoinLanPort: Rule = {
 
       const isOther = areInDatacenterOf(agent, owners) === false;
       yield {
-        at: join.at,
+        at: portLocation(join),
         message: isOther
           ? t`\`${join.text}\` is the LAN gossip port (${port}) in a WAN join list. Use ${wanted}.`
           : t`\`${join.text}\` is the LAN gossip port (${port}) in a WAN join list. Use ${wanted}, or \`retry_join\` if it is an agent of this datacenter.`,

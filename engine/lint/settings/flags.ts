@@ -1,8 +1,8 @@
 /** The table of flags, with the setting that each stands for. It is full for Consul, Nomad and Serf. The names stay English. */
-import { closestName } from "../config/ruleNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { SETTINGS } from "./table.ts";
 import { nameOf } from "./setting.ts";
+import { meantName } from "./spelling.ts";
 
 /**
  * `list`: may be given several times. `commaList`: `a,b`. `switch`: needs no value. `tag`: `k=v` sets
@@ -228,6 +228,6 @@ export function meantFlag(product: GossipProduct, name: string): string | undefi
   const names = current.map(([each]) => each);
 
   return (
-    flagOf(product, name)?.replacedBy ?? ofSetting?.[0] ?? closestName(name.replaceAll("_", "-"), names, 2)
+    flagOf(product, name)?.replacedBy ?? ofSetting?.[0] ?? meantName(name.replaceAll("_", "-"), names, 2)
   );
 }

@@ -1,10 +1,10 @@
 /** Finds the names in a config that the product doesn't have, and works out which setting was meant. */
 import { memoize, memoizeByText } from "../../base/collections.ts";
 import { agentProductOf, AGENT_KINDS } from "../../base/products.ts";
-import { closestName } from "../config/ruleNames.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import { blockOf, nameOf, shapeOf } from "./setting.ts";
+import { areOpposites, meantName } from "./spelling.ts";
 import { acceptedSettings, SETTINGS } from "./table.ts";
 
 /**
@@ -12,13 +12,16 @@ import { acceptedSettings, SETTINGS } from "./table.ts";
  *     misplaced   `probe_interval` at the top      meant: gossip_lan.probe_interval, gossip_wan.probe_interval
  *     removed     `retry_join_ec2`                 meant: retry_join
  *     foreignKey  Serf's `encrypt_key` in Consul   meant: encrypt
+ *     opposite    `enable_compression`             meant: nothing, but there is `disable_compression`
  *     unknown     resembles nothing
  */
 export interface WrongName {
   readonly assignment: Assignment;
-  readonly kind: "misspelt" | "misplaced" | "removed" | "foreignKey" | "unknown";
+  readonly kind: "misspelt" | "misplaced" | "removed" | "foreignKey" | "opposite" | "unknown";
   /** The paths that it may stand for, the likeliest first. */
   readonly meant: readonly string[];
+  /** The setting that means the opposite. */
+  readonly opposite?: string;
 }
 
 export const wrongNamesOf = memoize(({ product, settings }: Agent) => wrongNames(product, settings.all));
@@ -40,11 +43,11 @@ function wrongNames(product: GossipProduct, assignments: readonly Assignment[]):
     const isInKnownBlock = blockOf(key) === "" || table.get(blockOf(key))?.type === "block";
     if (!isInKnownBlock || !/^[a-z][\w.-]*$/.test(key)) continue;
 
-    const { kind, meant } = guesses[product][node.kind === "object" ? "block" : "value"](key);
+    const guessed = guesses[product][node.kind === "object" ? "block" : "value"](key);
     // After a missing brace, all settings of that block seem to be in the wrong place.
-    if (assignment.document.isBroken === true && kind !== "misspelt") continue;
+    if (assignment.document.isBroken === true && guessed.kind !== "misspelt") continue;
 
-    found.push({ assignment, ...likeliest({ kind, meant }, assignments) });
+    found.push({ assignment, ...guessed, ...likeliest(guessed, assignments) });
   }
 
   // Roles and modules have names of their own beside the agent's, so there only the pool's settings are looked for.
@@ -176,10 +179,13 @@ function guess(product: GossipProduct, key: string, isBlock: boolean): Guess {
   );
   if (nearest.length > 0) return { kind: "misplaced", meant: nearest };
 
+  const opposite = siblings.map(nameOf).find((sibling) => areOpposites(name, sibling));
+  if (opposite !== undefined) return { kind: "opposite", meant: [], opposite };
+
   const current = siblings.filter((path) => SETTINGS[product].get(path)?.replacedBy === undefined);
   const closest =
-    closestName(name, siblings.map(nameOf), 2) ??
-    (name.length > SHORT_NAME ? closestName(name, current.map(nameOf), 3) : undefined);
+    meantName(name, siblings.map(nameOf), 2) ??
+    (name.length > SHORT_NAME ? meantName(name, current.map(nameOf), 3) : undefined);
   const similar = siblings.filter((path) =>
     closest === undefined ? nameOf(path).startsWith(`${name}_`) : nameOf(path) === closest,
   );

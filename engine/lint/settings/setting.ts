@@ -38,6 +38,8 @@ export interface Setting {
   readonly isExtended?: true;
   readonly ignoresCase?: true;
   readonly range?: readonly [min: number, max: number];
+  /** The agent reads the value only if this other setting is there. */
+  readonly readWith?: string;
   /** The path of the setting that newer versions have in its place. */
   readonly replacedBy?: string;
   /** The last version that accepts it, if later supported ones don't. */

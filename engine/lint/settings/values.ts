@@ -26,7 +26,7 @@ export function valueProblem(
       : undefined;
 
   // All flags are strings, so only their content can be wrong.
-  if (from === "flag") return contentProblem(product, setting, node);
+  if (from === "flag") return flagProblem(setting, written, node) ?? contentProblem(product, setting, node);
   if (isVerbatim !== true) return undefined;
   if (/^\w+\.[a-z][\w.]*$/.test(written)) return { needs: t`nested blocks in place of the dots in its name` };
 
@@ -36,6 +36,14 @@ export function valueProblem(
   const isStillWrong =
     typeof problem.repair === "number" && numberProblem(setting, problem.repair) !== undefined;
   return isStillWrong ? { needs: problem.needs } : problem;
+}
+
+/** `-server=yes` and `-bootstrap-expect=three`. Other words may be placeholders. */
+function flagProblem(setting: Setting, written: string, node: ConfigNode): ValueProblem | undefined {
+  if (!/^-\S+$/.test(written) || node.kind !== "string" || !/^[a-z]+$/.test(node.value)) return undefined;
+  if (shapeOf(setting) === "number") return { needs: t`a number` };
+  const isWrong = shapeOf(setting) === "boolean" && !/^(?:true|false|t|f)$/.test(node.value);
+  return isWrong ? { needs: t`true or false`, repair: BOOLEANS.get(node.value) } : undefined;
 }
 
 export function isFilledInLater(node: ConfigNode): boolean {

@@ -11,6 +11,7 @@ import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, meantFlag, type Flag } from "../settings/flags.ts";
 import { hasKnownFlags, programOf, type GossipProgram } from "./programs.ts";
+import { isStray, STRAY_WORD } from "./strayWord.ts";
 
 export interface Word {
   /** Without quotes and escapes. */
@@ -31,7 +32,7 @@ export interface CommandLine extends GossipProgram {
   readonly lists: readonly Assignment[];
   readonly scalars: readonly Assignment[];
   readonly configPaths: readonly ConfigPath[];
-  /** The flags that the program doesn't have, each as a `WRONG_FLAG`, and the settings that they stand for. */
+  /** The flags that the program doesn't have, each as a `WRONG_FLAG`, the settings that they stand for, and a `STRAY_WORD`. */
   readonly wrongFlags?: readonly Assignment[];
   /** Whether a variable, a template or a misspelling hides flags. */
   readonly hidesFlags: boolean;
@@ -177,11 +178,18 @@ export function readAgentFlags(
   let hidesFlags = false;
   // What follows a word that is no flag may be another command's.
   let isJudged = product !== "memberlist";
+  // Nomad and Serf start without the flags after a stray word.
+  let isCutOff = false;
+  let previous: GivenFlag | undefined;
 
   for (let i = 0; i < words.length; i += 1) {
     const word = words[i];
     if (word === undefined) break;
     const given = readFlag(word, words[i + 1], product);
+    const stray = given === undefined && isJudged ? strayAt(i, words, previous, product) : undefined;
+    previous = given;
+    if (stray !== undefined) wrongFlags.push(stray);
+    isCutOff ||= stray !== undefined && product !== "consul";
     if (given === undefined) {
       hidesFlags ||= hasPlaceholder(word.text);
       isJudged &&= hasPlaceholder(word.text);
@@ -189,6 +197,7 @@ export function readAgentFlags(
     }
     if (given.usedNext) i += 1;
     addToLine(given, line);
+    if (isCutOff) wrongFlags.push(...intendedBy(given, given.flag));
 
     if (!isJudged || !isWrong(given)) continue;
     const meant =
@@ -210,6 +219,23 @@ export function readAgentFlags(
     hidesFlags,
     at: span(command),
   };
+}
+
+function strayAt(
+  index: number,
+  words: readonly Word[],
+  previous: GivenFlag | undefined,
+  product: GossipProduct,
+): Assignment | undefined {
+  const word = words[index];
+  // If a flag took the next flag for its value, a variable or a number between them may be out of sight.
+  if (word === undefined || previous?.flag === undefined || previous.value.startsWith("-")) return undefined;
+  const texts = words.map(({ text }) => text);
+  if (!isStray(product, texts, index, previous.flag)) return undefined;
+
+  const later = new Set(texts.slice(index).flatMap((text) => /^--?([\w-]+)/.exec(text)?.[1] ?? []));
+  const lost = [...later].filter((name) => flagOf(product, name) !== undefined).map((name) => `-${name}`);
+  return wordAssignment(STRAY_WORD, lost.join(" "), word.at, word.at, `-${previous.name}`, "flag");
 }
 
 /** Go answers `-h`, `-help` and `-version` itself. */

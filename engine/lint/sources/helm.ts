@@ -89,8 +89,6 @@ function sharedSettings(document: ConfigDocument, values: ObjectNode): Assignmen
     ...keys.map((setting) => ({ ...setting, key: INTENDED_KEY })),
     ...joins.map((setting) => ({ ...setting, key: MISPLACED_JOIN })),
     ...assign(document, "primary_datacenter", entryOf(federation, "primaryDatacenter")),
-    ...assign(document, "primary_gateways", entryOf(federation, "primaryGateways")),
-    ...assign(document, "connect.enable_mesh_gateway_wan_federation", entryOf(federation, "enabled")),
   ];
 }
 
@@ -129,13 +127,21 @@ function roleSettings(
   };
 
   const block = entry?.value;
+  const federation = nodeAt(values, "global", "federation");
   const extra = entryOf(block, "extraConfig")?.value;
   return [
     ...assign(document, "server", flag),
     ...(role === "server"
-      ? assign(document, "bootstrap_expect", entryOf(block, "bootstrapExpect") ?? entryOf(block, "replicas"))
-      : []),
-    ...(role === "client" ? assign(document, "retry_join", entryOf(block, "join")) : []),
+      ? [
+          ...assign(
+            document,
+            "bootstrap_expect",
+            entryOf(block, "bootstrapExpect") ?? entryOf(block, "replicas"),
+          ),
+          ...assign(document, "primary_gateways", entryOf(federation, "primaryGateways")),
+          ...assign(document, "connect.enable_mesh_gateway_wan_federation", entryOf(federation, "enabled")),
+        ]
+      : assign(document, "retry_join", entryOf(block, "join"))),
     ...(extra?.kind === "string"
       ? embeddedAssignments(embeddedSource(source, extra), `${role}.extraConfig`)
       : []),

@@ -13,7 +13,7 @@ import { hostFolderOf } from "../model/relation.ts";
 import type { SourceText } from "../model/source.ts";
 import { parseLiterals } from "../parse/literals.ts";
 import { overlaps } from "../parse/tree.ts";
-import { readAgentFlags, readCommandLine, unjudged, type CommandLine } from "./commandLine.ts";
+import { readAgentFlags, readCommandLine, unjudged, type CommandLine, type Word } from "./commandLine.ts";
 import { mountOf } from "./compose.ts";
 import { startedBy, wordsOfNode } from "./containers.ts";
 import { readDockerRun } from "./dockerRun.ts";
@@ -165,6 +165,15 @@ export function readCopies(source: SourceText): Mount[] {
   });
 }
 
+/** `ENTRYPOINT` and `CMD` add up to one command. After the agent's, one that begins with a plain word is another. */
+function withArguments(commands: readonly (readonly Word[])[]): Word[] {
+  const agent = commands.findIndex((words) => words.some(({ text }) => text === "agent"));
+  const end = commands.findIndex(
+    ([first], at) => agent !== -1 && at > agent && /^[\w/.]/.test(first?.text ?? ""),
+  );
+  return commands.slice(0, end === -1 ? undefined : end).flat();
+}
+
 /** The agent that an image is made for. */
 export function readDockerfile(source: SourceText): Launch[] {
   const offset = lastStageOf(source);
@@ -182,7 +191,7 @@ export function readDockerfile(source: SourceText): Launch[] {
 
   const image = /^\s*(?:--\S+\s+)*(\S+)/.exec(lines[0]?.[2] ?? "")?.[1] ?? "";
   const home = source.where(offset, offset + stage.indexOf("\n"));
-  const started = startedBy({ image, commands: [commands.flat()], variables: [], home });
+  const started = startedBy({ image, commands: [withArguments(commands)], variables: [], home });
   if (started === undefined) return [];
 
   // Serf reads only what its flags name, and `docker run` can add flags only to an entry point.
