@@ -78,8 +78,10 @@ export function coverageOf(
 
 function terraformEnvironmentsIn(files: readonly FileFacts[]): string[] {
   const paths = files.map(({ source }) => source.path).filter((path) => /\.tf(?:vars)?$/.test(path));
-  const names = paths.map((path) => environmentWord(path) ?? siteOf(path, new Set()));
-  return [...new Set(names)].filter((name) => /^[\w-]+$/.test(name));
+  const names = paths.flatMap(
+    (path) => environmentWord(path) ?? environmentWord(siteOf(path, new Set())) ?? [],
+  );
+  return [...new Set(names)];
 }
 
 /** The places that prevent an all-clear. What was skipped comes first, then those that hold a join. */

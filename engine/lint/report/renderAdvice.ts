@@ -24,8 +24,9 @@ export function renderAdvice(coverage: LintCoverage, fleet: Fleet, command: "lin
 
 /** One plan for each environment that Terraform's files name. A single one has nothing to merge with. */
 function plansOf({ terraformEnvironments: names }: LintCoverage): string[] {
-  const shown = names.length < 2 ? [] : names.slice(0, COMMANDS_MAX);
-  return shown.map((name) => `${name}=<(terraform show -json ${name.toUpperCase()}_PLAN)`);
+  return names.length < 2
+    ? []
+    : names.map((name) => `${name}=<(terraform show -json ${name.toUpperCase()}_PLAN)`);
 }
 
 /** The command that prints the file's settings as an agent gets them. */
