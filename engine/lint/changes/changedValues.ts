@@ -17,13 +17,13 @@ import {
   environmentOf,
   environmentOfPath,
   isTelling,
-  type Placed,
+  type PlacedStatement,
 } from "./counterparts.ts";
 import { keptValues, type KeptValue } from "./newEnvironments.ts";
 import { findChains, linksAfter, type ChainLink } from "./referenceChains.ts";
 
 /** A statement as it is now, and what it said in the base commit. */
-interface Edited extends Placed {
+interface Edited extends PlacedStatement {
   readonly before: readonly StatedValue[];
 }
 

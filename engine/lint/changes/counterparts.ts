@@ -4,7 +4,7 @@ import { environmentWord, siteOf } from "../model/site.ts";
 import type { ChainLink } from "./referenceChains.ts";
 import type { ConfigStatement, StatedValue } from "./statements.ts";
 
-export type Placed = Pick<ChainLink, "source" | "statement">;
+export type PlacedStatement = Pick<ChainLink, "source" | "statement">;
 
 /** Folders, files and keys that tell the machines of one cluster apart, not environments. */
 const MACHINE = /server|client|agent|worker|master|node|host|leader|follower|bootstrap|^\d+$/i;
@@ -27,7 +27,7 @@ export function areCounterparts(one: ChainLink, other: ChainLink): boolean {
   return one.next.name === other.next.name && areTwoEnvironments(one.next, other.next);
 }
 
-function areTwoEnvironments(one: Placed, other: Placed): boolean {
+function areTwoEnvironments(one: PlacedStatement, other: PlacedStatement): boolean {
   const own = environmentOf(one);
   const theirs = environmentOf(other);
   if (own !== undefined || theirs !== undefined) return own !== theirs;
@@ -46,7 +46,7 @@ function areTwoEnvironments(one: Placed, other: Placed): boolean {
 }
 
 const wordsOfPlace = memoize(
-  ({ source, statement: { within, name } }: Placed) =>
+  ({ source, statement: { within, name } }: PlacedStatement) =>
     new Set([source.path, ...within, name].join(" ").match(/[a-z\d]+/gi)),
 );
 
@@ -56,7 +56,7 @@ function testedValue({ branch }: ConfigStatement): string {
 }
 
 /** The statement's environment. If its name, condition, keys and path name several, the innermost wins. */
-export const environmentOf = memoize(({ source: { path }, statement }: Placed) => {
+export const environmentOf = memoize(({ source: { path }, statement }: PlacedStatement) => {
   const words = [...statement.within, testedValue(statement), statement.name]
     .reverse()
     .map((each) => environmentWord(asWords(each)));
