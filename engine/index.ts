@@ -17,6 +17,7 @@ export {
   assign,
   clusterSides,
   membersAgainstRest,
+  sideOfMembers,
   splitMembers,
   type SideKey,
   type SideRule,

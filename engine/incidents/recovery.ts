@@ -6,10 +6,10 @@
  * example, "ams has no leader" needs `["leader", "ams"]`: it can't end while no server of ams says who leads.
  */
 import { lastAnswerMs, RETURNED_WITHIN_MS } from "../view/members/poolFacts.ts";
-import { hasNature, isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kinds/problemKinds.ts";
+import { isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
 import { placesOf } from "../view/report/places.ts";
-import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
+import { hasProblem, isOrWasMerge, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf, type Survey } from "../view/cluster/survey.ts";
 import { areFollowersKnown, isLeaderRead, type Leadership } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
@@ -144,7 +144,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
 
   const other = symptomOf(problem);
   if (isSame(symptom, other)) return true;
-  if (hasNature(problem, "merge")) return isOneTrouble(symptom, other);
+  if (isOrWasMerge(problem)) return isOneTrouble(symptom, other);
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
   // An outage isn't over while requests to the leader of that datacenter still fail.

@@ -34,6 +34,7 @@ import {
   track,
   type Tracking,
 } from "./track.ts";
+import { distinctMerges } from "./merges.ts";
 
 export interface Story {
   readonly tracking: Tracking;
@@ -92,10 +93,13 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
   const readAt = earlier.flatMap(({ readAtMs }) => readAtMs ?? []);
   return {
     tracking: inherit(
-      startTracking(
-        watch,
-        earlier.flatMap(({ tracking }) => backgroundOf(tracking).accepted),
-      ),
+      {
+        ...startTracking(
+          watch,
+          earlier.flatMap(({ tracking }) => backgroundOf(tracking).accepted),
+        ),
+        merges: distinctMerges(earlier.flatMap(({ tracking }) => tracking.merges ?? [])),
+      },
       earlier.flatMap(({ tracking }) => tracking.open),
     ),
     entries: earlier.flatMap(({ entries }) => entries),

@@ -36,6 +36,8 @@ import {
   waitFor,
   wasAskedAgentCutOff,
 } from "./waits.ts";
+import type { KnownMerge } from "../view/separation/knownMerge.ts";
+import { afterSeparation, distinctMerges, isGivenUp, mergesAfter } from "./merges.ts";
 
 /** The state that `track` carries from one report to the next. It is plain data, so it can be stored. */
 export interface Tracking {
@@ -51,6 +53,8 @@ export interface Tracking {
   readonly rowsRead: readonly Check[];
   /** What the user has accepted as known. Absent in the state that release 0.2 has stored. */
   readonly accepted?: readonly Acceptance[];
+  /** The merges that aren't undone yet. Absent in what releases up to 0.4 have stored. */
+  readonly merges?: readonly KnownMerge[];
 }
 
 interface Pending extends Symptom {
@@ -71,7 +75,7 @@ export function startTracking(watch: string, accepted: readonly Condition[] = []
 }
 
 /** What `makeReport` must know of the past: the accepted conditions, and the clients of the waves that are still open. */
-export function backgroundOf({ open, accepted = [] }: Tracking): Background {
+export function backgroundOf({ open, accepted = [], merges = [] }: Tracking): Background {
   const waves = open.flatMap(({ symptoms }) => symptoms).filter(({ kind }) => isWaveKind(kind));
   const namesIn = (some: readonly Symptom[]): string[] => [
     ...new Set(
@@ -83,6 +87,7 @@ export function backgroundOf({ open, accepted = [] }: Tracking): Background {
     accepted: accepted.map(({ condition }) => condition),
     inWaves: namesIn(waves),
     ...(samples.length > 0 && { samples }),
+    ...(merges.length > 0 && { merges }),
   };
 }
 
@@ -137,8 +142,10 @@ export function track(
   // Then the incidents without any symptom left end, unless a pending symptom may be about to continue them.
   const lasting: Incident[] = [];
   for (const known of open.values()) {
-    const incident = readAgain(afterOutage(known, report), report, nowMs);
-    if (incident.symptoms.length > 0) lasting.push(incident);
+    const incident = readAgain(afterOutage(afterSeparation(known, report), report), report, nowMs);
+    if (isGivenUp(known, before.merges ?? [], report, nowMs))
+      events.push({ kind: "ended", incident: known, endedAtMs: nowMs, isUnlisted: true });
+    else if (incident.symptoms.length > 0) lasting.push(incident);
     else if (pending.some((each) => belongsTo(known, each))) lasting.push(known);
     else events.push(end(known, report, nowMs));
 
@@ -153,6 +160,7 @@ export function track(
       pending,
       rowsRead: withRowsRead(before.rowsRead, report),
       accepted: withoutLapsed(before.accepted ?? [], report, nowMs),
+      merges: mergesAfter(before.merges ?? [], report),
     },
     events,
   };
@@ -180,14 +188,22 @@ export function isUnlisted({ symptoms }: Incident, report: Report): boolean {
   return symptoms.some((symptom) => ["removed", "forgotten"].includes(fateOf(symptom, report)));
 }
 
-/** Takes over the incidents of an earlier process, or of a source that has turned out to be of this cluster. */
-export function inherit(tracking: Tracking, incidents: readonly Incident[]): Tracking {
+/** Takes over the incidents and merges of an earlier process, or of a source that has turned out to be of this cluster. */
+export function inherit(
+  tracking: Tracking,
+  incidents: readonly Incident[],
+  merges: readonly KnownMerge[] = [],
+): Tracking {
   const unknown = incidents.filter(({ id }) => !tracking.open.some((known) => known.id === id));
   const inherited = unknown.map((incident) => ({
     ...incident,
     symptoms: incident.symptoms.map((each) => ({ ...each, goodSinceMs: undefined, isInherited: true })),
   }));
-  return { ...tracking, open: [...tracking.open, ...inherited] };
+  return {
+    ...tracking,
+    open: [...tracking.open, ...inherited],
+    merges: distinctMerges([...(tracking.merges ?? []), ...merges]),
+  };
 }
 
 /**

@@ -51,6 +51,7 @@ import { rate } from "./rate/severity.ts";
 import { shareFor } from "./shares.ts";
 import { gatherWatched } from "./gather/watched.ts";
 import { forTestCluster, hintsFor } from "./word/testClusterHints.ts";
+import { withKnownMerges } from "./gather/knownMerges.ts";
 
 export interface Readings extends LiveReadings {
   /**
@@ -82,7 +83,11 @@ function reportOn(readings: Readings, given: Hints): Report {
   const all = gather(readings);
   const retired = retiredIn(all);
   const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
-  const united = { ...gathered, reasons: withoutDuplicates(gathered.reasons, cluster) };
+  const distinct = withoutDuplicates(gathered.reasons, cluster);
+  const united = {
+    ...gathered,
+    reasons: cluster === undefined ? distinct : withKnownMerges(distinct, background.merges ?? [], cluster),
+  };
   // Pasted text doesn't say how long ago a client failed, so none of its clients is taken for a leftover (an old
   // failure).
   const { reasons, survey } = examined?.pasted === undefined ? withLeftovers(united, background) : united;

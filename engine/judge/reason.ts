@@ -17,7 +17,9 @@ import type { PoolView } from "../view/pool/poolView.ts";
 export interface Reason
   extends
     Gap,
-    Partial<Pick<Problem, "names" | "finding" | "live" | "tone" | "cause" | "toAccept" | "failedForMs">> {
+    Partial<
+      Pick<Problem, "names" | "finding" | "live" | "merge" | "tone" | "cause" | "toAccept" | "failedForMs">
+    > {
   /** The pool in which it was seen. */
   readonly pool?: PoolView;
   /** Set if the reason comes from the pings of a health check, and not from the source that watches `pool`. */
@@ -40,6 +42,10 @@ export interface Reason
    * those peers, such as `loki-2-5a1c0de2` and `loki-2`. `explain` matches effects to this reason by them.
    */
   readonly aliases?: readonly string[];
+  /** For a merge whose sides are cut apart: the members that look down from here only because of that. */
+  readonly behindBlock?: readonly string[];
+  /** For a split: two members that run, and list each other as failed. */
+  readonly opponents?: readonly string[];
   /** The reason that causes this one. Set by `explain`. */
   readonly explainedBy?: Reason;
   /** True if the reason still shows in its row of the report, although `explainedBy` is set. */

@@ -117,6 +117,23 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
   { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
+  // Behind the block, the far side looks dead. Counts of servers aren't among the effects: a lost quorum always shows.
+  {
+    causes: ["pools", "raft", "pastMerge"],
+    effects: [
+      ...STATES,
+      ...OUT_OF_REACH,
+      ...LOST_PINGS,
+      "leftovers",
+      "manyLeftovers",
+      "disagreement",
+      "oneApart",
+    ],
+    share: "block",
+    evenIfPossible: true,
+  },
+  // Nothing shows whether the other side is blocked or down. It is no outage of this pool, but stays in sight.
+  { causes: ["pastMerge"], effects: ["failed"], share: "members", keepsRow: true },
   {
     causes: ["pools", "pastMerge", "one-sided", "bridge", "federation"],
     effects: COUNTS_OF_SERVERS,

@@ -53,6 +53,8 @@ export const SHARED = {
    * pool.
    */
   otherSide: isOfOtherSide,
+  /** The cause is a merge whose sides are cut apart, and the effect is about members of the far side. */
+  block: isBehindBlock,
   /** The effect is that we can't read one of our sources, which is in the cause's datacenter or is reached through it. */
   source: (cause, effect) =>
     effect.subject?.kind === "source" &&
@@ -128,4 +130,25 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
   return (
     !isDoubt(cut) || subject?.kind !== "link" || accusers.every((name) => subject.between.includes(name))
   );
+}
+
+/**
+ * A finding that also names a member of the near side counts too, since its cause would be wrong: "Network down: cache-3,
+ * queue-1 and queue-2". The failure of cache-3 still shows, because each member's state is a reason of its own.
+ */
+function isBehindBlock(merge: Reason, effect: Reason): boolean {
+  const behind = new Set(merge.behindBlock);
+  const places = [...placesOf(merge), ...placesOf(effect)];
+  const isBehind = (name: string): boolean => behind.has(name) || behind.has(withoutDatacenter(name, places));
+
+  const { opponents, names = [] } = effect;
+  if (opponents !== undefined) return opponents.filter(isBehind).length === 1;
+
+  // If most members that we ask are on the far side, their lists make a near member look cut off.
+  const { near } = merge.merge?.separation ?? {};
+  const runsAtHome = (name: string): boolean =>
+    near?.members.includes(name) === true && !near.downAtHome.includes(name);
+  if (effect.kind === "cutOff" && behind.size > 0 && names.some(runsAtHome)) return true;
+
+  return names.some(isBehind) && (effect.pool?.info.poolType === "wan" || shareDatacenter(merge, effect));
 }

@@ -112,7 +112,7 @@ export function joinStates(reasons: readonly Reason[]): Reason[] {
   const groups = groupBy(reasons, (reason) =>
     reason.member === undefined
       ? reason
-      : `${reason.kind} ${reason.effect?.status} ${causes.indexOf(reason.explainedBy)}`,
+      : `${reason.kind} ${reason.effect?.status} ${causes.indexOf(reason.explainedBy)} ${reason.keepsRow}`,
   );
 
   return [...groups.values()].flatMap((alike): Reason[] => {

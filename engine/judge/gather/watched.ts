@@ -60,6 +60,7 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   return [
     {
       kind: "disagreement",
+      opponents: sides.map(({ member = 0 }) => shownName(view, member)),
       sentence,
       label: msg`split in two`,
       step: [{ text: joinMessages([msg`Check routes and firewalls between the two sides.`, dontRemove]) }],

@@ -45,7 +45,7 @@ export function rate({ reasons, survey }: Gathered): Pick<Report, "problems" | "
 }
 
 function toProblem(reason: Reason, survey: Survey): Problem {
-  const { kind, sentence, step, cause, finding, live, explainedBy, toAccept = [] } = reason;
+  const { kind, sentence, step, cause, finding, live, merge, explainedBy, toAccept = [] } = reason;
   const status = statusOf(reason, survey);
   const problem = {
     kind,
@@ -59,6 +59,7 @@ function toProblem(reason: Reason, survey: Survey): Problem {
     cause,
     ...(finding && { finding }),
     ...(live && { live }),
+    ...(merge && { merge }),
     ...(reason.failedForMs !== undefined && { failedForMs: reason.failedForMs }),
     ...(toAccept.length > 0 && { toAccept }),
     ...(explainedBy && { explainedBy: toProblem(explainedBy, survey) }),
@@ -88,7 +89,9 @@ function statusOf(reason: Reason, survey: Survey): Mark {
   // Many failed members are an error in plain Serf. For Consul, Nomad and hash rings, a detector reports that in a
   // finding of its own.
   const areManyDown = survey.kind === "serf" && survey.down.length > 0 && !areFewClientsDown(survey);
-  return kind === "failed" && areManyDown ? "error" : (PROBLEMS[kind].status ?? "error");
+  return kind === "failed" && areManyDown && reason.explainedBy === undefined
+    ? "error"
+    : (PROBLEMS[kind].status ?? "error");
 }
 
 function toneFor(reason: Reason, status: Mark): Tone {

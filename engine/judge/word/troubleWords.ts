@@ -88,7 +88,13 @@ export function question({ kind, status }: Problem, place: Message, sides: reado
 export function trouble(problem: Problem, survey: Survey, named: readonly string[]): Message {
   const places = datacentersIn(problem.subject);
   const place = places.length > 0 ? listed(places) : placeOf(survey);
-  const sides = named.length > 0 ? named : places;
+  const sides = problem.merge?.sides.map(({ name }) => name) ?? (named.length > 0 ? named : places);
+
+  const { cure } = problem.merge ?? {};
+  if (cure !== undefined)
+    return cure.alarm === ""
+      ? msg`Separating ${listed(sides)}. Next: ${cure.nextStep}`
+      : msg`Separating ${listed(sides)} has stopped`;
 
   if (problem.kind === "pastMerge")
     return sides.length < 2

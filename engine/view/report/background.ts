@@ -11,6 +11,7 @@
 import { looksLikeIp, withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import type { KnownMerge } from "../separation/knownMerge.ts";
 
 export interface Background {
   readonly accepted: readonly Condition[];
@@ -24,6 +25,8 @@ export interface Background {
    * names.
    */
   readonly samples?: readonly string[];
+  /** The merges that earlier reports had, and those that a runbook is separating. */
+  readonly merges?: readonly KnownMerge[];
 }
 
 export const NO_BACKGROUND: Background = { accepted: [], inWaves: [] };

@@ -34,6 +34,7 @@ import type { PoolProblem, PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "../kinds/reportParts.ts";
+import type { KnownMerge, Separation } from "../separation/knownMerge.ts";
 
 /** The lines below the rows, in their order. */
 const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
@@ -110,6 +111,8 @@ export interface Problem extends Effect {
   readonly finding?: PlainFinding;
   /** The same finding with the view of its pool, if that pool is observed live. Buttons and alarms need it. */
   readonly live?: PoolFinding;
+  /** For a merge that is remembered: its sides, and how far apart they are by now. */
+  readonly merge?: KnownMerge & { readonly separation: Separation };
   /** The problem that causes this one, by the table in `judge/explain/explanations.ts`. */
   readonly explainedBy?: Problem;
   /** The traffic that a firewall may be blocking, if that could be the cause. */
@@ -281,4 +284,9 @@ export function explainedBlocks({ problems, explained }: Report): Block[] {
     explainedBy === undefined ? [] : msg`${sentence} Explained by: ${explainedBy.label}.`,
   );
   return section(title(t`Effects of other problems`), lines);
+}
+
+/** The remembered merges, whether their sides still gossip or not. */
+export function knownMergesIn(report: Pick<Report, "problems" | "notes">): NonNullable<Problem["merge"]>[] {
+  return [...report.problems, ...report.notes].flatMap(({ merge }) => merge ?? []);
 }

@@ -94,8 +94,9 @@ export interface StepView {
  * - `kept`: the firewall rules stay in place.
  * - `firewall`: switch from the short cure to the firewall runbook.
  * - `unwanted`: the data of a server that has strayed into the cluster needn't be kept.
+ * - `unread`: go on without reading the side that doesn't answer. The user checks it instead.
  */
-export type RunbookAnswer = "done" | "kept" | "firewall" | "unwanted";
+export type RunbookAnswer = "done" | "kept" | "firewall" | "unwanted" | "unread";
 
 /** The progress of the current step. */
 export interface NowView {
@@ -127,6 +128,8 @@ export interface NowView {
   /** Whether the user may start a verification of the isolation now. */
   readonly canVerify: boolean;
   readonly missingAccess: MissingAccess | undefined;
+  /** The name of a side of which no agent answers, if the user may go on without reading it; otherwise "". */
+  readonly unreadSide: string;
 }
 
 /** What the user has to allow before Lanekeeper can read what the runbook needs. */

@@ -22,7 +22,8 @@ export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
  * in built-in test clusters, which have no Raft to read.
  */
 export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
-  if (isRingView(view) || view.findings.some(forbidsCut)) return false;
+  // The finding may be a remembered one, which the view no longer has.
+  if (isRingView(view) || [...view.findings, ...(finding ? [finding] : [])].some(forbidsCut)) return false;
   return finding?.kind !== "pools" || finding.mayCut === true || isReadFromMemory(view);
 }
 

@@ -13,16 +13,22 @@ import { t, textOf } from "../../base/message.ts";
 import { ORIGINS } from "../pool/columns.ts";
 import { groupNames, nameSides } from "../text/groupNames.ts";
 import { unansweredQuestion, type MeantPool } from "./declaredPools.ts";
-import { isActive } from "../members/memberStates.ts";
+import { isActive, isInPool } from "../members/memberStates.ts";
 import { opposingReporters, unjoinedReporters } from "../members/poolFacts.ts";
 import {
   memberDatacenter,
   memberName,
   stateOf,
   type EdgeRow,
+  type FindingRow,
   type MemberId,
   type PoolView,
 } from "../pool/poolView.ts";
+import { hasTwoSides } from "../kinds/findingKinds.ts";
+import { isObserver } from "../members/role.ts";
+import { rowsOfSides, type KnownMerge } from "./knownMerge.ts";
+import { ownDatacenter } from "../members/datacenters.ts";
+import { edgeOfFinding } from "./mergedPool.ts";
 
 export interface ShownSide {
   /** The groups of an open question count as `merge`. */
@@ -52,6 +58,53 @@ export function sidesIn(view: PoolView, datacenter: string, meant: readonly Mean
   return named(view, ofMerge ?? censusGroups(view));
 }
 
+/**
+ * The two sides of a finding about a merge, by their members' names. Members of a third pool, which another finding
+ * names, are on neither. Undefined if a side is empty.
+ */
+export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge["sides"] | undefined {
+  const came = new Set(finding.members);
+  const ofOthers = new Set(
+    view.findings.filter(hasTwoSides).flatMap(({ members }) => members.filter((id) => !came.has(id))),
+  );
+  const isOnSide = (id: MemberId): boolean =>
+    isInPool(stateOf(view.columns.state[id])) && !ofOthers.has(id) && !isObserver(view, id);
+
+  const [a, b] = shownSidesOf(view, finding).map(({ title, ids }) => ({
+    name: title,
+    members: ids.filter(isOnSide).map((id) => memberName(view, id)),
+  }));
+  return a?.members.length && b?.members.length ? [a, b] : undefined;
+}
+
+/** Two datacenters, or the sides that the picture has for one datacenter, or else the finding's members and the rest. */
+function shownSidesOf(view: PoolView, finding: FindingRow): ShownSide[] {
+  const all = [...Array(view.count).keys()];
+  const { from = ownDatacenter(view), to = from } = edgeOfFinding(view, finding) ?? {};
+  if (from !== to)
+    return [from, to].map((title) => ({
+      by: "merge",
+      title,
+      ids: all.filter((id) => memberDatacenter(view, id) === title),
+    }));
+
+  const isFirst = view.findings.find(hasTwoSides) === finding;
+  const proposed = isFirst ? proposedSides(view) : undefined;
+  const shown = proposed === undefined ? sidesIn(view, from, []) : named(view, proposed);
+  if (isFirst && shown.length === 2 && shown.every(({ by }) => by === "merge")) return shown;
+
+  return named(view, endsOf(view, { members: finding.members, to: from }));
+}
+
+/** The sides of a remembered merge, for a picture. */
+export function knownSides(view: PoolView, merge: KnownMerge): ShownSide[] {
+  return rowsOfSides(merge, view).map((ids, at) => ({
+    by: "merge",
+    title: merge.sides[at]?.name ?? "",
+    ids,
+  }));
+}
+
 /** Replaces a title that is a pattern or an address range with a name where possible: `prod-*` becomes `prod`. */
 function named(view: PoolView, sides: readonly ShownSide[]): ShownSide[] {
   const names = nameSides(
@@ -72,7 +125,7 @@ function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined
  * The sides of a merge, for a view without proposed sides, such as a recorded one: this pool's own members, and those
  * that came from the other pool. Members whose origin is unclear are on neither side.
  */
-function endsOf(view: PoolView, { members, to }: EdgeRow): ShownSide[] {
+function endsOf(view: PoolView, { members, to }: Pick<EdgeRow, "members" | "to">): ShownSide[] {
   const came = new Set(members);
   const isPlaced = (id: MemberId): boolean =>
     !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");

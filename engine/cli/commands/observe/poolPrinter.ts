@@ -24,10 +24,12 @@ import {
   findingsIn,
   hasMerge,
   hasProblem,
+  knownMergesIn,
   reportDocument,
   shareOf,
   type Report,
 } from "../../../view/report/report.ts";
+import { hasLostMembers } from "../../../view/separation/knownMerge.ts";
 import { isRingView } from "../../../view/members/ringRoles.ts";
 import { isLastElected } from "../../../view/members/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/pool/raft.ts";
@@ -156,6 +158,10 @@ export class PoolPrinter implements UpdateSink {
   private followFindings(): void {
     const view = this.view();
     this.summary.update(view);
+
+    // While the sides part, the detectors see fewer and fewer members. The command that was printed still has all of them.
+    const merges = knownMergesIn(this.pool.cluster().report);
+    if (this.lastPlan !== "" && merges.some((merge) => hasLostMembers(merge, view))) return;
 
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
     const plan = this.options.output === "text" ? planCommand(view, this.pool) : "";

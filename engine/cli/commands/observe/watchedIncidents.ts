@@ -81,9 +81,9 @@ export class WatchedIncidents {
 
   /** An API and a guest are two clusters until both have answered. */
   private handOver(api: LocalSession, guest: LocalSession): void {
-    const { open } = this.trackingOf(api);
+    const { open, merges } = this.trackingOf(api);
     if (this.cluster.trackings.delete(api))
-      this.cluster.trackings.set(guest, inherit(this.trackingOf(guest), open));
+      this.cluster.trackings.set(guest, inherit(this.trackingOf(guest), open, merges));
   }
 
   private identify(main: LocalSession, report: Report): ClusterIdentity {

@@ -110,7 +110,9 @@ export class Disagreements {
 
   private excluded(reporters: readonly Reporter[], nowMs: number): Signal[] {
     const isGoneForMost = (one: Reporter, sinceMs: number): boolean => {
-      const others = reporters.filter((other) => other !== one && other.answeredAtMs >= sinceMs);
+      const others = reporters.filter(
+        (other) => other !== one && other.answeredAtMs >= sinceMs && !haveParted(one, other),
+      );
       return 2 * others.filter((other) => listsAsGone(other, one)).length > others.length;
     };
     const doubted = reporters.filter((one) => !listsAsGone(one, one) && isGoneForMost(one, 0));
@@ -170,4 +172,16 @@ export function separatePools([first, ...others]: readonly Reporter[], all: read
 /** Whether the first reporter lists the second as gone. That includes left: Autopilot marks unreachable servers so. */
 function listsAsGone({ states }: Reporter, { member = 0 }: Reporter): boolean {
   return isGone(stateOf(states[member]));
+}
+
+/**
+ * Whether two members are in separate pools on purpose: each has the other as left, as after a force-leave on both
+ * sides. One may have pruned the other's name. A member that is merely cut off has the others as alive or failed.
+ */
+function haveParted(one: Reporter, other: Reporter): boolean {
+  const hasDropped = ({ states }: Reporter, { member = -1 }: Reporter): boolean => {
+    const hasPeers = states.filter((code) => stateOf(code) === "alive").length > 1;
+    return stateOf(states[member]) === "left" || (!states[member] && hasPeers);
+  };
+  return hasDropped(one, other) && hasDropped(other, one);
 }

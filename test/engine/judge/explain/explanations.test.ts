@@ -74,6 +74,7 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   source: [FRA, source("fra"), source("ams")],
   failedCall: [FRA, found({ isEffect: true }), { ...AMS, ...found({ isEffect: true }) }],
   loggedError: [FRA, found({}), found({ isLocal: true })],
+  block: [{ ...FRA, behindBlock: ["a"] }, members("a"), { ...AMS, names: ["c"] }],
   otherSide: [GONE_SIDE, members("a"), { ...AMS, names: ["c"] }],
 };
 

@@ -1,0 +1,212 @@
+/**
+ * Keeps a merge in the report until it is undone, also when no detector sees it any more.
+ *
+ *     the two sides                         the report says
+ *     gossip in one pool                    merged, in the detector's last words
+ *     are blocked, or one is down           were merged: cache still lists queue-1 as failed
+ *     cache is clean, queue isn't read      were merged: queue may still try to reach cache
+ *     were both read clean for a minute     nothing, and the merge is forgotten
+ *
+ * The merges come from the report's background, and go back into the next one through `Problem.merge`. While a runbook
+ * separates the sides, the merge stays until that is finished.
+ */
+import { listed, msg, type Message } from "../../base/message.ts";
+import { hasForceLeave, PRODUCTS } from "../../base/products.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { forbidsCut, hasTwoSides } from "../../view/kinds/findingKinds.ts";
+import { hasNature } from "../../view/kinds/problemKinds.ts";
+import type { Step } from "../../view/kinds/reportParts.ts";
+import { ownDatacenter } from "../../view/members/datacenters.ts";
+import { datacentersIn, distinctDatacenters } from "../../view/kinds/subject.ts";
+import { LISTED_MS } from "../../view/members/timings.ts";
+import { memberName, type PoolView } from "../../view/pool/poolView.ts";
+import { isCompared } from "../../view/report/places.ts";
+import {
+  areOneMerge,
+  hasLostMembers,
+  isClean,
+  isPoolOf,
+  separationOf,
+  type KnownMerge,
+  type Separation,
+} from "../../view/separation/knownMerge.ts";
+import { sidesOfFinding } from "../../view/separation/sides.ts";
+import { mergeLabel } from "../../view/text/formatting.ts";
+import { ofFinding, type Reason } from "../reason.ts";
+
+const HOUR_MS = 3_600_000;
+/** A reconnect that was under way can undo a force-leave for some seconds, and findings about the cut linger. */
+const CLEAN_MS = 60_000;
+/** Limits what is stored for one cluster. */
+const MERGES_MAX = 10;
+
+/** The reasons, with one for each merge that isn't undone. That one has the merge in `merge`. */
+export function withKnownMerges(
+  reasons: readonly Reason[],
+  known: readonly KnownMerge[],
+  cluster: WholeCluster,
+): Reason[] {
+  const nowMs = cluster.pools[0]?.nowMs ?? cluster.own.atMs;
+  const found = new Map(
+    reasons.flatMap((reason) => {
+      const merge = mergeIn(reason, nowMs);
+      return merge === undefined ? [] : [[reason, merge] as const];
+    }),
+  );
+
+  const merges = known.filter((merge) => merge.cure !== undefined || isStillOpen(merge, cluster, nowMs));
+  for (const [reason, merge] of found)
+    if (isAlarm(reason) && merges.length < MERGES_MAX && !merges.some((each) => areOneMerge(each, merge)))
+      merges.push(merge);
+
+  const replaced = new Set<Reason | undefined>();
+  const kept = merges.flatMap((before) => {
+    const [live, merge] =
+      [...found].find(([, each]) => each.poolType === before.poolType && areOneMerge(each, before)) ?? [];
+    const reason = reasonFor(live && merge ? updated(before, merge, live) : before, live, cluster, nowMs);
+    if (reason !== undefined) replaced.add(live);
+    return reason ?? [];
+  });
+  return [...kept, ...reasons.filter((reason) => !replaced.has(reason))];
+}
+
+/** The merge that a detector reports, if it has two sides. Rings have no force-leave, and forget a side by themselves. */
+function mergeIn({ live, subject }: Reason, nowMs: number): KnownMerge | undefined {
+  if (live === undefined || isCompared(live) || !hasTwoSides(live.finding)) return undefined;
+
+  const { view, finding } = live;
+  const sides = hasForceLeave(view.info.kind) ? sidesOfFinding(view, finding) : undefined;
+  const { members: _members, sinceMs: _sinceMs, ...words } = finding;
+  return (
+    sides && {
+      poolType: view.info.poolType,
+      datacenters: distinctDatacenters([ownDatacenter(view), ...(subject ? datacentersIn(subject) : [])]),
+      sides,
+      sinceMs: nowMs,
+      // Rounded up to the hour, so that what the editor stores rarely changes.
+      untilMs: Math.ceil(nowMs / HOUR_MS) * HOUR_MS + LISTED_MS,
+      finding: words,
+    }
+  );
+}
+
+function isAlarm({ finding }: Reason): boolean {
+  return finding !== undefined && finding.certainty !== "possible";
+}
+
+/** False once it has expired, or the user has said that its sides are meant to be one pool. */
+function isStillOpen({ untilMs, finding }: KnownMerge, { pools }: WholeCluster, nowMs: number): boolean {
+  return nowMs < untilMs && !pools.some(({ meant }) => meant.some((each) => each.finding === finding?.id));
+}
+
+/**
+ * Takes the detector's latest account, unless the sides have begun to part. Detectors count only running members, so
+ * behind a block they report three foreign members, then two, then one. A new warning about Raft is always taken.
+ */
+function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge {
+  if (!isAlarm(live) || live.pool === undefined) return before;
+
+  const isGraver = now.finding !== undefined && forbidsCut(now.finding);
+  if (before.cure?.isApplied === true || hasLostMembers(before, live.pool))
+    return { ...before, finding: isGraver ? now.finding : (before.finding ?? now.finding) };
+
+  // The user has chosen the sides of a runbook. Otherwise a side keeps its place, whichever the detector names first.
+  const [a, b] = now.sides;
+  const isSwapped = !a.members.some((name) => before.sides[0].members.includes(name));
+  const sides = before.cure === undefined ? (isSwapped ? ([b, a] as const) : now.sides) : before.sides;
+  return { ...before, sides, untilMs: now.untilMs, finding: now.finding };
+}
+
+/** Undefined once the merge is undone. `live` is the reason that a detector gives for it now, if any. */
+function reasonFor(
+  merge: KnownMerge,
+  live: Reason | undefined,
+  cluster: WholeCluster,
+  nowMs: number,
+): Reason | undefined {
+  const pools = cluster.pools.filter(({ view }) => isPoolOf(merge, view));
+  const views = pools.map(({ view }) => view);
+  const stale = pools.flatMap(({ view, isStale }) => (isStale ? view : []));
+  const separation = separationOf(merge, views, stale);
+  const { isMixed, near, far } = separation;
+  const { finding, cure } = merge;
+
+  // Raft's peers can show a merge that gossip no longer has.
+  const isRaftShown = live !== undefined && live.kind === "raft";
+  const areClean = !isMixed && !isRaftShown && isClean(near) && isClean(far);
+  const cleanSinceMs = areClean ? (merge.cleanSinceMs ?? nowMs) : undefined;
+  if (cure === undefined && nowMs - (cleanSinceMs ?? nowMs) >= CLEAN_MS) return undefined;
+
+  // A side that merely has failed may be down. It is behind a block if it still answers us, or the user has said so.
+  const isCut = cure?.isApplied === true || (!isMixed && far.isRead);
+  const atHome = new Set(far.downAtHome);
+  const common = {
+    merge: { ...merge, cleanSinceMs, separation },
+    pool: live?.pool ?? views[0] ?? cluster.own,
+    ...(live?.live && { live: live.live }),
+    ...(cure && {
+      step: [{ text: cure.alarm || msg`The runbook has the commands for this step, and checks the result.` }],
+    }),
+    ...(isCut && { behindBlock: far.members.filter((name) => !atHome.has(name)) }),
+  };
+
+  // Servers that are only down still have the other side's Raft, and share it again when they start.
+  const mayShareRaft = finding !== undefined && forbidsCut(finding) && near.stillLists.length > 0;
+  if (finding === undefined || !(isMixed || isRaftShown || mayShareRaft))
+    return { ...pastMerge(merge, separation, common.pool), ...common };
+
+  const isCurrent = live !== undefined && live.live?.finding.sentence === finding.sentence;
+  if (isCurrent && hasNature(live, "merge")) return { ...live, ...common };
+  return { ...ofFinding({ ...finding, members: far.members }), ...common };
+}
+
+/** The reason for sides that no longer gossip, or that a runbook is about to separate. */
+function pastMerge(
+  { finding, datacenters, cure }: KnownMerge,
+  separation: Separation,
+  pool: PoolView,
+): Reason {
+  const { isMixed, far } = separation;
+  const inPool = new Set(Array.from({ length: pool.count }, (_, id) => memberName(pool, id)));
+  const names = far.members.filter((name) => inPool.has(name));
+  return {
+    kind: "pastMerge",
+    subject: { kind: "sides", datacenters },
+    label: isMixed ? msg`being separated` : mergeLabel(undefined, far.name),
+    sentence: whatRemains(separation, cure !== undefined),
+    names,
+    step: toFinish(separation, pool),
+    ...(finding && {
+      finding: { ...finding, members: names, sentence: whatRemains(separation, cure !== undefined) },
+    }),
+  };
+}
+
+function whatRemains({ isMixed, near, far }: Separation, hasCure: boolean): Message {
+  if (isMixed) return msg`Members of ${near.name} and ${far.name} still gossip in one pool.`;
+
+  const [side, other] = near.stillLists.length > 0 ? [near, far] : [far, near];
+  if (side.stillLists.length > 0)
+    return msg`The pools were merged. Agents of ${side.name} still list ${listed(side.stillLists)} of ${other.name}, and keep trying to reconnect.`;
+  if (isClean(near) && isClean(far)) return msg`The pools were merged. Both sides have been read clean.`;
+  if (!near.isRead) return msg`The pools were merged. No whole member list of ${near.name} was read.`;
+  return hasCure
+    ? msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}, but the separation isn't finished.`
+    : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} can't be read from here, and may still try to reconnect.`;
+}
+
+function toFinish({ near, far }: Separation, { info }: PoolView): Step {
+  const forceLeave = PRODUCTS[info.kind].commands?.forceLeave ?? "force-leave";
+  const open = [near, far].filter((side) => !isClean(side)).map(({ name }) => name);
+  if (open.length === 0)
+    return [{ text: msg`Keep any firewall rules for one more minute.`, caution: "always" }];
+  return [
+    {
+      text: msg`If a firewall blocks the two sides, keep its rules until both are clean. Otherwise the pools merge again.`,
+      caution: "always",
+    },
+    {
+      text: msg`On ${listed(open)}, remove each failed member of the other side with \`${forceLeave}\`.`,
+    },
+  ];
+}

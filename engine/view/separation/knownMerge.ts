@@ -1,0 +1,179 @@
+/**
+ * A merge that is remembered until it is undone.
+ *
+ * A detector sees a merge only while it shows. Once a firewall blocks the two sides, queue-1 and queue-2 are just two
+ * failed members of the pool cache. But cache still tries to reach them, and the pools merge again as soon as the
+ * rules are removed. So a watch keeps the two sides, and `separationOf` says how far apart they are by now.
+ */
+import type { Message } from "../../base/message.ts";
+import { withoutDatacenter } from "../kinds/subject.ts";
+import { reportedState } from "../members/beliefs.ts";
+import { ownDatacenter } from "../members/datacenters.ts";
+import { hasLeft, isActive, isDown } from "../members/memberStates.ts";
+import {
+  memberName,
+  stateOf,
+  type FindingRow,
+  type MemberId,
+  type PoolType,
+  type PoolView,
+  type Reporter,
+} from "../pool/poolView.ts";
+
+/** Plain JSON, because the editor stores it. */
+export interface KnownMerge {
+  readonly poolType: PoolType;
+  /** The datacenters of the merged pool, which tell it from other pools with the same member names. None for Serf. */
+  readonly datacenters: readonly string[];
+  readonly sides: readonly [KnownSide, KnownSide];
+  /** When it was first reported, ms since 1970. */
+  readonly sinceMs: number;
+  /** When it is forgotten, even if it wasn't seen to end. */
+  readonly untilMs: number;
+  /** Since when both sides have been read clean. */
+  readonly cleanSinceMs?: number | undefined;
+  /** What the detector said of it. Absent if only the user knows of the merge, and has begun to separate the sides. */
+  readonly finding?: Omit<FindingRow, "members" | "sinceMs"> | undefined;
+  /** Set while a runbook separates the sides. It comes from that runbook, and isn't stored with the merge. */
+  readonly cure?: Cure | undefined;
+}
+
+export interface KnownSide {
+  readonly name: string;
+  readonly members: readonly string[];
+}
+
+/** How far the runbook of a merge has come. */
+export interface Cure {
+  /** The id of the runbook. */
+  readonly runbook: string;
+  /** The title of its open step, such as `Force-leave`. */
+  readonly nextStep: Message;
+  /** Why the runbook has stopped; "" if it hasn't. */
+  readonly alarm: Message;
+  /** The user has confirmed that the rules are in place, or that one side is stopped. Saving the rules isn't enough. */
+  readonly isApplied: boolean;
+}
+
+/** How far apart the sides of a known merge are. */
+export interface Separation {
+  /** Whether members of both sides still gossip in one pool. */
+  readonly isMixed: boolean;
+  /** The side through which the pool is read, and the other one. */
+  readonly near: SideState;
+  readonly far: SideState;
+}
+
+export interface SideState extends KnownSide {
+  /** Whether a whole member list of one of its agents was read. */
+  readonly isRead: boolean;
+  /** The members of the other side that its agents still list as alive or failed, and so still try to reach. */
+  readonly stillLists: readonly string[];
+  /** Its members that its own agents list as suspect or failed. No block between the sides explains those. */
+  readonly downAtHome: readonly string[];
+}
+
+/** Whether the side was read, and has forgotten the other one. */
+export function isClean({ isRead, stillLists }: SideState): boolean {
+  return isRead && stillLists.length === 0;
+}
+
+/** Whether both are about the same agents. A server is `srv-1` in its LAN pool, and `srv-1.dc1` in the WAN pool. */
+export function areOneMerge(one: KnownMerge, other: KnownMerge): boolean {
+  const [here, there] = [one.datacenters, other.datacenters];
+  if (here.length > 0 && there.length > 0 && !here.some((name) => there.includes(name))) return false;
+
+  const namesOf = ({ members }: KnownSide): string[] =>
+    members.map((name) => withoutDatacenter(name, [...here, ...there]));
+  const overlap = (a: KnownSide, b: KnownSide): boolean => {
+    const names = new Set(namesOf(a));
+    return namesOf(b).some((name) => names.has(name));
+  };
+  const [[a, b], [c, d]] = [one.sides, other.sides];
+  return (overlap(a, c) && overlap(b, d)) || (overlap(a, d) && overlap(b, c));
+}
+
+/** Whether the view shows the pool that has merged, or what is left of it. */
+export function isPoolOf({ poolType, datacenters }: KnownMerge, view: PoolView): boolean {
+  if (view.info.poolType !== poolType) return false;
+
+  const own = ownDatacenter(view);
+  return poolType === "wan" || own === "" || datacenters.length === 0 || datacenters.includes(own);
+}
+
+/** The rows of each side in a view. Members that the view no longer has are left out. */
+export function rowsOfSides({ sides: [a, b] }: KnownMerge, view: PoolView): [MemberId[], MemberId[]] {
+  const rows = new Map(Array.from({ length: view.count }, (_, id) => [memberName(view, id), id]));
+  const rowsOf = ({ members }: KnownSide): MemberId[] => members.flatMap((name) => rows.get(name) ?? []);
+  return [rowsOf(a), rowsOf(b)];
+}
+
+/** Whether a member of either side has failed or left since the merge was first reported. */
+export function hasLostMembers(merge: KnownMerge, view: PoolView): boolean {
+  const { state, stateSinceMs } = view.columns;
+  return rowsOfSides(merge, view)
+    .flat()
+    .some((id) => !isActive(stateOf(state[id])) && (stateSinceMs[id] ?? 0) >= merge.sinceMs);
+}
+
+/** `views` are the sources of the merged pool, the main one first. The lists of those in `stale` prove nothing. */
+export function separationOf(
+  merge: KnownMerge,
+  views: readonly PoolView[],
+  stale: readonly PoolView[] = [],
+): Separation {
+  const readings = views.map((view) => readSides(merge, view));
+  const lists = readings.filter(({ view }) => !stale.includes(view)).flatMap((each) => each.lists);
+  const stateOfSide = (side: SideIndex): SideState => {
+    const own = lists.filter((list) => list.side === side);
+    return {
+      ...merge.sides[side],
+      isRead: own.some(({ isWhole }) => isWhole),
+      stillLists: [...new Set(own.flatMap(({ stillLists }) => stillLists))],
+      downAtHome: [...new Set(own.flatMap(({ downAtHome }) => downAtHome))],
+    };
+  };
+
+  const current = readings.filter(({ view }) => !stale.includes(view) || stale.length === views.length);
+  const near = current[0]?.near ?? 0;
+  return {
+    isMixed: current.some(({ isMixed }) => isMixed),
+    near: stateOfSide(near),
+    far: stateOfSide(otherThan(near)),
+  };
+}
+
+type SideIndex = 0 | 1;
+
+function otherThan(side: SideIndex): SideIndex {
+  return side === 0 ? 1 : 0;
+}
+
+/** What one source shows of the two sides: in its combined states, and in the list of each agent that answers. */
+function readSides(merge: KnownMerge, view: PoolView) {
+  const rows = rowsOfSides(merge, view);
+  const namesOf = (ids: readonly MemberId[]): string[] => ids.map((id) => memberName(view, id));
+
+  // An agent that joined after the merge was found is on the side of which it sees more members alive.
+  const sideOf = (list: Reporter): SideIndex | undefined => {
+    if (rows[0].includes(list.member ?? -1)) return 0;
+    if (rows[1].includes(list.member ?? -1)) return 1;
+    const [a = 0, b = 0] = rows.map((ids) => ids.filter((id) => isActive(stateOf(list.states[id]))).length);
+    return a === b ? undefined : a > b ? 0 : 1;
+  };
+
+  const lists = view.reporters.flatMap((list) => {
+    const side = list.problem === undefined && list.answeredAtMs > 0 ? sideOf(list) : undefined;
+    if (side === undefined) return [];
+    return {
+      side,
+      isWhole: list.partial === undefined,
+      stillLists: namesOf(rows[otherThan(side)].filter((id) => !hasLeft(reportedState(view, list, id)))),
+      downAtHome: namesOf(rows[side].filter((id) => isDown(stateOf(list.states[id])))),
+    };
+  });
+
+  const [runsA, runsB] = rows.map((ids) => ids.some((id) => isActive(stateOf(view.columns.state[id]))));
+  const near: SideIndex = runsA === runsB ? (lists[0]?.side ?? 0) : runsA ? 0 : 1;
+  return { view, lists, near, isMixed: runsA === true && runsB === true };
+}
