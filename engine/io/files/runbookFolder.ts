@@ -278,7 +278,7 @@ const journal = v.object({
   said: v.array(
     v.object({
       step: steps,
-      what: v.picklist(["done", "kept", "down"]),
+      what: v.picklist(["done", "kept", "down", "unread"]),
       member: v.exactOptional(whole),
       atMs: whole,
     }),
@@ -330,8 +330,11 @@ type Dropped<Written, Read> = Written extends readonly (infer Item)[]
       }[keyof Written]
     : never;
 
-/** `expect` and `origin` only help to find the sides, and only the editor has practice runbooks. */
-type Unneeded = "expect" | "origin" | "isPractice";
+/**
+ * `expect` and `origin` only help to find the sides, and only the editor has practice runbooks. `givenRules` must not be
+ * read: a journal may come from anywhere, and these are scripts that the user runs as root.
+ */
+type Unneeded = "expect" | "origin" | "isPractice" | "givenRules";
 
 /** A schema silently drops the optional fields that it lacks. With this type, the compiler names them. */
 type Whole<Read> = Read & Record<Exclude<Dropped<StoredJournal, Read>, Unneeded>, never>;

@@ -22,7 +22,7 @@ import { correctClockSetback } from "./state/clockSetback.ts";
 import { commandsId, commandsOf, type ShownCommands } from "./commands/commands.ts";
 import type { RoundResult } from "./isolation/isolation.ts";
 import { hasRollbackTimer, rowsOf } from "./isolation/isolationReport.ts";
-import { addToLog, hasStatement, type Journal, type StepId } from "./state/journal.ts";
+import { addToLog, hasStatement, type Journal, type StepId, type UserStatement } from "./state/journal.ts";
 import { combineObservations, NOTHING_SEEN, observeEvidence, type Observation } from "./state/observation.ts";
 import { isMerged } from "./readings/raftChecks.ts";
 import { forgetSources, recallReadings, rememberReadings, type SourceReading } from "./readings/readings.ts";
@@ -45,6 +45,7 @@ import { removableStray } from "./shortCure/stray.ts";
 import { judgeData } from "./shortCure/sideData.ts";
 import { actionKey, type Action, type RunbookContext } from "./state/step.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
+import { sideToGiveUp } from "./readings/unreadSide.ts";
 
 /** A runbook at one moment, with all that a screen shows of it. */
 export interface RunbookState extends RunbookContext {
@@ -159,7 +160,9 @@ export class RunbookDriver implements RunbookContext {
    */
   answer(step: string, answer: RunbookAnswer): boolean {
     const { status, answers } = this.state();
-    if (status.current?.id !== step || !answers.includes(answer)) return false;
+    if (status.current?.id !== step) return false;
+    if (answer === "unread") return this.giveUpSide(status.current.id);
+    if (!answers.includes(answer)) return false;
 
     if (answer === "firewall")
       this.continueAs({ ...this.current.case, firewallReason: textOf(status.check.firewallReason ?? "") });
@@ -226,7 +229,14 @@ export class RunbookDriver implements RunbookContext {
     return combineObservations([recallReadings(journal, this.nowMs), ...this.fresh], this.nowMs);
   }
 
-  private record(statement: { step: StepId; what: "done" | "kept" | "down"; member?: number }): void {
+  private giveUpSide(step: StepId): boolean {
+    const side = sideToGiveUp(this);
+    const member = this.current.case.members.find((each) => each.side === side);
+    if (member !== undefined) this.record({ step, what: "unread", member: member.id });
+    return member !== undefined;
+  }
+
+  private record(statement: Omit<UserStatement, "atMs">): void {
     this.current = recordStatement(this.current, statement, this.nowMs);
     this.isAnswered = true;
   }

@@ -64,6 +64,7 @@ export function pageHandlers({
     whoChanged: () => referToTerminal("lint ."),
     sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
     acceptChange: () => refuse("Restart `lanekeeper dashboard`, which then forgets what it has seen."),
+    endMerge: () => refuse("Start Lanekeeper again, and it forgets this merge."),
     startRunbook: ({ members }) =>
       members === undefined
         ? runbook()

@@ -255,7 +255,7 @@ function leaveCommands(context: RunbookContext, action: ForceLeave): ActionComma
 
   const name = `force-leave-${on}${prune ? "-prune" : ""}`;
   const whom = memberNames(membersOf(context, action));
-  const settleSeconds = scriptSettleMs(context.journal) / 1_000;
+  const settleSeconds = scriptSettleMs(context.journal, on) / 1_000;
   return {
     title: prune
       ? t`Forget ${whom} on ${runbookCase.names[on]}`
@@ -317,6 +317,8 @@ function whereText(
   const [chosen] = broadcasters
     .sort((one, other) => targetCount(other) - targetCount(one))
     .flatMap(({ agent }) => all[agent] ?? []);
+  if (ownLists.length === 0)
+    return t`On ONE agent of ${names[on]}, ${memberNames(own.slice(0, 1))}. Not on ${names[otherSide(on)]}.`;
   if (chosen === undefined)
     return t`On ONE agent of ${names[on]} that shows another member of its own side as alive. None of the agents that were read does.`;
 

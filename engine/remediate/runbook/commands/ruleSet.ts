@@ -63,6 +63,10 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   });
   if (!policy.ok) return fail(t`${policy.error.message} ${policy.error.advice}`);
 
+  const { kind, givenRules } = runbookCase;
+  if (kind === "pools" && givenRules !== undefined)
+    return ok({ policy: policy.value, format, files: givenRules });
+
   const readme = {
     name: "README.md",
     languageId: "markdown",

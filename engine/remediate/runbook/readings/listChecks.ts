@@ -18,13 +18,15 @@ import { otherSide, wanAliases, type CaseMember, type RunbookCase } from "../sta
 import { downMembers, type Journal } from "../state/journal.ts";
 import type { ListReading, Observation } from "../state/observation.ts";
 import type { StepCheck, RunbookContext, SideCount } from "../state/step.ts";
+import { unreadSide } from "./unreadSide.ts";
 
 /**
  * The agents whose lists must be read: all that may be running on either side, except those declared stopped.
  */
 export function agentsToRead(journal: Journal): CaseMember[] {
   const down = downMembers(journal);
-  return agentsOf(journal.case).filter(({ id }) => !down.has(id));
+  const unread = unreadSide(journal);
+  return agentsOf(journal.case).filter(({ id, side }) => !down.has(id) && side !== unread);
 }
 
 const agentsOf = memoize((runbookCase: RunbookCase): readonly CaseMember[] => {

@@ -27,7 +27,7 @@ import type { Journal } from "../state/journal.ts";
 import type { IsolationRow } from "../state/observation.ts";
 import { canPractice } from "../commands/practiceCommands.ts";
 import { readingsView } from "./readingsView.ts";
-import type { StepProgress } from "../runbook.ts";
+import { neededReadings, type StepProgress } from "../runbook.ts";
 import { kindTitle } from "./runbookText.ts";
 import { dataLine } from "../shortCure/sideData.ts";
 import { doneText, windowText } from "./stepText.ts";
@@ -39,6 +39,7 @@ import {
   type Action,
 } from "../state/step.ts";
 import { casePlan } from "../isolation/verification.ts";
+import { sideToGiveUp } from "../readings/unreadSide.ts";
 
 /** The page gets at most this many entries of the journal's log. */
 const RECORD_MAX = 50;
@@ -121,6 +122,8 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
   if (current === undefined) return undefined;
 
   const window = current.window?.(journal);
+  const unread =
+    neededReadings(journal, facts.seen, nowMs).lists.length > 0 ? sideToGiveUp(facts) : undefined;
   return {
     step: current.id,
     sinceMs: journal.stepSinceMs,
@@ -138,6 +141,7 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
     isStopped: check.isStopped === true,
     canVerify,
     missingAccess,
+    unreadSide: unread === undefined || current.id === "isolate" ? "" : journal.case.names[unread],
   };
 }
 

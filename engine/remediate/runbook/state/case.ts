@@ -13,7 +13,7 @@
 import type { Address } from "../../../base/address.ts";
 import { memoize } from "../../../base/collections.ts";
 import { t, type Message } from "../../../base/message.ts";
-import { CONSUL, hasWanPool } from "../../../base/products.ts";
+import { CONSUL, hasForceLeave, hasWanPool } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { sharedRaft, stateBetween } from "../../../diagnose/census/raftBetween.ts";
 import { isListedTogether } from "../../../diagnose/census/raftState.ts";
@@ -31,10 +31,10 @@ import { mayShareRaft, sharedCluster } from "../../../diagnose/evidence/raft.ts"
 import { examine } from "../../../diagnose/examine/examine.ts";
 import { wanName } from "../../../protocol/products/wanNames.ts";
 import { CLI, withValues } from "../../../view/text/commandWords.ts";
-import { isMerge, type Certainty, type MergeKind } from "../../../view/kinds/findingKinds.ts";
+import { forbidsCut, isMerge, type Certainty, type MergeKind } from "../../../view/kinds/findingKinds.ts";
 import { isGone } from "../../../view/members/memberStates.ts";
 import type { PoolKind, PoolType, PoolView } from "../../../view/pool/poolView.ts";
-import type { FirewallFormatId } from "../../firewall/format.ts";
+import type { FirewallFormatId, RuleFile } from "../../firewall/format.ts";
 import { fingerprint, lineText, slug } from "../../firewall/plainText.ts";
 import {
   isFederation,
@@ -92,6 +92,11 @@ export interface RunbookCase {
    * steps and rules that it began with.
    */
   readonly coversWan?: true;
+  /**
+   * The rule set that the user took from *Block Traffic…*. The runbook then begins with applying it, and ends with its
+   * `undo.sh`. Rules that the runbook wrote itself could have another id, so that their undo would miss these.
+   */
+  readonly givenRules?: readonly RuleFile[];
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   /** The name of the pool, safe to print. */
@@ -398,4 +403,25 @@ function caseMembers(roster: Roster, split: Split, kind: MergeKind): CaseMember[
 function mergeRows(known: CaseMember, line: CaseMember): CaseMember {
   const [main, other] = known.state !== "alive" && line.state === "alive" ? [line, known] : [known, line];
   return { ...main, alsoAt: [...(known.alsoAt ?? []), { ip: other.ip, port: other.port }] };
+}
+
+/**
+ * The case that leads on from a rule set, which has passed the firewall's own guards. Undefined where rules and
+ * force-leaves aren't the cure: for a ring, a federation, or servers that may share Raft.
+ */
+export function caseOfRules(
+  roster: Roster,
+  rule: SidesRule,
+  options: CaseOptions,
+  givenRules: readonly RuleFile[],
+): RunbookCase | undefined {
+  if (!hasForceLeave(roster.kind) || options.findings.some(forbidsCut)) return undefined;
+
+  // Without a Raft configuration the kind is `raft`, to be safe. But then there are no rules until the user has checked it.
+  const guessed = openCase(roster, rule, options);
+  const opened =
+    guessed.ok && guessed.value.kind === "raft"
+      ? openCase(roster, rule, { ...options, kind: "pools" })
+      : guessed;
+  return opened.ok && opened.value.kind === "pools" ? { ...opened.value, givenRules } : undefined;
 }

@@ -71,10 +71,10 @@ export interface UserStatement {
   readonly step: StepId;
   /**
    * `done`: the step is done. `kept`: the rules stay permanently. `down`: the member is stopped and stays
-   * stopped.
+   * stopped. `unread`: the member's side can't be read from here.
    */
-  readonly what: "done" | "kept" | "down";
-  /** For `down`: the id of the stopped member. */
+  readonly what: "done" | "kept" | "down" | "unread";
+  /** For `down` and `unread`: the id of the member. */
   readonly member?: number;
   readonly atMs: number;
 }
@@ -360,7 +360,7 @@ const READ_ONLY_ACTIONS: ReadonlySet<string> = new Set(["saveSnapshots", "saveAg
 export function lastChangeMs({ offered, said }: Journal): number {
   const changes = [
     ...offered.filter(({ action }) => !READ_ONLY_ACTIONS.has(action)),
-    ...said.filter(({ step, what }) => what !== "down" && !READ_ONLY_STEPS.has(step)),
+    ...said.filter(({ step, what }) => what !== "down" && what !== "unread" && !READ_ONLY_STEPS.has(step)),
   ];
   return Math.max(0, ...changes.map(({ atMs }) => atMs));
 }

@@ -2,7 +2,7 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
-import type { RunbookCase } from "../state/case.ts";
+import { otherSide, type RunbookCase } from "../state/case.ts";
 import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../readings/listChecks.ts";
 import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
 import { ruleFileName } from "../commands/ruleSet.ts";
@@ -15,7 +15,7 @@ import {
   type RunbookStep,
 } from "../state/step.ts";
 import { hasRuleScripts, undoRulesText } from "./productText.ts";
-import { neverFailed } from "./waitFailed.ts";
+import { allFailed, neverFailed } from "./waitFailed.ts";
 import { isolationOutage } from "./outages.ts";
 
 const BLOCK_GOSSIP: Action = { kind: "block", ports: "gossip" };
@@ -31,8 +31,25 @@ export function isolate(runbookCase: RunbookCase): RunbookStep {
     otherwise: msg`The verification names the open pairs. Possible causes: a missing host, a rule behind an accept rule, rules for UDP or TCP only, IPv6, NAT, or rules on one side only.`,
     goBack: msg`${undoRulesText(runbookCase)} No member was force-left yet, so the pools merge again within 31 s.`,
     actions: () => [BLOCK_GOSSIP],
-    check: ({ journal }) => isolationCheck(journal, actionKey(BLOCK_GOSSIP), "isolate"),
+    check: (context) => {
+      const check = isolationCheck(context.journal, actionKey(BLOCK_GOSSIP), "isolate");
+      const isSeen = !check.isDone && context.journal.isolation === undefined;
+      return { ...check, progress: (isSeen ? blockSeen(context) : undefined) ?? check.progress };
+    },
   };
+}
+
+/**
+ * What the lists show of the rules so far. One side's lists prove no block, since the other side may be down. Nor can the
+ * lists replace the confirmation, because a timer may still undo the rules.
+ */
+function blockSeen(context: RunbookContext): Message | undefined {
+  const { isDone, bySide = [] } = allFailed(context);
+  if (isDone && bySide.length === 2) return msg`the block has worked: each side lists the other as failed`;
+
+  const { side } = bySide.find(({ good, of }) => good === of) ?? {};
+  const { names } = context.journal.case;
+  return side && msg`${names[side]} lists ${names[otherSide(side)]} as failed`;
 }
 
 function confirmRulesText(runbookCase: RunbookCase, step: "isolate" | "cutRpc"): Message {
@@ -92,7 +109,7 @@ export function isolationRelapse(context: RunbookContext, stopped?: SideKey): Re
   if (lost.length > 0)
     return {
       backTo: undefined,
-      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} Either the rules block too much, or these members are down. Undo the rules at once, or record the members as stopped.`,
+      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} If they are down, start them, or record them as stopped. Only if they run, the rules block too much: then undo them at once.`,
     };
 
   const hole = openPair(context) ?? neverFailed(context);

@@ -4,8 +4,8 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { hasLeft, takesPart } from "../../../view/members/memberStates.ts";
-import { largerFirst, ambiguousMembers } from "../state/case.ts";
+import { hasLeft, isInPool, takesPart } from "../../../view/members/memberStates.ts";
+import { largerFirst, ambiguousMembers, otherSide } from "../state/case.ts";
 import {
   everyAgentShows,
   otherSideSightings,
@@ -15,16 +15,20 @@ import {
   sightingText,
 } from "../readings/listChecks.ts";
 import { LEAVE_DEFAULTS } from "../../forceLeave/leavePlan.ts";
-import { offeredAt, type Journal, type StepId } from "../state/journal.ts";
+import { hasStatement, offeredAt, type Journal, type StepId } from "../state/journal.ts";
 import {
   actionKey,
   type Action,
   type RunbookContext,
   type Relapse,
   type RunbookStep,
+  type StepCheck,
+  confirmationCheck,
 } from "../state/step.ts";
 import { settleMs, type Window } from "../../waitTimes.ts";
 import { freshOf } from "./prepare.ts";
+import { membersCommandOf } from "../../../base/products.ts";
+import { unreadSide } from "../readings/unreadSide.ts";
 
 export interface LeaveStepOptions {
   readonly id: StepId;
@@ -54,7 +58,8 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
         .flatMap(({ key }) => leaveAction(context, key)),
     check: (context) => {
       const shown = everyAgentShows(context, context.journal.stepSinceMs, "out", hasLeft, shownOn?.(context));
-      return shown.isDone ? shown : { ...shown, missing: [...shown.missing, ...unaddressableText(context)] };
+      if (!shown.isDone) return { ...shown, missing: [...shown.missing, ...unaddressableText(context)] };
+      return { ...shown, ...toConfirmUnread(context, id) };
     },
     ...(isLast ? { record: ({ nowMs }) => ({ leftAtMs: nowMs }) } : {}),
   };
@@ -64,8 +69,26 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
  * How long a force-leave script waits for agents to stop gossiping to failed members; 0 if the step `waitFailed` has
  * already waited.
  */
-export function scriptSettleMs({ case: runbookCase, verified }: Journal): number {
-  return verified.waitFailed === undefined ? settleMs(runbookCase.poolType) : 0;
+export function scriptSettleMs(journal: Journal, on?: SideKey): number {
+  const hasWaited =
+    journal.verified.waitFailed !== undefined && (on === undefined || on !== unreadSide(journal));
+  return hasWaited ? 0 : settleMs(journal.case.poolType);
+}
+
+/** Only the user can say that a side which isn't read from here is clean. */
+function toConfirmUnread({ journal }: RunbookContext, step: StepId): Partial<StepCheck> {
+  const side = unreadSide(journal);
+  if (side === undefined || hasStatement(journal, step)) return {};
+
+  const { names, poolKind, poolType } = journal.case;
+  const [here, there] = [names[otherSide(side)], names[side]];
+  return {
+    ...confirmationCheck(
+      false,
+      msg`${there} can't be read from here. Run \`${membersCommandOf(poolKind, poolType)}\` on each of its agents. Confirm that it lists every member of ${here} as left, or not at all.`,
+    ),
+    progress: msg`${here} is clean; ${there} isn't read`,
+  };
 }
 
 /** The script pauses between batches. The last force-leaves reach all agents within a minute. */
@@ -85,7 +108,8 @@ function leaveAction(context: RunbookContext, on: SideKey): Action[] {
   const key = actionKey({ kind: "forceLeave", on, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
   const lists = [...readingsSince(context, sinceMs).values()];
-  if (!lists.some(({ agent }) => context.journal.case.members[agent]?.side === on)) return [];
+  if (!lists.some(({ agent }) => context.journal.case.members[agent]?.side === on))
+    return on === unreadSide(context.journal) && lists.length > 0 ? [leaveUnseen(context.journal, on)] : [];
   if (otherSideSightings(context, sinceMs, takesPart, on).length > 0) return [];
   if (ownSideSightings(context, sinceMs, (state) => state === "leaving", on).length > 0) return [];
   const failed = otherSideSightings(context, sinceMs, (state) => state === "failed", on);
@@ -121,6 +145,7 @@ export function readSinceMs({ journal, nowMs }: RunbookContext, key: string): nu
  * Offers to forget names, but only if every agent of both sides was just read and shows all of them as left.
  */
 export function pruneActions(context: RunbookContext): Action[] {
+  if (unreadSide(context.journal) !== undefined) return [];
   return (["a", "b"] as const).flatMap((on): Action[] => {
     const sinceMs = readSinceMs(context, actionKey({ kind: "forceLeave", on, members: [], prune: true }));
     if (!everyAgentShows(context, sinceMs, "left", (state) => state === "left").isDone) return [];
@@ -162,4 +187,13 @@ export function leavingRelapse(context: RunbookContext): Relapse | undefined {
     reason: msg`Some of your own members are stuck: ${joinMessages(sightingText(stuck))} Until they rejoin, a force-leave is not broadcast, although it exits with 0. On the stuck node, join another of your own members again.`,
     mend: [{ kind: "rejoin", members: [...new Set(stuck.map(({ member }) => member.id))] }],
   };
+}
+
+/** Without a list, the force-leave names the whole other side. The script itself waits until its agent has each as failed. */
+function leaveUnseen({ case: runbookCase }: Journal, on: SideKey): Action {
+  const unnamed = ambiguousMembers(runbookCase);
+  const members = runbookCase.members
+    .filter(({ id, side, state }) => side === otherSide(on) && isInPool(state) && !unnamed.has(id))
+    .map(({ id }) => id);
+  return { kind: "forceLeave", on, members, prune: false };
 }

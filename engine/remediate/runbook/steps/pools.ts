@@ -17,6 +17,7 @@ import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveWan, LIST_WAN_DETAILED, uncheckedWan, wanBridge, wanRelapse, watchBothPools } from "./wan.ts";
 import { leaveStep, leavingRelapse, pruneActions, stragglerRelapse } from "./leave.ts";
+import { unreadSide } from "../readings/unreadSide.ts";
 
 const forceLeave: RunbookStep = leaveStep({
   id: "forceLeave",
@@ -113,7 +114,8 @@ const liftAndPrune: RunbookStep = {
 };
 
 function remaining(journal: Journal): Remaining | undefined {
-  const { poolKind, isPractice = false } = journal.case;
+  const { poolKind, names, isPractice = false } = journal.case;
+  const unread = unreadSide(journal);
   const wan = uncheckedWan(journal);
   // Consul's datacenters refuse each other's members, and those of a federation must share their key.
   if (isPractice || (hasWanPool(poolKind) && !hasSharedRaft(journal.case))) return wan;
@@ -125,6 +127,9 @@ function remaining(journal: Journal): Remaining | undefined {
     headline: wan?.headline ?? msg`the two pools are separate`,
     notes: [
       ...(wan?.notes ?? []),
+      ...(unread === undefined
+        ? []
+        : [msg`${names[unread]} wasn't read from here. You confirmed that it is clean.`]),
       ...(damage.length > 0 ? [...damage, SECRETS_SEEN] : unseenDamage(journal)),
       sharedKeyNote(journal.case),
     ],
@@ -144,20 +149,21 @@ function unseenDamage({ case: runbookCase, data }: Journal): Message[] {
 }
 
 export function poolsRunbook(runbookCase: RunbookCase): Runbook {
+  const readAll = { ...evidence(runbookCase), check: checkAllReadAndSeparate };
+  const clean = [
+    waitFailed(runbookCase),
+    forceLeave,
+    raftPeers(runbookCase),
+    ...(wanCaseOf(runbookCase) === undefined ? [] : [leaveWan]),
+  ];
+  const finish = [cause, liftAndPrune, watchBothPools];
+
   return {
-    steps: [
-      freeze(runbookCase),
-      { ...evidence(runbookCase), check: checkAllReadAndSeparate },
-      lanes,
-      isolate(runbookCase),
-      waitFailed(runbookCase),
-      forceLeave,
-      raftPeers(runbookCase),
-      ...(wanCaseOf(runbookCase) === undefined ? [] : [leaveWan]),
-      cause,
-      liftAndPrune,
-      watchBothPools,
-    ],
+    // Whoever has the rules in hand applies them first. The joins need only be gone before the rules are.
+    steps:
+      runbookCase.givenRules === undefined
+        ? [freeze(runbookCase), readAll, lanes, isolate(runbookCase), ...clean, ...finish]
+        : [isolate(runbookCase), lanes, ...clean, freeze(runbookCase), ...finish],
     relapse: (context) =>
       isolationRelapse(context) ??
       mergedRelapse(context) ??

@@ -12,7 +12,10 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
   id: "waitFailed",
   title: msg`Wait until failed`,
   why: msg`If you force-leave before every agent shows the name as failed, or in the seconds after, some agents don't receive it and keep the member.`,
-  instruction: msg`Wait, and keep reading all agents. There is nothing to run.`,
+  instruction: ({ failedSinceMs }) =>
+    failedSinceMs === undefined
+      ? msg`Wait, and keep reading all agents. There is nothing to run.`
+      : msg`The block has worked. Keep the rules, and wait for the force-leave commands.`,
   doneWhen: msg`every agent on both sides shows every member of the other side as failed (or does not list it) and every member of its own side as alive, and has done so for as long as agents still gossip to failed members.`,
   otherwise: msg`If a member of the other side stays alive, the rules don't isolate the sides. If one of your own members fails, the rules block too much: undo them at once.`,
   goBack: msg`${undoRulesText(runbookCase)} The pools merge again within 31 s.`,

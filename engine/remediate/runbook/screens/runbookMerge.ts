@@ -1,0 +1,36 @@
+/** Tells the report about a runbook, so that it takes the runbook's block for no outage, and names the next step. */
+import { hasForceLeave } from "../../../base/products.ts";
+import { clusterName } from "../../../diagnose/evidence/member.ts";
+import type { RunbookMerge } from "../../../incidents/merges.ts";
+import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
+import { distinctDatacenters } from "../../../view/kinds/subject.ts";
+import { isInPool } from "../../../view/members/memberStates.ts";
+import type { RunbookState } from "../driver.ts";
+import { caseSplit } from "../state/case.ts";
+
+/** Undefined for a runbook that doesn't end with force-leaves on two sides, such as that of a ring or a federation. */
+export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | undefined {
+  const { case: runbookCase, verified } = journal;
+  if (!hasTwoSides(runbookCase) || !hasForceLeave(runbookCase.poolKind)) return undefined;
+
+  const split = caseSplit(runbookCase);
+  const side = (key: "a" | "b") => ({
+    name: runbookCase.names[key],
+    members: split[key].filter(({ state }) => isInPool(state)).map(({ name }) => name),
+  });
+  const merge = {
+    poolType: runbookCase.poolType,
+    datacenters: distinctDatacenters([...split.a, ...split.b].map(clusterName)),
+    sides: [side("a"), side("b")],
+    sinceMs: runbookCase.openedAtMs,
+    untilMs: runbookCase.openedAtMs,
+  } as const;
+  if (status.current === undefined) return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
+
+  // The short cure blocks nothing: it stops one side.
+  const isApplied = verified.isolate !== undefined || verified.stopAll !== undefined;
+  return {
+    ...merge,
+    cure: { runbook: runbookCase.id, nextStep: status.current.title, alarm: status.alarm, isApplied },
+  };
+}

@@ -1,0 +1,165 @@
+/** The runbook that leads on from *Block Traffic*: two Serf pools, with both sides read or only one. */
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../../engine/base/message.ts";
+import { membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
+import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
+import { runbookMerge } from "../../../../../engine/remediate/runbook/screens/runbookMerge.ts";
+import { caseOfRules } from "../../../../../engine/remediate/runbook/state/case.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/state/observation.ts";
+import type { MemberState } from "../../../../../engine/view/pool/poolView.ts";
+import { member, roster } from "../../firewall/rosters.ts";
+
+const NOW = 1_790_000_000_000;
+const CACHE = [0, 1, 2];
+const QUEUE = [3, 4];
+const POOL = roster(
+  ["cache-1", "cache-2", "cache-3", "queue-1", "queue-2"].map((name, id) =>
+    member({ id, name, ip: `10.1.0.1${id}`, port: 7946 }),
+  ),
+  { kind: "serf" },
+);
+const SIDES = membersAgainstRest("queue", QUEUE);
+const RULES = [{ name: "rules.sh", languageId: "shellscript" as const, text: "# the rules that the user took" }];
+const OPTIONS = { firewallFormat: "nftables" as const, findings: [], nowMs: NOW };
+
+/** How each side lists the other. A side that is left out isn't read. */
+interface Lists {
+  readonly cache: MemberState;
+  readonly queue?: MemberState;
+}
+
+class Repair {
+  private nowMs = NOW;
+  private journal: Journal;
+
+  constructor(private lists: Lists) {
+    const opened = caseOfRules(POOL, SIDES, OPTIONS, RULES);
+    if (opened === undefined) throw new Error("no runbook");
+    this.journal = openJournal(opened, NOW);
+    this.wait(5);
+  }
+
+  get step(): string | undefined {
+    return this.state.status.current?.id;
+  }
+
+  get state() {
+    return this.driver().state();
+  }
+
+  /** Reads the agents every five seconds. */
+  wait(seconds: number, lists = this.lists): void {
+    this.lists = lists;
+    for (let waited = 0; waited < seconds; waited += 5) {
+      this.nowMs += 5_000;
+      this.use((driver) => driver.advance());
+    }
+  }
+
+  answer(answer: "done" | "unread"): boolean {
+    const isTaken = this.use((driver) => driver.answer(this.step ?? "", answer));
+    this.wait(5);
+    return isTaken;
+  }
+
+  /** The text of all commands that the open step gives. */
+  commands(): string[] {
+    return this.use((driver) => driver.show(() => true)).map((shown) => JSON.stringify(shown));
+  }
+
+  block(lists: Lists): void {
+    this.commands();
+    this.wait(30, lists);
+    this.answer("done");
+  }
+
+  private use<Value>(act: (driver: RunbookDriver) => Value): Value {
+    const driver = this.driver();
+    const value = act(driver);
+    this.journal = driver.journal;
+    return value;
+  }
+
+  private driver(): RunbookDriver {
+    const listsOf = (own: number[], other: MemberState | undefined) =>
+      other === undefined
+        ? []
+        : own.map((agent) => ({
+            agent,
+            atMs: this.nowMs,
+            stateOf: (id: number) => (own.includes(id) ? "alive" : other),
+          }));
+    const lists = [...listsOf(CACHE, this.lists.cache), ...listsOf(QUEUE, this.lists.queue)];
+    return new RunbookDriver(this.journal, this.nowMs, { ...NOTHING_SEEN, lists });
+  }
+}
+
+it("begins with the rules that the user took, which count as applied only once that is confirmed", () => {
+  const repair = new Repair({ cache: "alive", queue: "alive" });
+  expect(repair.commands().join()).toContain("the rules that the user took");
+  expect(runbookMerge(repair.state)?.cure?.isApplied).toBe(false);
+
+  repair.block({ cache: "failed", queue: "failed" });
+  expect(runbookMerge(repair.state)?.cure?.isApplied).toBe(true);
+});
+
+it("isn't offered where the servers may share Raft", () => {
+  const findings = [{ kind: "raft", certainty: "likely" as const, sentence: "" }];
+  expect(caseOfRules(POOL, SIDES, { ...OPTIONS, findings }, RULES)).toBeUndefined();
+});
+
+describe("with both sides read", () => {
+  it("says that the block has worked only when each side has lost the other", () => {
+    const repair = new Repair({ cache: "failed", queue: "alive" });
+    expect(textOf(repair.state.status.check.progress)).not.toContain("has worked");
+
+    repair.wait(5, { cache: "failed", queue: "failed" });
+    expect(textOf(repair.state.status.check.progress)).toContain("has worked");
+  });
+
+  it("gives a force-leave for each side, and doesn't go on while one side isn't clean", () => {
+    const repair = new Repair({ cache: "alive", queue: "alive" });
+    repair.block({ cache: "failed", queue: "failed" });
+    repair.wait(120);
+    expect([repair.step, repair.commands().length]).toEqual(["forceLeave", 2]);
+    expect(repair.answer("unread")).toBe(false);
+
+    repair.wait(120, { cache: "left", queue: "failed" });
+    expect([repair.step, repair.answer("done")]).toEqual(["forceLeave", false]);
+
+    repair.wait(10, { cache: "left", queue: "left" });
+    expect(repair.step).toBe("freeze");
+  });
+});
+
+describe("with a side that can't be read from here", () => {
+  function atForceLeave(): Repair {
+    const repair = new Repair({ cache: "alive" });
+    repair.block({ cache: "failed" });
+    repair.wait(120);
+    expect(repair.step).not.toBe("forceLeave");
+
+    expect(repair.answer("unread")).toBe(true);
+    repair.wait(120);
+    expect(repair.step).toBe("forceLeave");
+    return repair;
+  }
+
+  it("still gives a force-leave for that side", () => {
+    const commands = atForceLeave().commands();
+    expect(commands.map((each) => each.startsWith('{"ok":true'))).toEqual([true, true]);
+    expect(commands.filter((each) => each.includes("cache-3") && each.includes("force-leave"))).not.toEqual([]);
+  });
+
+  it("takes the user's word for that side only, and only when the read side is clean", () => {
+    const repair = atForceLeave();
+    repair.commands();
+    expect(repair.answer("done")).toBe(false);
+
+    repair.wait(120, { cache: "left" });
+    expect(repair.step).toBe("forceLeave");
+    expect(repair.answer("done")).toBe(true);
+    expect(repair.step).toBe("freeze");
+  });
+});
