@@ -37,9 +37,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
   const ruleSets = own(new RuleSets(workspaceState));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
-  const statuses = own(
-    new PoolStatuses(sessions, new Stories(workspaceState), () => runbooks.raftSessions()),
-  );
+  const statuses = own(new PoolStatuses(sessions, new Stories(workspaceState), runbooks));
 
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },

@@ -249,6 +249,8 @@ export function requestSchemas() {
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean(), pool }),
     /** The pool's present ID and members are right, although others are remembered. */
     acceptChange: v.strictObject({ pool }),
+    /** Ends the remembered merge that began at this time, on the user's word. */
+    endMerge: v.strictObject({ sinceMs: v.number() }),
     ...runbookSchemas(shortText, memberIds),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS), pool }),
@@ -366,7 +368,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
     sayOfStep: v.strictObject({
       runbook: shortText,
       step: shortText,
-      what: v.picklist(["done", "kept", "firewall", "unwanted"]),
+      what: v.picklist(["done", "kept", "firewall", "unwanted", "unread"]),
     }),
     sayStopped: v.strictObject({ runbook: shortText }),
     /** Shows the whole record as a document. */

@@ -30,6 +30,7 @@ import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
 import type { Stories } from "./stories.ts";
+import { withRunbooks, type RunbookMerge } from "../../engine/incidents/merges.ts";
 
 export interface JudgedCluster extends ClusterOf<PoolSession> {
   readonly report: Report;
@@ -38,6 +39,15 @@ export interface JudgedCluster extends ClusterOf<PoolSession> {
 interface ClusterEvent {
   readonly cluster: JudgedCluster;
   readonly event: IncidentEvent;
+}
+
+/** What the reports need of the runbooks. */
+interface RunbookSource {
+  readonly onChange: vscode.Event<void>;
+  /** The APIs that runbooks read. */
+  raftSessions(): readonly PoolSession[];
+  /** The newest first. */
+  list(): readonly { readonly poolId: string; readonly merge: RunbookMerge | undefined }[];
 }
 
 /** How often ages are renewed, ms. */
@@ -57,19 +67,19 @@ export class PoolStatuses implements vscode.Disposable {
   private timer: NodeJS.Timeout | undefined;
   private readonly subscriptions: vscode.Disposable;
 
-  /** `raftReaders` are the APIs that runbooks read. */
   constructor(
     private readonly sessions: Sessions,
     private readonly stories: Stories,
-    raftReaders: () => readonly PoolSession[],
+    runbooks: RunbookSource,
   ) {
-    this.watch = new ClusterWatch(hostOf(sessions, stories, raftReaders), Date.now, sessions.known);
+    this.watch = new ClusterWatch(hostOf(sessions, stories, runbooks), Date.now, sessions.known);
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
       this.changes,
       this.incidents,
       sessions.onUpdate(() => refresh.soon()),
+      runbooks.onChange(() => refresh.soon()),
       sessions.onListChange(() => this.renew()),
     );
   }
@@ -122,6 +132,12 @@ export class PoolStatuses implements vscode.Disposable {
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`Observe the pool again first.`);
     this.watch.acceptChange(session);
+    this.renew();
+  }
+
+  endMerge(poolId: string, sinceMs: number): void {
+    const cluster = this.clusterOf(poolId);
+    if (cluster !== undefined) this.stories.endMerge(namedIn(cluster).pool.id, sinceMs);
     this.renew();
   }
 
@@ -214,16 +230,25 @@ function timeOf({ whole }: JudgedCluster): number {
   return whole?.pools[0]?.nowMs ?? Date.now();
 }
 
-function hostOf(
-  sessions: Sessions,
-  stories: Stories,
-  raftReaders: () => readonly PoolSession[],
-): SessionHost<PoolSession> {
+function hostOf(sessions: Sessions, stories: Stories, runbooks: RunbookSource): SessionHost<PoolSession> {
   return {
     list: () => sessions.list(),
-    raftReaders,
+    raftReaders: () => runbooks.raftSessions(),
     areStoredAsOne: sessions.stored.areOne,
-    backgroundOf: ({ pool }) => stories.backgroundOf(sessions.stored.waysOf(pool.id)),
+    backgroundOf({ pool }) {
+      const ways = sessions.stored.waysOf(pool.id);
+      const background = stories.backgroundOf(ways);
+      const own = runbooks
+        .list()
+        .filter(({ poolId }) => ways.includes(poolId) || ways.includes(namedId(poolId)));
+      return {
+        ...background,
+        merges: withRunbooks(
+          background.merges ?? [],
+          own.flatMap(({ merge }) => merge ?? []),
+        ),
+      };
+    },
     wantsFederation: () => true,
     readsOtherDatacenters: true,
     observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),

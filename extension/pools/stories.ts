@@ -52,6 +52,13 @@ export class Stories {
     this.stories.set(mainId, { ...story, tracking: { ...story.tracking, accepted } });
   }
 
+  /** Forgets the merge that began at this time. If a detector still sees it, the next report has it again. */
+  endMerge(mainId: string, sinceMs: number): void {
+    const story = this.stories.get(mainId);
+    const merges = story?.tracking.merges?.filter((merge) => merge.sinceMs !== sinceMs) ?? [];
+    if (story !== undefined) this.stories.set(mainId, { ...story, tracking: { ...story.tracking, merges } });
+  }
+
   /** An API that was observed first hands its story to the guest of its cluster. */
   follow(mainId: string, partIds: readonly string[], report: Report, nowMs: number): IncidentEvent[] {
     const own = this.stories.get(mainId);
@@ -77,7 +84,12 @@ export class Stories {
       .filter(([id]) => remembered.includes(id))
       .map(([id, { ended: _ended, ...story }]) => [id, story] as const);
     const news = JSON.stringify(
-      kept.map(([id, { entries, tracking }]) => [id, entries, backgroundOf(tracking).accepted]),
+      kept.map(([id, { entries, tracking }]) => [
+        id,
+        entries,
+        backgroundOf(tracking).accepted,
+        tracking.merges,
+      ]),
     );
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };

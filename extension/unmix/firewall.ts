@@ -4,6 +4,7 @@ import * as vscode from "vscode";
 import {
   assign,
   rosterOfView,
+  sideOfMembers,
   type FirewallFormat,
   type Policy,
   type PolicyOptions,
@@ -82,15 +83,17 @@ export function rulesHandlers(
 
     const format = await usualFirewallFormat(globalState, asked.format);
     const scope = asked.scope ?? usualScope();
-    return previewRules(completed(services, view), sides, { ...asked, format, scope }, await policyOptions());
+    const whole = completed(services, view);
+    const planned = previewRules(whole, sides, { ...asked, format, scope }, await policyOptions());
+    return { ...planned, roster: rosterOfView(whole) };
   }
 
   return {
     previewRules: async (asked) => (await plan(asked)).preview,
     writeRules: async ({ to, ...asked }) => {
-      const { preview, policy } = await plan(asked);
+      const { preview, policy, roster } = await plan(asked);
       if (policy === undefined) throw new Error(preview.refusal?.text);
-      await writePolicy(services, poolId, policy, to);
+      await writePolicy(services, { poolId, roster }, policy, to);
     },
   };
 }
@@ -145,13 +148,19 @@ async function writeUnseen(services: Services, click: Click, to: Destination, sc
   const subject = await subjectOf(services, click);
   const ports = (await loadTools()).portsOfScope(scope);
   const policy = subject && (await buildPolicyAsking(subject, { ...(await policyOptions()), ports }));
-  if (subject !== undefined && policy !== undefined) await writePolicy(services, subject.poolId, policy, to);
+  if (subject !== undefined && policy !== undefined) await writePolicy(services, subject, policy, to);
 }
 
-/** Opens the first file of the set as a document, or saves all of them and opens the README. */
+/** The members that rules are written for. `poolId` is "" for the agents of config files. */
+interface RulesSubject {
+  readonly poolId: string;
+  readonly roster: Roster;
+}
+
+/** Opens the first file of the set as a document, or saves all of them. Then leads on to the steps after the block. */
 async function writePolicy(
   services: Services,
-  poolId: string,
+  subject: RulesSubject,
   policy: Policy,
   to: Destination,
 ): Promise<void> {
@@ -163,15 +172,45 @@ async function writePolicy(
   };
   const files = [...format.render(policy), readme];
 
-  if (to === "document" || to === "list") {
-    await services.ruleSets.add(poolId, policy, format, files);
-    return to === "list" ? undefined : openDocument(files[0] ?? readme);
-  }
+  const isSaved = to === "folder" || to === "workspace";
+  const folder = isSaved ? await saveFiles(`rules-${policy.id}`, files, to === "workspace") : undefined;
+  if (isSaved && folder === undefined) return;
+  await services.ruleSets.add(subject.poolId, policy, format, files, folder?.fsPath);
 
-  const folder = await saveFiles(`rules-${policy.id}`, files, to === "workspace");
-  if (folder === undefined) return;
-  await services.ruleSets.add(poolId, policy, format, files, folder.fsPath);
-  await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, README));
+  const isLedOn = await leadOn(services, subject, policy, format, files);
+  if (to === "document") await openDocument(files[0] ?? readme);
+  else if (folder !== undefined && !isLedOn)
+    await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, README));
+}
+
+/**
+ * Rules alone separate nothing: the pools merge again when they are removed. So the rules become the first step of a
+ * runbook, which takes their place on the dashboard. False where no runbook begins with rules.
+ */
+async function leadOn(
+  { sessions, runbooks }: Services,
+  { poolId, roster }: RulesSubject,
+  { a, b }: Policy,
+  format: FirewallFormat,
+  files: readonly RuleFile[],
+): Promise<boolean> {
+  const findings = sessions.get(poolId)?.view?.findings;
+  if (findings === undefined) return false;
+
+  const idsOf = ({ members }: Policy["a"]): number[] => members.map(({ id }) => id);
+  const placed = new Set([...idsOf(a), ...idsOf(b)]);
+  const sides = {
+    a: sideOfMembers(a.name, idsOf(a)),
+    b: sideOfMembers(b.name, idsOf(b)),
+    apart: roster.members.map(({ id }) => id).filter((id) => !placed.has(id)),
+  };
+  const options = { firewallFormat: format.id, findings, nowMs: Date.now() };
+  const runbookCase = (await loadTools()).caseOfRules(roster, sides, options, files);
+  if (runbookCase === undefined) return false;
+
+  const runbook = await runbooks.openForRules(poolId, runbookCase);
+  await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page: "separate", runbook });
+  return true;
 }
 
 /**

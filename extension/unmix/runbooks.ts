@@ -27,6 +27,8 @@ import { newerText } from "../workbench/storedState.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import { missingAccess } from "./missingAccess.ts";
 import { RaftReaders, tokenId, type ServerApi } from "./raftReaders.ts";
+import type { RunbookMerge } from "../../engine/incidents/merges.ts";
+import { FarSideReader } from "./farSideReader.ts";
 
 const STATE_KEY = "lanekeeper.runbooks";
 const RUNBOOKS_MAX = 20;
@@ -51,6 +53,7 @@ interface Transient {
   shown?: { readonly step: string; readonly commands: readonly ShownCommands[] };
   running?: readonly IsolationRow[] | undefined;
   readers?: RaftReaders | undefined;
+  farSide?: FarSideReader | undefined;
 }
 
 /** One runbook, as it was at the last check. */
@@ -68,6 +71,8 @@ export interface OpenRunbook extends Entry, RunbookState {
   readonly apiProblems: ReadonlyMap<number, string>;
   /** Whether a server's API refused access because the token is missing or insufficient. */
   readonly isRefused: boolean;
+  /** What the cluster's report has to know of it. */
+  readonly merge: RunbookMerge | undefined;
 }
 
 export class Runbooks implements vscode.Disposable {
@@ -143,6 +148,39 @@ export class Runbooks implements vscode.Disposable {
     await this.check();
   }
 
+  /**
+   * Opens the runbook that leads on from a rule set, and returns the id of the one to show. Rules in another format replace
+   * a runbook that is still at its first step. One that has come further, or has rules of its own, goes on.
+   */
+  async openForRules(poolId: string, runbookCase: RunbookCase): Promise<string> {
+    await this.resumed;
+    const sidesOf = ({ members }: RunbookCase): string =>
+      (["a", "b"] as const)
+        .map((key) =>
+          members
+            .flatMap(({ side, name }) => (side === key ? name : []))
+            .sort()
+            .join(),
+        )
+        .sort()
+        .join(" ");
+    const { journal } =
+      this.checked.find(
+        (each) =>
+          each.poolId === poolId &&
+          each.status.current !== undefined &&
+          sidesOf(each.journal.case) === sidesOf(runbookCase),
+      ) ?? {};
+
+    if (journal !== undefined) {
+      if (journal.case.givenRules === undefined || journal.verified.isolate !== undefined)
+        return journal.case.id;
+      await this.remove(journal.case.id);
+    }
+    await this.open(poolId, runbookCase);
+    return runbookCase.id;
+  }
+
   /** Drops the oldest runbook that is finished or only for practice. Any other may have rules in force. */
   private async makeRoom(): Promise<void> {
     if (this.entries.length < RUNBOOKS_MAX) return;
@@ -192,6 +230,7 @@ export class Runbooks implements vscode.Disposable {
     const removed = this.entries.find(({ journal }) => journal.case.id === id);
     await this.store(this.entries.filter((entry) => entry !== removed));
     this.stopReaders(id);
+    this.transients.get(id)?.farSide?.dispose();
     this.transients.delete(id);
     if (removed?.api !== undefined)
       for (const side of ["a", "b"] as const) await this.secrets.forget(tokenId(removed.journal.case, side));
@@ -201,6 +240,7 @@ export class Runbooks implements vscode.Disposable {
   dispose(): void {
     clearInterval(this.timer);
     for (const id of this.transients.keys()) this.stopReaders(id);
+    for (const { farSide } of this.transients.values()) farSide?.dispose();
     this.changes.dispose();
   }
 
@@ -251,7 +291,10 @@ export class Runbooks implements vscode.Disposable {
       return { ...entry, journal: driver.journal };
     });
     this.publish(tools);
-    for (const runbook of this.checked) this.updateReaders(tools, runbook);
+    for (const runbook of this.checked) {
+      this.updateReaders(tools, runbook);
+      this.updateFarSide(tools, runbook);
+    }
     if (this.entries.some(({ journal }, index) => journal.log !== before[index]?.journal.log))
       await this.store(this.entries);
   }
@@ -265,6 +308,23 @@ export class Runbooks implements vscode.Disposable {
     const transient = this.transientOf(id);
     transient.readers ??= new RaftReaders(this.sessions, api, session.pool.via);
     transient.readers.refresh(tools, journal);
+  }
+
+  /** Once the rules may be in place, a side that its pool no longer shows gets a guest of its own. */
+  private updateFarSide(tools: Tools, runbook: OpenRunbook): void {
+    const { journal, status, testCluster } = runbook;
+    const transient = this.transientOf(journal.case.id);
+    const pool = this.gossipPool(runbook);
+    const mayBeBlocked = journal.offered.some(({ action }) => action.startsWith("cut"));
+    if (pool === undefined || testCluster !== undefined || status.current === undefined || !mayBeBlocked) {
+      transient.farSide?.dispose();
+      transient.farSide = undefined;
+      return;
+    }
+
+    const side = tools.sideWithoutLists(runbook);
+    const agents = journal.case.members.filter((member) => member.side === side);
+    (transient.farSide ??= new FarSideReader(this.sessions)).read(pool, agents);
   }
 
   private stopReaders(id: string): void {
@@ -324,6 +384,7 @@ export class Runbooks implements vscode.Disposable {
       missingAccess: access,
       apiProblems,
       isRefused: refused.size > 0,
+      merge: tools.runbookMerge(state),
     };
   }
 
@@ -332,10 +393,11 @@ export class Runbooks implements vscode.Disposable {
   }
 
   private read(tools: Tools, { poolId: id, testCluster, journal }: Entry): PoolsRead {
-    const { readers } = this.transientOf(journal.case.id);
+    const { readers, farSide } = this.transientOf(journal.case.id);
+    const unlisted = [readers?.list() ?? [], farSide?.session ?? []].flat();
     // A pool whose thread has failed still has its last view, which proves nothing.
-    const watched = [...this.sessions.list(), ...(readers?.list() ?? [])].flatMap(
-      ({ view, aheadMs, hasEnded }) => (hasEnded || view === undefined ? [] : [{ view, aheadMs }]),
+    const watched = [...this.sessions.list(), ...unlisted].flatMap(({ view, aheadMs, hasEnded }) =>
+      hasEnded || view === undefined ? [] : [{ view, aheadMs }],
     );
     const own = { id, ...(testCluster === undefined ? {} : { testCluster }) };
     return tools.observePools(watched, own, journal.case, Date.now());

@@ -7,6 +7,7 @@ import {
   assign,
   clusterName,
   rosterOfView,
+  sideOfMembers,
   splitMembers,
   type MemberId,
   type PoolView,
@@ -33,6 +34,8 @@ import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, parseClick, sidesOfClick, type Click, type Clicked } from "./click.ts";
 import { namesText, sideOptions, typedOptions } from "./sideOptions.ts";
+import { knownMergesIn } from "../../engine/view/report/report.ts";
+import { isPoolOf, rowsOfSides } from "../../engine/view/separation/knownMerge.ts";
 
 /** Registers a command that gets what was clicked. */
 export function onClick(id: string, run: (click: Click) => unknown): void {
@@ -81,7 +84,7 @@ export async function chooseSides(observed: Observed, click: Click): Promise<Cho
   const view = await chooseView(observed, click);
   if (view === undefined) return undefined;
   const selection = selectionIn(sessions, view);
-  const sides = sidesOfClick(view, click) ?? evidentSides(view, selection);
+  const sides = sidesOfClick(view, click) ?? evidentSides(observed, view, selection);
   if (sides !== undefined) return { view, sides };
 
   const wan = view.info.poolType === "lan" ? wanOf(statuses.clusterOf(view.info.id)) : undefined;
@@ -104,9 +107,28 @@ export function selectionIn(sessions: Sessions, view: PoolView): readonly Member
   return sessions.get(view.info.id)?.selection ?? [];
 }
 
-/** The sides of the pool's only merge. Undefined if several members are selected: the user may mean them instead. */
-export function evidentSides(view: PoolView, selection: readonly MemberId[]): SidesRule | undefined {
-  return selection.length > 1 ? undefined : onlyMerge(view);
+/**
+ * The sides of the pool's only merge, also if it is merely remembered. Undefined if several members are selected: the user
+ * may mean them instead.
+ */
+export function evidentSides(
+  { statuses }: Pick<Observed, "statuses">,
+  view: PoolView,
+  selection: readonly MemberId[],
+): SidesRule | undefined {
+  if (selection.length > 1) return undefined;
+
+  const report = statuses.clusterOf(view.info.id)?.report;
+  const [merge, another] = (report === undefined ? [] : knownMergesIn(report)).filter((each) =>
+    isPoolOf(each, view),
+  );
+  const shown = onlyMerge(view);
+  if (merge === undefined || another !== undefined || (shown !== undefined && merge.separation.isMixed))
+    return shown;
+
+  const [a, b] = rowsOfSides(merge, view);
+  if (a.length === 0 || b.length === 0) return undefined;
+  return { a: sideOfMembers(merge.sides[0].name, a), b: sideOfMembers(merge.sides[1].name, b), apart: [] };
 }
 
 /** Offers the selected members and the groups of the census, or lets the user type both sides. */

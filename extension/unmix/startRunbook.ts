@@ -69,7 +69,7 @@ export async function askForCase(
   };
 
   const clicked = sidesOfClick(view, click);
-  const sides = clicked ?? evidentSides(view, selection);
+  const sides = clicked ?? evidentSides({ statuses }, view, selection);
   if (sides !== undefined) setSides(draft, sides);
 
   const stepsNow = (): readonly Step[] => [

@@ -7,7 +7,6 @@
   import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
-  import { passFocus } from "../controls/passFocus.ts";
   import Result from "../frame/Result.svelte";
   import { t } from "../l10n.ts";
   import Background from "../overview/report/Background.svelte";
@@ -27,7 +26,6 @@
   import PictureTable from "../overview/picture/PictureTable.svelte";
   import Question from "../overview/report/Question.svelte";
   import Selected from "../overview/picture/Selected.svelte";
-  import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
   let { view }: { view: PoolView } = $props();
@@ -43,10 +41,9 @@
   const nowMs = $derived(
     pool.isLive ? Math.max(dashboard.nowMs - pool.clockAheadMs, whole.view.atMs) : view.atMs,
   );
-  let rulesKey = $state("");
-  const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
 
-  function onrules({ key, kind, from, to, finding }: GroupLink): void {
+  function onrules(link: GroupLink): void {
+    const { kind, from, to, finding } = link;
     if (kind !== "merge")
       dashboard.send("chooseRuleSides", {
         pool: to.view.info.id,
@@ -54,12 +51,7 @@
       });
     else if (!isOwn(to.view)) dashboard.send("openPool", { pool: to.view.info.id, page: "separate" });
     else if (!offersRules(view, finding)) dashboard.goTo("separate");
-    else rulesKey = key === rulesKey ? "" : key;
-  }
-
-  function reveal(element: HTMLElement): void {
-    element.focus({ preventScroll: true });
-    element.scrollIntoView({ block: "start" });
+    else dashboard.showRules(sidesOf(link));
   }
 </script>
 
@@ -100,11 +92,6 @@
         </div>
       </section>
       <Later><Selected {picture} {onrules} /></Later>
-    </div>
-  {/if}
-  {#if rulesLink !== undefined}
-    <div class="link-rules" tabindex="-1" use:passFocus {@attach reveal}>
-      <RulesPreview {view} subject={sidesOf(rulesLink)} onclose={() => (rulesKey = "")} />
     </div>
   {/if}
   <Background {report} />

@@ -29,6 +29,7 @@
     kept: t`Keep the Rules Permanently`,
     firewall: t`Use a Firewall Instead`,
     unwanted: t`I Don't Want the Stray Server's Data`,
+    unread: t`I'll Check That Side Myself`,
   };
 
   let card: HTMLElement | undefined;
@@ -37,7 +38,7 @@
 
   const hidden = $derived(now.actions.filter(({ isShown, error }) => !isShown && error === ""));
   /** Optional commands appear only after a click, because the record treats shown commands as possibly run. */
-  const isOptional = $derived(now.statements.includes("kept"));
+  const isOptional = $derived(now.statements.includes("kept") || hidden[0]?.key === "rollBack");
   const nextToShow = $derived(isOptional || !runbook.isAttached ? undefined : hidden[0]?.id);
 
   $effect(() => {
@@ -74,11 +75,20 @@
     <p class="message" role="status">{title}: <Sentence text={error} /></p>
   {/each}
   <MissingAccess {runbook} {now} />
+  {#if now.unreadSide !== "" && runbook.isAttached && !isAlarm}
+    <div class="access">
+      <p role="status">{t`No agent of ${now.unreadSide} can be read from here.`}</p>
+      <Button
+        label={ANSWERS.unread}
+        onclick={() => dashboard.send("sayOfStep", { runbook: runbook.id, step: now.step, what: "unread" })}
+      />
+    </div>
+  {/if}
   {#if now.needsOutput}<PasteOutput runbook={runbook.id} label={t`Paste all output:`} />{/if}
   {#each now.isStopped ? now.missing : [] as sentence (sentence)}
     <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={sentence} /></p>
   {/each}
-  {#if now.statements.length > 0}
+  {#if now.statements.length > 0 || (isOptional && hidden.length > 0)}
     <div class="confirm">
       {#if now.confirm !== ""}<p><Sentence text={now.confirm} /></p>{/if}
       <p class="offers-row">
@@ -104,7 +114,7 @@
           {#each now.missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
         </ul>
       </details>
-    {:else if now.confirm === "" && !now.isStopped}
+    {:else if (now.confirm === "" || now.step === "isolate") && !now.isStopped}
       <p aria-live="polite">{t`Status: ${now.progress}`}</p>
     {/if}
     {#each now.sides as { name, good, of } (name)}

@@ -114,6 +114,7 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
     isStopped: false,
     canVerify: false,
     missingAccess: undefined,
+    unreadSide: "",
   };
   expect(waitOf(now, 31_000)).toEqual({ done: 0.5, text: "30 s of 12 s to 60 s" });
   expect(waitOf(now, 900_000)?.done).toBe(1);

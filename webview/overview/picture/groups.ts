@@ -9,9 +9,10 @@
 import { isServer, ownDatacenter, shownDatacenter } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/members/nameOrder.ts";
 import { hasNature } from "../../../engine/view/kinds/problemKinds.ts";
-import { shareOf, type Problem, type Report } from "../../../engine/view/report/report.ts";
+import { knownMergesIn, shareOf, type Problem, type Report } from "../../../engine/view/report/report.ts";
 import { isObserver } from "../../../engine/view/members/role.ts";
-import { sidesIn, type ShownSide } from "../../../engine/view/separation/sides.ts";
+import { isPoolOf } from "../../../engine/view/separation/knownMerge.ts";
+import { knownSides, sidesIn, type ShownSide } from "../../../engine/view/separation/sides.ts";
 import { stateCode, type MemberId, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { ClusterPool } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
@@ -59,9 +60,10 @@ export function groupsOf(
   const { datacenters, observers } = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
-    const reported = sidesIn(view, datacenter, meant).filter(
-      (side) => report === undefined || isReported(side, view, report),
-    );
+    const merge = report && knownMergesIn(report).find((each) => isPoolOf(each, view));
+    const reported = (
+      merge === undefined ? sidesIn(view, datacenter, meant) : knownSides(view, merge)
+    ).filter((side) => report === undefined || isReported(side, view, report));
     const sides: readonly Side[] = withUnplaced(ids, reported) ?? [{ by: "datacenter", title: name, ids }];
     return sides.map((side, index) => ({
       key: index === 0 ? datacenter : `${datacenter}\n${index}`,

@@ -20,6 +20,7 @@ import type { RulesSubject } from "../../protocol.ts";
 import { hasLeft, splitsIn, type DrawnGroup } from "./groups.ts";
 import { TONE_KINDS, type SignKind } from "../signs.ts";
 import { roundTripText } from "./roundTrips.ts";
+import { isPoolOf, rowsOfSides } from "../../../engine/view/separation/knownMerge.ts";
 
 export interface GroupLink {
   /** The pool type and the keys of both groups, in sorted order. Two merged pools thus give their link the same key. */
@@ -161,10 +162,15 @@ function plainLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described 
 /** The first of `merges` that names a member of the group. A merge that names no members is matched by datacenter. */
 function mergeAbout({ view, ids, datacenter }: DrawnGroup, merges: readonly Problem[]): Problem | undefined {
   const members = new Set(ids);
-  return merges.find(({ live, subject }) =>
-    live === undefined || live.finding.members.length === 0
-      ? placesOf(subject).includes(datacenter)
-      : live.view === view && live.finding.members.some((id) => members.has(id)),
+  return merges.find(({ live, subject, merge }) =>
+    merge !== undefined && live === undefined
+      ? isPoolOf(merge, view) &&
+        rowsOfSides(merge, view)
+          .flat()
+          .some((id) => members.has(id))
+      : live === undefined || live.finding.members.length === 0
+        ? placesOf(subject).includes(datacenter)
+        : live.view === view && live.finding.members.some((id) => members.has(id)),
   );
 }
 

@@ -8,6 +8,7 @@
    * If the worst problem is a merge with a runbook (a guided procedure that separates the pools) under way, the
    * runbook's current step is shown instead.
    */
+  import { hasRaft } from "../../../engine/base/products.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
   import { datacentersIn } from "../../../engine/view/kinds/subject.ts";
@@ -19,6 +20,7 @@
   import AcceptButton from "./AcceptButton.svelte";
   import { leadsWithButtons, runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
+  import MergeButtons from "./MergeButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
   import TestStep from "./TestStep.svelte";
 
@@ -28,7 +30,11 @@
   const worst = $derived(report.problems[0]);
   /** The finding behind the worst problem; undefined if that problem isn't a finding of an observed pool. */
   const lead = $derived(worst?.live?.shown);
-  const runbookStep = $derived(lead && runbookStepFor(lead, whole, dashboard.remedy.runbook));
+  const merge = $derived(worst?.merge);
+  /** A merge with a cure has the runbook's step in its headline. */
+  const runbookStep = $derived(
+    merge?.cure === undefined ? lead && runbookStepFor(lead, whole, dashboard.remedy.runbook) : undefined,
+  );
 
   function openRecovery(): void {
     if (worst?.live === undefined) return;
@@ -46,7 +52,7 @@
         <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
       {:else if opens !== undefined && worst !== undefined}
         <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
-      {:else if needsSource && lead !== undefined && dashboard.pool.isLive}
+      {:else if needsSource && lead !== undefined && hasRaft(whole.own.info.kind) && dashboard.pool.isLive}
         <p>
           <Sentence {text} />
           <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
@@ -89,7 +95,9 @@
       />
     </p>
   {/if}
-  {#if lead !== undefined && leadsWithButtons(lead)}<FindingButtons finding={lead} {whole} />{/if}
+  {#if merge !== undefined && (merge.cure !== undefined || lead === undefined || worst?.kind === "pastMerge")}
+    <MergeButtons {merge} />
+  {:else if lead !== undefined && leadsWithButtons(lead)}<FindingButtons finding={lead} {whole} />{/if}
   {#if worst?.toAccept !== undefined && !isLeftovers(worst)}<p>
       <AcceptButton problem={worst} />
     </p>{/if}

@@ -20,12 +20,15 @@
    * Lesser trouble then gets a line too, so that an outdated headline doesn't hide it.
    */
   const mayBeOver = $derived(dashboard.lead?.state === "unread");
+  /** A separation has the headline for many minutes, and must not hide a member that fails meanwhile. */
+  const isSeparating = $derived(report.problems[0]?.merge !== undefined);
   const others = $derived(
     report.problems
       .slice(1)
       .filter(
         ({ status, kind, tone }) =>
-          !isLeftovers({ kind }) && (status === "error" || (mayBeOver && tone === "trouble")),
+          !isLeftovers({ kind }) &&
+          (status === "error" || ((mayBeOver || isSeparating) && tone === "trouble")),
       ),
   );
 </script>
