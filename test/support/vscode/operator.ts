@@ -95,13 +95,25 @@ export class Operator {
     await this.workbench.screenshot(`${this.name}-observed`);
   }
 
-  /** Follows the runbook to its end. Throws on a lasting alarm, and if a command fails or a step doesn't end. */
   async finishRunbook(read: (step: string) => Promise<void> = () => Promise.resolve()): Promise<void> {
+    await this.followRunbook(undefined, read);
+    await this.finish(await this.workbench.webview(".runbook"), read);
+  }
+
+  /**
+   * Follows the runbook until the step with the title `upTo` opens, or else to its end. Throws on a lasting alarm, and if a
+   * command fails or a step doesn't end.
+   */
+  async followRunbook(
+    upTo?: string,
+    read: (step: string) => Promise<void> = () => Promise.resolve(),
+  ): Promise<void> {
     const page = await this.workbench.webview(".runbook");
     await this.workbench.run("Notifications: Clear All Notifications");
     const ran = new Map<string, { readonly where: string; readonly atMs: number }>();
     let [title, deadline, calmAtMs] = ["", 0, Date.now()];
     for (let step = await readStep(page); step !== undefined; step = await readStep(page)) {
+      if (upTo !== undefined && step.title.endsWith(`: ${upTo}`)) return;
       if (step.title !== title) {
         [title, deadline] = [step.title, Date.now() + STEP_MS_MAX];
         await pause(1_000);
@@ -136,7 +148,6 @@ export class Operator {
       calmAtMs = Date.now();
       await pause(1_000);
     }
-    await this.finish(page, read);
   }
 
   private async pasteOutput(page: Frame): Promise<void> {

@@ -20,7 +20,9 @@ const POOL = roster(
   { kind: "serf" },
 );
 const SIDES = membersAgainstRest("queue", QUEUE);
-const RULES = [{ name: "rules.sh", languageId: "shellscript" as const, text: "# the rules that the user took" }];
+const RULES = [
+  { name: "rules.sh", languageId: "shellscript" as const, text: "# the rules that the user took" },
+];
 const OPTIONS = { firewallFormat: "nftables" as const, findings: [], nowMs: NOW };
 
 /** How each side lists the other. A side that is left out isn't read. */
@@ -149,7 +151,9 @@ describe("with a side that can't be read from here", () => {
   it("still gives a force-leave for that side", () => {
     const commands = atForceLeave().commands();
     expect(commands.map((each) => each.startsWith('{"ok":true'))).toEqual([true, true]);
-    expect(commands.filter((each) => each.includes("cache-3") && each.includes("force-leave"))).not.toEqual([]);
+    expect(commands.filter((each) => each.includes("cache-3") && each.includes("force-leave"))).not.toEqual(
+      [],
+    );
   });
 
   it("takes the user's word for that side only, and only when the read side is clean", () => {

@@ -1,0 +1,107 @@
+/** Two real Serf pools in network namespaces, which merge while a real VS Code observes one of them. */
+import type { Frame } from "playwright-core";
+import { expect } from "vitest";
+import { labObstacle } from "../netns/lab.ts";
+import { SerfLab } from "../netns/serfLab.ts";
+import { skip } from "../support/agents/agents.ts";
+import { Operator } from "../support/vscode/operator.ts";
+import { canBoot, PATIENCE_MS } from "../support/vscode/workbench.ts";
+
+const obstacle = labObstacle(["serf"], ["nft"]);
+export const isSkipped =
+  skip("netns", obstacle === undefined, obstacle ?? "") ||
+  skip("vscode", canBoot(), "chromium is not installed");
+
+/** Small pools without tags show a merge only to a watch that has known one of them for a while. */
+const WATCHED_MS = 45_000;
+
+export const HOSTS = ["a1", "a2", "a3", "b1", "b2"];
+
+/** What blames the network for our own block, or would undo the cure. */
+export const WRONG_ADVICE =
+  /Network down|Check the zone|Check routes|split in two|Don't force-leave the failed/;
+
+export class MergedSerf {
+  readonly serf: SerfLab;
+  private opened: Operator | undefined;
+
+  /** `names` are those of the agents on `HOSTS`. */
+  constructor(
+    private readonly scene: string,
+    private readonly names: readonly string[],
+  ) {
+    this.serf = new SerfLab(scene);
+  }
+
+  get operator(): Operator {
+    if (this.opened === undefined) throw new Error("the scene hasn't started");
+    return this.opened;
+  }
+
+  /** Returns once the dashboard shows the merge. */
+  async start(): Promise<void> {
+    const { serf } = this;
+    await serf.lab.build(HOSTS);
+    for (const host of HOSTS) {
+      await serf.start(host, { name: this.nameOf(host), tags: {}, args: ["-snapshot=serf.snapshot"] });
+      if (!host.endsWith("1")) await serf.serf(host, "join", serf.address(`${host[0]}1`));
+    }
+    await serf.everywhere(HOSTS, "two pools", (host) => this.hasOwnSideOnly(host));
+
+    const driven = { ...serf.driven(HOSTS, { SNAPSHOT: "serf.snapshot" }), member: this.nameOf };
+    this.opened = await Operator.open(driven, this.scene);
+    await this.operator.observe(serf.address("a1"));
+    await this.headline(/healthy/);
+    await serf.stays(HOSTS, "two pools", (host) => this.hasOwnSideOnly(host), WATCHED_MS);
+    await serf.serf("b1", "join", serf.address("a2"));
+    await this.headline(/merged/);
+  }
+
+  async end(): Promise<void> {
+    await this.opened?.close();
+    await this.serf.lab.remove();
+  }
+
+  readonly nameOf = (host: string): string => this.names[HOSTS.indexOf(host)] ?? host;
+
+  hasOwnSideOnly(host: string): Promise<boolean> {
+    return this.serf.alive(host, HOSTS.filter((other) => other[0] === host[0]).map(this.nameOf));
+  }
+
+  /** Clicks *Block Traffic…*, and takes the rules. */
+  async takeRules(): Promise<void> {
+    const { operator } = this;
+    const page = await operator.workbench.webview(".next-step");
+    await operator.click(page.locator(".next-step").getByRole("button", { name: "Block Traffic…" }));
+    await page.locator(".rules pre").waitFor();
+    await operator.click(page.getByRole("button", { name: "Copy rules.sh" }));
+    await page.locator(".now h2", { hasText: "Step 1" }).waitFor();
+  }
+
+  /** Opens the Overview, and waits for this headline. Neither the page nor the window around it may mislead. */
+  async headline(wanted: RegExp): Promise<Frame> {
+    const { workbench } = this.operator;
+    const page = await this.tab("Overview");
+    await expect.poll(() => page.locator(".headline").innerText(), { timeout: PATIENCE_MS }).toMatch(wanted);
+    await workbench.screenshot(`${this.scene}-${wanted.source.replace(/\W+/g, "-")}`);
+
+    const shown = await Promise.all([
+      page.locator("body").innerText(),
+      workbench.page.locator("body").innerText(),
+    ]);
+    expect(shown.join("\n")).not.toMatch(WRONG_ADVICE);
+    return page;
+  }
+
+  async tab(name: "Overview" | "Separate"): Promise<Frame> {
+    const page = await this.operator.workbench.webview(".overview-page, .separate-page");
+    await page.getByRole("tab", { name }).click();
+    return page;
+  }
+
+  async reload(): Promise<void> {
+    const { workbench } = this.operator;
+    await workbench.reload();
+    await workbench.row("Serf at").first().click();
+  }
+}
