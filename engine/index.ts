@@ -18,6 +18,7 @@ export {
   clusterSides,
   membersAgainstRest,
   sideOfMembers,
+  namesOfSplit,
   splitMembers,
   type SideKey,
   type SideRule,

@@ -2,7 +2,13 @@
  * The commands of a generated rule set: open it, verify it, copy its undo script, or remove it from the list.
  */
 import * as vscode from "vscode";
-import { fromStoredMember, rosterOfView, splitMembers, type SideKey } from "../../engine/index.ts";
+import {
+  fromStoredMember,
+  namesOfSplit,
+  rosterOfView,
+  splitMembers,
+  type SideKey,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument } from "../workbench/documents.ts";
@@ -58,8 +64,9 @@ async function verifySides(observed: Observed, click: Click): Promise<void> {
   const session = subject === undefined ? undefined : sessions.get(subject.view.info.id);
   const sides = subject && (await withAllAssigned(rosterOfView(subject.view), subject.sides));
   if (subject === undefined || session === undefined || sides === undefined) return;
-  const split = splitMembers(rosterOfView(subject.view).members, sides);
-  const names = { a: sides.a.name, b: sides.b.name };
+  const { members, kind } = rosterOfView(subject.view);
+  const split = splitMembers(members, sides);
+  const names = namesOfSplit(sides, split, kind);
   const verification = (await loadTools()).poolVerification(() => session.view ?? subject.view, split);
   await verifyIsolation(session, verification, { names, hasTimer: false });
 }

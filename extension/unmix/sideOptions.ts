@@ -4,6 +4,7 @@
  */
 import {
   membersAgainstRest,
+  namesOfSplit,
   rosterOfView,
   sidesOfEdge,
   sidesOfMembers,
@@ -51,10 +52,11 @@ export function sideOptions(
   census: readonly SideChoice[],
   selection: readonly MemberId[],
 ): SideOption[] {
+  const roster = rosterOfView(view);
   const links = (isExpected: boolean, description: string) =>
     view.edges
       .filter(({ expected }) => expected === isExpected)
-      .map((edge) => named(sidesOfEdge(view, edge), description));
+      .map((edge) => named(roster, sidesOfEdge(view, edge), description));
   const selected = {
     label: t`All others | Selected members`,
     description: t`${selection.length} selected`,
@@ -64,13 +66,12 @@ export function sideOptions(
   // Failed members that only their names set apart are leftovers, and no side.
   const groups = census
     .filter(({ by, a, b }) => by.some((trait) => trait !== "name") || [a, b].every(hasLivingMember))
-    .map(({ by, sides }) => named(sides, t`by ${by.map((trait) => TRAITS[trait]).join(", ")}`));
+    .map(({ by, sides }) => named(roster, sides, t`by ${by.map((trait) => TRAITS[trait]).join(", ")}`));
 
-  const { members } = rosterOfView(view);
   const offered = new Set<string>();
   // Where a WAN link and a group are the same pair, the link's warning has to stay.
   return [selected, ...links(false, t`merged in this pool`), ...wan, ...groups].flatMap((option) => {
-    const split = splitMembers(members, option.sides);
+    const split = splitMembers(roster.members, option.sides);
     const key = [split.a, split.b]
       .map((side) => side.map(({ id }) => id).join())
       .sort()
@@ -101,8 +102,9 @@ export function typedOptions(
 
 const REST = membersAgainstRest("", []).a;
 
-function named(sides: SidesRule, description: string): Omit<SideOption, "detail"> {
-  return { label: `${sides.a.name} | ${sides.b.name}`, description, sides };
+function named({ members, kind }: Roster, sides: SidesRule, description: string): Omit<SideOption, "detail"> {
+  const { a, b } = namesOfSplit(sides, splitMembers(members, sides), kind);
+  return { label: `${a} | ${b}`, description, sides };
 }
 
 function splitText({ a, b, unassigned, contested }: Split): string {

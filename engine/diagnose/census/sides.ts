@@ -250,7 +250,7 @@ export function namesOfSelected(selectors: readonly string[], members: readonly 
   );
 }
 
-/** The same for a runbook. A ring's cluster labels follow from these names, and must match those of its rule sets. */
+/** The same for a runbook or a rule set. A ring's cluster labels follow from these names, and must match those of its rule sets. */
 export function namesOfSplit(rule: SidesRule, split: Split, kind: PoolKind): Record<SideKey, string> {
   const sides = (["a", "b"] as const).map((key) => ({
     selector: rule[key].name,
@@ -260,7 +260,7 @@ export function namesOfSplit(rule: SidesRule, split: Split, kind: PoolKind): Rec
   return { a, b };
 }
 
-function namesToGoBy(members: readonly Member[]): string[] {
+export function namesToGoBy(members: readonly Member[]): string[] {
   return members.filter(({ state }) => !hasLeft(state)).map(({ name }) => name);
 }
 

@@ -4,11 +4,12 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import type { FindingRow } from "../../view/pool/poolView.ts";
+import { firstAndMore, isListOf, nameSides } from "../../view/text/groupNames.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { stateBetween } from "../census/raftBetween.ts";
-import { areInOneLane, type Lane } from "../census/sides.ts";
+import { areInOneLane, namesToGoBy, type Lane } from "../census/sides.ts";
 import { isRing, type Pool } from "../model/pools.ts";
 import { stepForMergedRaft } from "../steps/firstStep.ts";
 import { groupingOf, takeCensus, type Group } from "../census/census.ts";
@@ -52,7 +53,7 @@ export function summarizeCensus(
     ...(hasQuestion
       ? {
           question: {
-            ...ask(shown, labelOf, byTraits === undefined),
+            ...ask(shown, by, byTraits === undefined),
             ...withStep(cautionFor(pool, shown, raft), pool),
           },
         }
@@ -80,7 +81,7 @@ function findAroundPause(pool: Pool): ClusterGrouping | undefined {
 
 function ask(
   clusters: readonly Group[],
-  labelOf: (group: Group) => Message,
+  by: readonly string[],
   isAroundPause: boolean,
 ): Omit<CensusQuestion, "caution"> {
   const sides = clusters.map(({ selector }) => selector);
@@ -88,7 +89,7 @@ function ask(
     id: `census/${[...sides].sort().join("/")}`,
     sentence: joinMessages([
       isAroundPause ? msg`Members joined while Lanekeeper couldn't read the pool.` : "",
-      msg`${listed(clusters.map(labelOf))} could each be a cluster. Are they meant to be one pool?`,
+      msg`${listed(sideLabels(clusters, by))} could each be a cluster. Are they meant to be one pool?`,
     ]),
     sides,
   };
@@ -116,9 +117,9 @@ export function proposeSides(
   const named = new Set<Member["id"]>(merge.members);
   const pair = sidesOfMerge(pool.members, raft, ({ id }) => named.has(id), merge.kind);
   if (pair === undefined) return {};
-  const labelOf = labelerFor(pair.by);
+  const labels = sideLabels([pair.a, pair.b], pair.by);
   const idsOf = ({ members }: Group): number[] => members.flatMap(({ id }) => id ?? []);
-  return { proposed: [pair.a, pair.b].map((side) => ({ label: labelOf(side), ids: idsOf(side) })) };
+  return { proposed: [pair.a, pair.b].map((side, at) => ({ label: labels[at] ?? "", ids: idsOf(side) })) };
 }
 
 function labelerFor(by: readonly string[]): (group: Group) => Message {
@@ -130,9 +131,20 @@ function releaseLabel(group: Group): Message {
   return release === NO_POD ? msg`${nameLabel(group)} (no pod seen)` : escapeControlChars(release);
 }
 
-function nameLabel({ name }: Group): Message {
-  const terms = escapeControlChars(name).split(",");
-  return terms.length > 3 ? `${terms.slice(0, 2).join()},…` : terms.join();
+function nameLabel({ name, members }: Group): Message {
+  const names = members.map((member) => member.name);
+  return escapeControlChars(isListOf(name, names) ? firstAndMore(names) : name);
+}
+
+/** The labels of groups in the order of `--a` and `--b`. A list of addresses gets the name that the runbook has. */
+function sideLabels(sides: readonly Group[], by: readonly string[]): Message[] {
+  const named = sides.map(({ name, members }) => ({ selector: name, members: namesToGoBy(members) }));
+  const names = nameSides(named);
+  return sides.map((side, at) =>
+    !by.includes("release") && isListOf(side.name, named[at]?.members ?? [])
+      ? escapeControlChars(names[at] ?? "")
+      : labelerFor(by)(side),
+  );
 }
 
 export function describe(selector: string, label: Message, members: readonly Member[]): CensusGroup {

@@ -10,7 +10,13 @@ import type { Roster } from "./roster.ts";
 import { commentText, fingerprint, lineText, slug } from "./plainText.ts";
 import { GOSSIP_ONLY, portGroups, type PortChoice } from "./ports.ts";
 import { isRaftUndecided, refusalOf, type PolicyRefusal } from "./refusal.ts";
-import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
+import {
+  namesOfSplit,
+  splitMembers,
+  type SideKey,
+  type SidesRule,
+  type Split,
+} from "../../diagnose/census/sides.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import type { Policy, PolicyOptions, Side, DropRule } from "./policy.ts";
 import { warningsOf } from "./warnings.ts";
@@ -30,6 +36,7 @@ export function buildPolicy(
     ...(roster.bystanders ?? []),
     ...options.observerIps,
   ].filter((ip) => ip !== "");
+  const names = namesOfSplit(rule, split, roster.kind);
   const side = (key: SideKey): Side => {
     const members = split[key];
     const own = new Set(members.map(({ ip }) => ip).filter((ip) => ip !== ""));
@@ -37,7 +44,7 @@ export function buildPolicy(
     const foreign = known.filter((ip) => !own.has(ip));
     return {
       key,
-      name: commentText(rule[key].name, 40),
+      name: commentText(names[key], 40),
       members,
       ips,
       ranges: coverAddresses(ips, foreign, options.widening),

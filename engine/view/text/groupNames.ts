@@ -3,6 +3,7 @@
  * for the two sides of a merged or split pool: prod-s1 and prod-web1 against stage-s1 and stage-web1 become `prod-*`
  * and `stage-*`, or just `prod` and `stage`.
  */
+import { compareNames } from "../members/nameOrder.ts";
 
 /** Matches a word in a name. Includes the number in `env1-web`, but not a trailing host number as in `blue1`. */
 const WORD = /(?<![a-z\d])[a-z]+(?:\d*[-_.]|(?=\d*$))/gi;
@@ -19,22 +20,53 @@ export function groupNames(groups: readonly Names[]): string[] | undefined {
 
 /** Matches a selector that makes a poor name: a pattern, a list or an IP address or range. It doesn't match `dc1`. */
 const NO_NAME = /[*?,:]|^\d+\.\d+\./;
+const ADDRESS = /:|^\d+\.\d+\./;
+const FIRST_AND_MORE = / and \d+ more$/;
+/** Runbooks and firewall rules cut a longer name short. */
+const NAME_MAX = 40;
 
 /**
- * One name for each side. `selector` is what picks the side's members, such as `dc1` or `10.1.0.0/24`.
+ * One name for each side, in the order of `--a` and `--b`. `selector` is what picks the side's members, such as `dc1`
+ * or `10.1.0.0/24`.
  *
  * A selector that is a name already is kept. Any other gives way to the members' common word (`prod` for prod-1 and
- * prod-2), or to the name of the only member. If there is no such word, or two sides would get one name, the selectors
- * stay.
+ * prod-2), or to the name of the only member. If there is no such word, or two sides would get one name, a single
+ * pattern or range stays, and a list becomes "side A (node-1 and 3 more)".
  */
 export function nameSides(
   sides: readonly { readonly selector: string; readonly members: Names }[],
 ): string[] {
-  const names = sides.map((side) => {
+  const plain = sides.map(({ selector, members }, at) =>
+    isListOf(selector, members) ? lettered(at, members) : selector,
+  );
+  const names = sides.map((side, at) => {
     const others = sides.flatMap((other) => (other === side ? [] : other.members));
-    return (NO_NAME.test(side.selector) && commonName(side.members, others)) || side.selector;
+    const isPoor = NO_NAME.test(side.selector) || plain[at] !== side.selector;
+    return (isPoor ? commonName(side.members, others) : undefined) ?? plain[at] ?? side.selector;
   });
-  return new Set(names).size === names.length ? names : sides.map(({ selector }) => selector);
+  return new Set(names).size === names.length ? names : plain;
+}
+
+/** Whether the selector lists addresses or members, or sums such a list up. `dc1,dc2` doesn't. */
+export function isListOf(selector: string, members: Names): boolean {
+  const terms = selector.split(selector.includes(",") ? "," : " ").map((term) => term.trim());
+  const names = new Set(members);
+  const isHost = (term: string): boolean => ADDRESS.test(term) || names.has(term);
+  const isList = terms.length > 1 && (selector.includes(",") ? terms.some(isHost) : terms.every(isHost));
+  return members.length > 0 && (isList || FIRST_AND_MORE.test(selector));
+}
+
+/** `node-1 and 3 more`. Stays English, like the next: the id of a rule set follows from the names of its sides. */
+export function firstAndMore(members: Names): string {
+  const [first = "", ...others] = [...new Set(members)].sort(compareNames);
+  const host = first.replace(/(?<=[a-z].*)\..*/i, "");
+  return others.length === 0 ? host : `${host} and ${others.length} more`;
+}
+
+function lettered(at: number, members: Names): string {
+  const side = `side ${String.fromCodePoint("A".charCodeAt(0) + at)}`;
+  const name = `${side} (${firstAndMore(members)})`;
+  return name.length > NAME_MAX ? side : name;
 }
 
 function commonName(own: Names, others: Names): string | undefined {

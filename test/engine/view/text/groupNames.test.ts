@@ -32,6 +32,16 @@ it.each([
   ["dc1 prod-s1 prod-c1 | dc2 stage-s1", "dc1 | dc2"],
   ["b-* b-1 b-2 | a-* a-1 a-2", "b-* | a-*"],
   ["10.1.0.1 consul | 10.2.0.1 consul", "10.1.0.1 | 10.2.0.1"],
+  [
+    "10.1.0.1,10.1.0.4 node-10 node-4 | node-2,node-3 node-2 node-3",
+    "side A (node-4 and 1 more) | side B (node-2 and 1 more)",
+  ],
+  ["10.1.0.0/24 node-1 node-4 | 10.2.0.1,10.2.0.2 node-2.fra node-3.fra", "10.1.0.0/24 | fra"],
+  [
+    "10.1.0.1,10.1.0.4 a-very-long-name-of-host-1 a-very-long-name-of-host-4 | 10.1.0.2 a-very-long-name-of-host-2",
+    "side A | a-very-long-name-of-host-2",
+  ],
+  ["dc1,dc2 node-1 node-4 | dc3 node-2 node-3", "dc1,dc2 | dc3"],
 ])("calls the sides with the selectors and members %s: %s", (text, names) => {
   const sides = text.split(" | ").map((side) => side.split(" "));
   expect(nameSides(sides.map(([selector = "", ...members]) => ({ selector, members }))).join(" | ")).toBe(
