@@ -4,6 +4,7 @@ import { paragraph, rows, table, type Block } from "../base/document.ts";
 import { jsonText } from "../base/json.ts";
 import { listed, t, textOf } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
+import { toAssign, UNKNOWN_SIDES } from "../diagnose/census/sidePairs.ts";
 import { namesOfSelected } from "../diagnose/census/sides.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { censusBlocks } from "../diagnose/answer/diagnosisText.ts";
@@ -14,7 +15,7 @@ import { assignGone, likelySides } from "../remediate/firewall/sideChoices.ts";
 import { datacentersOf } from "../view/cluster/clusterDatacenters.ts";
 import { datacenterLine } from "../view/members/datacenters.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
-import { isMerge } from "../view/kinds/findingKinds.ts";
+import { hasTwoSides, isMerge } from "../view/kinds/findingKinds.ts";
 import { isSeenWhole } from "../view/members/poolFacts.ts";
 import { publicKindOf, toPublicFields } from "../view/kinds/publicNames.ts";
 import { censusJson } from "../view/pool/census.ts";
@@ -123,7 +124,7 @@ export function censusPart({ census, info }: PoolView): Block[] {
   return census === undefined ? [] : censusBlocks(census, info.name, info.kind);
 }
 
-/** The names of the two sides, and the command that starts their runbook, if they are known. */
+/** The names of the two sides if they are known, and the command that starts their runbook. */
 export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides" | "separate"> {
   const merge = view.findings.find(isMerge);
   const choice = likelySides(view);
@@ -132,13 +133,17 @@ export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides
   const isUnmarked = view.census !== undefined && rosterOfView(view).kind === "serf";
   const likely = merge !== undefined || isUnmarked ? [choice?.a.selector, choice?.b.selector] : [];
   const [a, b] = sidesInQuestion ?? likely;
-  if (a === undefined || b === undefined) return {};
+  if (a === undefined || b === undefined) {
+    const isOpen = merge === undefined ? sidesInQuestion !== undefined : hasTwoSides(merge);
+    return isOpen ? { separate: words.separating(UNKNOWN_SIDES, view) } : {};
+  }
 
   const kind = merge !== undefined && choice?.by.includes("origin") === true ? `--kind ${merge.kind}` : "";
   const gone = choice?.a.selector === a && choice.b.selector === b ? assignGone(choice, view) : [];
+  const { members } = rosterOfView(view);
   return {
-    sides: namesOfSelected([a, b], rosterOfView(view).members),
-    separate: words.separating([a, b], view, [...gone, kind]),
+    sides: namesOfSelected([a, b], members),
+    separate: words.separating([a, b], view, [...gone, ...toAssign([a, b], members), kind]),
   };
 }
 

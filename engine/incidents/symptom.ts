@@ -11,7 +11,7 @@ import { hasNature, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import { problemKindOf, storedKind, type StoredKind } from "../view/kinds/publicNames.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
 import { placesOf } from "../view/report/places.ts";
-import { isOrWasMerge, type Problem } from "../view/report/report.ts";
+import { isAboutArrival, isOrWasMerge, type Problem } from "../view/report/report.ts";
 import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../view/kinds/subject.ts";
 
 /**
@@ -71,7 +71,7 @@ export function isPossibleCut({ kind, status }: Problem): boolean {
 
 function topicOf(problem: Problem): Topic {
   const { status, check } = problem;
-  if (isOrWasMerge(problem)) return "merge";
+  if (isOrWasMerge(problem) || isAboutArrival(problem)) return "merge";
   // Failing requests to a datacenter are often the start of its outage, so they count as `servers` and not as `blind`.
   if (status === "unchecked") return problem.subject.kind === "datacenter" ? "servers" : "blind";
   if (check === "merges") return "nearMerge";

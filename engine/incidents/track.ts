@@ -18,7 +18,7 @@ import { msg } from "../base/message.ts";
 import type { Background, Condition } from "../view/report/background.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
-import { isOrWasMerge, type Problem, type Report } from "../view/report/report.ts";
+import { isAboutArrival, isOrWasMerge, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
@@ -211,9 +211,10 @@ export function inherit(
  * or another datacenter that doesn't answer, and a row in `rowsRead` that can no longer be checked.
  */
 export function opensIncident(
-  { kind, status, check, finding }: Problem,
+  { kind, status, check, finding, names }: Problem,
   rowsRead: readonly Check[] = [],
 ): boolean {
+  if (isAboutArrival({ kind, names })) return true;
   if (status === "unchecked")
     return (
       kind === "silent" ||

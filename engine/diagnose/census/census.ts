@@ -5,7 +5,6 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { expectedServers, isClient, isServer, type Member } from "../evidence/member.ts";
-import { isSameServer } from "../evidence/raft.ts";
 import { groupNames } from "../../view/text/groupNames.ts";
 import type { RaftPeer } from "../../view/pool/poolView.ts";
 import { isIngester } from "./names.ts";
@@ -173,31 +172,6 @@ export function mayHaveLeader(group: readonly Member[], others: readonly Member[
   const mayBeRemoved =
     group.some(isClient) || others.filter(isServer).every((server) => expectedServers(server) === 0);
   return expects.some((expect) => (expect === 0 ? mayBeRemoved : expect <= 2 * expects.length));
-}
-
-/**
- * Whether the servers of one datacenter are enough for two clusters: exactly twice as many voters as each expects.
- * Pasted text may lack tags and votes, so there every unusual number counts. A cluster has an odd number of servers up
- * to seven, and one more during a replacement.
- */
-export function hasTwoServerSets(
-  servers: readonly Member[],
-  peers: readonly RaftPeer[],
-  isPasted: boolean,
-): boolean {
-  const count = servers.length;
-  const isUnusual =
-    count === 6 || count > 7 || servers.some(({ agent: { expect } }) => expect > 1 && count >= 2 * expect);
-  if (isPasted && isUnusual) return true;
-
-  const voters = servers.filter((server) => mayVote(server, peers));
-  return voters.length > 0 && voters.every((server) => voters.length === 2 * setSize(server));
-}
-
-/** A server that these peers lack may vote in a Raft of its own. */
-function mayVote(server: Member, peers: readonly RaftPeer[]): boolean {
-  const own = peers.filter((peer) => isSameServer(peer, server));
-  return own.length === 0 ? server.agent.isNonVoter !== true : own.some(({ voter }) => voter);
 }
 
 /** Reported traits rank highest, then groupings whose groups are all whole, then those with more traits. */

@@ -5,6 +5,7 @@ import { sideNames, takeCensus, type Group, type Grouping } from "./census.ts";
 import { findClusters } from "./clusters.ts";
 import { tornBy } from "./oneCluster.ts";
 import { selectorFor } from "./selectorFor.ts";
+import { isInLane, laneAmong, parseLane } from "./sides.ts";
 import type { Trait } from "./traits.ts";
 
 export interface SidePair extends Pick<Grouping, "by" | "unplaced"> {
@@ -80,4 +81,19 @@ export function sidesOfMerge(
   };
   const bothWays = pairs.flatMap((pair) => [pair, { ...pair, a: pair.b, b: pair.a }]);
   return bothWays.find(fitsFinding) ?? pairs.find(areBothWhole);
+}
+
+/** Stands for `--a` and `--b` where only the user knows the sides. */
+export const UNKNOWN_SIDES = ["NAMES_OF_ONE_CLUSTER", "NAMES_OF_THE_OTHER"] as const;
+
+/** More `--assign` options would be unreadable. Without them, `unmix plan` names the members that it can't place. */
+export const ASSIGNED_MAX = 10;
+
+/** Options for the members that are on neither side, without which `unmix plan` refuses to start. */
+export function toAssign(selectors: readonly string[], members: readonly Member[]): string[] {
+  const lanes = selectors.map(parseLane).flatMap((lane) => (lane.ok ? laneAmong(lane.value, members) : []));
+  const unplaced = members.filter((member) => !lanes.some((lane) => isInLane(lane, member)));
+  return unplaced.length > ASSIGNED_MAX
+    ? []
+    : unplaced.map(({ name }) => `--assign ${quoteIfNeeded(name)}=A_OR_B`);
 }

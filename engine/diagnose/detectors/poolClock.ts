@@ -3,7 +3,6 @@ import { joinMessages, msg } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { mayHaveLeader } from "../census/census.ts";
 import { sidesOfPause } from "../census/clusters.ts";
-import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts } from "../census/raftState.ts";
 import { firstSeen, joinedHere, WAVE_MS } from "../evidence/arrivals.ts";
 import {
@@ -19,6 +18,7 @@ import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
 import { byCluster, type Pool, type Pools } from "../model/pools.ts";
 import { askStartTime } from "../model/checks.ts";
+import { settledState } from "../model/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 export const poolClock: Detector = {
@@ -108,7 +108,7 @@ function* serversAfterPause(pool: Pool, all: Pools): Generator<Detection> {
     certainty: "possible",
     sentence: msg`A second set of servers (${namesOf(servers)}) joined while Lanekeeper couldn't read the pool. Two pools may have merged.`,
     evidence: [msg`${pool.from}: the pool's clock doesn't show which pool ${namedAll(servers)} joined first`],
-    checks: ["raftBothSides", "lanes"],
+    checks: ["raftBothSides", ...askStartTime(pool.product, servers)],
     members: came,
   };
 }
@@ -136,7 +136,7 @@ function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { ev
   const wereLeaderless = dead.every(({ known }) => known !== "nothing") && !mayHaveLeader(theirs, own);
   if (hasOwnServer && hasOtherServer && wereLeaderless) return undefined;
 
-  const state = came.some(isServer) ? stateBetween({ a: own, b: came }, evidence.raft) : "unread";
+  const state = came.some(isServer) ? settledState(pool, { a: own, b: came }, evidence.raft) : "unread";
   const raft = hasOwnServer && hasOtherServer ? state : "apart";
   return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), subject: aboutSidesIn(name), raft };
 }

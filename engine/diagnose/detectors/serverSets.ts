@@ -7,6 +7,7 @@ import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Certainty } from "../../view/kinds/findingKinds.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
 import type { RaftPeer } from "../../view/pool/raft.ts";
 import { couldBootstrap, mayHaveLeader } from "../census/census.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
@@ -25,7 +26,7 @@ import { counterparts, missingFrom } from "../model/comparison.ts";
 import type { Detector } from "../model/detector.ts";
 import { compareCertainty, merge, type Detection } from "../model/finding.ts";
 import { grouped, ownSideFirst, type Pool, type Pools } from "../model/pools.ts";
-import { raftGroups, type RaftGroup } from "../model/raftGroups.ts";
+import { raftGroups, settledState, type RaftGroup } from "../model/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../model/words.ts";
 
 /** A sign that the servers are two sets. */
@@ -116,24 +117,20 @@ function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   const before = pool.members.filter((one) => isServer(one) && (one.firstSeenMs ?? Infinity) < startMs);
   if (before.every(({ agent }) => agent.expect > before.length)) return undefined;
 
-  // Servers that bring clients were a pool before. Servers alone may be replacements.
-  const hasClients = newcomers.some(isClient);
+  // Servers that bring clients were a pool before. Servers alone may be replacements, so the census only asks.
   const expects = [...new Set(servers.map(({ agent }) => agent.expect))];
-  const isWholeSet = couldBootstrap(newcomers);
-  const isStrong = hasClients && (isFromOtherNetworks || (isWholeSet && expects.length > 1));
-  const isWeak = isFromOtherNetworks && countServers(newcomers) > 1;
-  if (!isStrong && !isWeak) return undefined;
+  const areUnlike = isFromOtherNetworks || (couldBootstrap(newcomers) && expects.length > 1);
+  if (!newcomers.some(isClient) || !areUnlike) return undefined;
 
   const reasons = [
     msg`${namesOf(newcomers)} came at once`,
-    hasClients ? msg`servers and clients came together` : "",
+    msg`servers and clients came together`,
     isFromOtherNetworks ? msg`all are from other networks` : "",
     expects.length > 1 ? msg`the servers expect ${listed(expects)}` : "",
   ];
   return {
-    certainty: isStrong ? "likely" : "possible",
+    certainty: "likely",
     evidence: joinMessages(reasons, "; "),
-    isByLooks: !isStrong,
     foreign: newcomers,
   };
 }
@@ -181,9 +178,13 @@ function outsideOfRaft({ servers, outside }: RaftGroup, pool: Pool, { evidence }
  * Three servers expect 3 and five expect 5, so each group could begin a Raft alone.
  * Source: consul agent/consul/server_serf.go, maybeBootstrap.
  */
-function differentExpectations({ servers }: RaftGroup): Sign | undefined {
-  const sets = [...grouped(servers, ({ agent }) => String(agent.isBootstrap ? 1 : agent.expect || ""))]
-    .filter(([expect, set]) => set.length >= Number(expect))
+function differentExpectations({ servers, listed: all }: RaftGroup): Sign | undefined {
+  // A set that has lost a server is still there. One that left may have been replaced while `bootstrap_expect` was
+  // raised, but no such change explains a running server that elects itself.
+  const isAnyBootstrap = servers.some(({ agent }) => agent.isBootstrap);
+  const counted = all.filter(({ state }) => isAnyBootstrap || !hasLeft(state));
+  const sets = [...grouped(counted, ({ agent }) => String(agent.isBootstrap ? 1 : agent.expect || ""))]
+    .filter(([expect, set]) => set.length >= Number(expect) && set.some(isPresent))
     .sort(([, one], [, other]) => ownSideFirst(one, other));
   if (sets.length < 2) return undefined;
 
@@ -195,7 +196,7 @@ function differentExpectations({ servers }: RaftGroup): Sign | undefined {
   return {
     certainty: "possible",
     evidence: msg`${joinMessages(reasons, "; ")}: servers of one cluster have the same number in \`bootstrap_expect\``,
-    foreign: sets.slice(1).flatMap(([, set]) => set),
+    foreign: sets.slice(1).flatMap(([, set]) => set.filter(isPresent)),
   };
 }
 
@@ -254,11 +255,12 @@ function moreThanExpected({ servers, listed: all }: RaftGroup, pool: Pool): Sign
   };
 }
 
-const RAFT_STATES: Readonly<Record<RaftState, Sentence>> = {
+const RAFT_STATES: Readonly<Record<RaftState | "justMet", Sentence>> = {
   unread: msg`They may share one Raft cluster.`,
   oneSide: msg`One side's Raft names only its own servers, but Raft was not read on all the others.`,
   strayPeer: msg`Their Raft clusters look separate, but one has a peer whose side is unknown.`,
   apart: msg`Their Raft clusters are separate, as of these lists.`,
+  justMet: msg`They have just met, and one may overwrite the other's data at any moment.`,
   undecided: msg`Raft lists servers of both. Whether they share it is not yet known.`,
   merged: msg`One Raft configuration names servers of both.`,
 };
@@ -272,7 +274,7 @@ function toDetection(
 ): Detection {
   const { name, servers } = group;
   const own = servers.filter((server) => !foreign.includes(server));
-  const state = stateBetween({ a: own, b: foreign }, raft);
+  const state = settledState(pool, { a: own, b: foreign }, raft);
   const isRaftUnread = state === "unread" || state === "oneSide";
   const hasUnreadRows = raft.some(({ coverage }) => coverage.unread.length > 0);
 

@@ -36,6 +36,8 @@ export interface MemberList {
   readonly isPartial: boolean;
   /** Rows without a header or a command: the lists of several agents may follow each other in it. */
   readonly isLoose: boolean;
+  /** A watched pool whose list comes from an agent's API, and so has no join times. */
+  readonly isFromApi?: boolean;
   /** Consul's catalog, which also has nodes that were registered by hand. */
   readonly isCatalog?: boolean;
   /** Set for Loki, Tempo, Mimir and Alertmanager: the pool's members, or only one ring's instances. */

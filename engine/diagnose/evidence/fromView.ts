@@ -51,6 +51,7 @@ export class ViewReader {
       poolType: view.info.poolType,
       isPartial: false,
       isLoose: false,
+      isFromApi: view.info.attach === "api",
       ...(isRingView(view) ? { ring: "members" } : {}),
       beganAs: beganAs(members),
       members,

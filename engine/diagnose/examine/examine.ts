@@ -66,6 +66,7 @@ function seenIn(all: Pools, servers: readonly ServerSummary[]): Survey {
     isAnonymous: program === "alertmanager" && lanes.length + evidence.pods.length === 0,
     mayHavePartitions: program === "ring" && ringProduct(evidence) !== "loki",
     hasLoneIngester: hasLoneIngester(evidence),
+    leftOfTwoSets: censusesOf(all).find((census) => census.leftOfTwoSets)?.leftOfTwoSets,
     hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
     hasLogs: evidence.logs.length > 0,
   };

@@ -6,15 +6,21 @@ import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import { CLI } from "../../view/text/commandWords.ts";
-import { hasTwoServerSets } from "../census/census.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
+import { firstAndMore } from "../../view/text/groupNames.ts";
+import { selectorFor } from "../census/selectorFor.ts";
+import { areTwoSets, countedServers, isUnusualNumber, sidesOfArrival } from "../census/serverCount.ts";
+import { inReport } from "../steps/stepParts.ts";
+import { copyIfSo, copyInThatCase, copyRaft } from "../steps/steps.ts";
 import { describe, summarizeCensus } from "./censusSummary.ts";
 import { ALL_READ, isPasted, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
-import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
+import { clusterName, isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { isOfNomad } from "../evidence/raft.ts";
-import { hasRaft } from "../../base/products.ts";
+import { hasRaft, isWanPool } from "../../base/products.ts";
 import { memberKey } from "../model/comparison.ts";
 import { areInOneLane, peerPlace, type Lane } from "../census/sides.ts";
 import { grouped, toPool, type Pool, type Pools } from "../model/pools.ts";
@@ -61,49 +67,101 @@ function takeCensuses(all: Pools): PoolCensus[] {
 /** The groups of a pool, and the first question that they raise. */
 export function censusOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[] = []): CensusView {
   const census = summarizeCensus(pool, evidence.raft, lanes);
+  const sets = serversInPool(pool, evidence).filter(
+    (set) => !areInOneLane(lanes, set) && !areOneRelease(set),
+  );
+
+  const ofArrival = sets.filter(areTwoSets).flatMap((set) => askAboutArrival(pool, set) ?? [])[0];
+  if (ofArrival !== undefined) return ofArrival;
   if (census.question !== undefined) return census;
 
   const ofClients = lanes.length === 0 && isPasted(evidence) ? askAboutLoneClients(pool) : undefined;
   if (ofClients !== undefined) return ofClients;
 
-  const question = askAboutServers(pool, evidence, lanes);
-  return question === undefined ? census : { ...census, question };
+  const doubled = doubledSets(pool, evidence).filter(
+    (set) => !areInOneLane(lanes, set) && !areOneRelease(set),
+  );
+  if (doubled.length > 0) return { ...census, question: askAboutServers(pool, doubled, evidence) };
+
+  // A finished replacement must pass, so servers that have left raise no question.
+  const left = sets.filter(areTwoSets).flatMap((set) => set.filter(({ state }) => hasLeft(state)));
+  return left.length === 0 ? census : { ...census, leftOfTwoSets: left.map(({ name }) => name) };
+}
+
+/** The servers that count, for each datacenter or region. */
+function serversInPool({ members }: Pool, { raft }: Evidence): Member[][] {
+  const sets = groupBy(members.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
+  return [...sets.values()].map((servers) => countedServers(servers, raft));
+}
+
+/** srv-4 to srv-6 came at once. If they are another cluster, Raft's data is at risk, so this question pages. */
+function askAboutArrival(pool: Pool, servers: readonly Member[]): CensusView | undefined {
+  const sides = isWanPool(pool.product, pool.poolType) ? undefined : sidesOfArrival(pool, servers);
+  if (sides === undefined) return undefined;
+
+  const came = sides.came.filter(isServer);
+  const sentence = msg`A second whole set of servers has joined: ${namesOf(came)}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
+  const groups = [sides.own, sides.came].map((members) => {
+    const selector = selectorFor(members, pool.members, []);
+    return describe(selector, escapeControlChars(firstAndMore(members.map(({ name }) => name))), members);
+  });
+  return {
+    by: [],
+    groups,
+    question: {
+      id: idOfServers(servers),
+      sentence,
+      sides: groups.map(({ selector }) => selector),
+      arrived: came.map(({ name }) => name),
+      caution: copyIfSo(pool.product),
+      step: inReport(copyInThatCase(pool.product)),
+    },
+  };
 }
 
 /** srv-1 to srv-6 look alike, but they are enough for two clusters. So is an upgrade, so nothing here is urgent. */
-function askAboutServers(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): CensusQuestion | undefined {
-  const sets = doubledSets(pool, evidence).filter((set) => !areInOneLane(lanes, set) && !areOneRelease(set));
-  if (sets.length === 0) return undefined;
-
-  // An answer holds for these servers only, in their LAN pool and in the WAN pool.
-  const nodes = sets.flat().map((server) => nodeOfWanName(server.name, clusterName(server)) ?? server.name);
+function askAboutServers(
+  { product }: Pool,
+  sets: readonly (readonly Member[])[],
+  evidence: Evidence,
+): CensusQuestion {
   const counts = sets.map(
     (set) =>
       msg`${namesOf([...set].sort((a, b) => (a.name < b.name ? -1 : 1)))} are ${set.length} in all, enough for two clusters.`,
   );
-  const text = isPasted(evidence)
-    ? msg`If they are meant to be one, say so with ${CLI.oneLane}.`
-    : msg`An upgrade looks like this until the old servers leave. If nobody added servers, find out where they came from before you stop any.`;
+  const ifMerged = {
+    text: msg`An upgrade looks like this until the old servers leave. If nobody added servers, stop none, and copy Raft's folder on each:`,
+    commands: [copyRaft(product)],
+  };
   return {
-    id: `census/servers/${nodes.sort().join()}`,
+    id: idOfServers(sets.flat()),
     sentence: joinMessages([...counts, msg`Are they meant to be one pool?`]),
     sides: [],
     caution: "",
-    step: [{ text }],
+    step: [
+      isPasted(evidence) ? { text: msg`If they are meant to be one, say so with ${CLI.oneLane}.` } : ifMerged,
+    ],
   };
+}
+
+/** An answer holds for these servers only, in their LAN pool and in the WAN pool. */
+function idOfServers(servers: readonly Member[]): string {
+  const nodes = servers.map((server) => nodeOfWanName(server.name, clusterName(server)) ?? server.name);
+  return `census/servers/${nodes.sort().join()}`;
 }
 
 const USUAL_ALERTMANAGERS = 3;
 
-function doubledSets({ program, present }: Pool, evidence: Evidence): (readonly Member[])[] {
+function doubledSets(pool: Pool, evidence: Evidence): (readonly Member[])[] {
+  const { program, present } = pool;
   if (program === "alertmanager") {
     const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
     return isPasted(evidence) && !isCounted && present.length > USUAL_ALERTMANAGERS ? [present] : [];
   }
 
-  const peers = evidence.raft.flatMap((raft) => (raft.hasOnlyAddresses ? [] : raft.peers));
-  const sets = groupBy(present.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
-  return [...sets.values()].filter((servers) => hasTwoServerSets(servers, peers, isPasted(evidence)));
+  return serversInPool(pool, isPasted(evidence) ? { ...evidence, raft: [] } : evidence)
+    .map((servers) => servers.filter(({ state }) => !hasLeft(state)))
+    .filter((set) => areTwoSets(set) || (isPasted(evidence) && isUnusualNumber(set.filter(isPresent))));
 }
 
 function areOneRelease(members: readonly Member[]): boolean {

@@ -6,7 +6,9 @@ import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
 import type { StepFacts } from "../../view/kinds/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
-import { isInLane } from "../census/sides.ts";
+import { areTwoRafts, BETWEEN_RAFT_READINGS_MS, type RaftState } from "../census/raftState.ts";
+import { isInLane, type SideKey } from "../census/sides.ts";
+import { laterArrivals } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isLanSelf, isServer, type Member } from "../evidence/member.ts";
 import { distinctRafts, isPeer, mayShareRaft } from "../evidence/raft.ts";
@@ -91,10 +93,26 @@ function findSelfElected(rafts: readonly GroupRaft[]): Member[] {
 }
 
 export function raftBetween(
-  { product: kind, poolType }: Pool,
+  pool: Pool,
   a: readonly Member[],
   b: readonly Member[],
   raft: readonly RaftConfiguration[],
 ): StepFacts["raft"] {
-  return mayShareRaft({ kind, poolType }, { a, b }) ? stateBetween({ a, b }, raft) : "otherNames";
+  const { product: kind, poolType } = pool;
+  return mayShareRaft({ kind, poolType }, { a, b }) ? settledState(pool, { a, b }, raft) : "otherNames";
+}
+
+/** Two Rafts are no result while their servers have just met: either leader may overwrite the other any moment. */
+export function settledState(
+  pool: Pool,
+  sides: Readonly<Record<SideKey, readonly Member[]>>,
+  raft: readonly RaftConfiguration[],
+): RaftState | "justMet" {
+  const state = stateBetween(sides, raft);
+  const hasJustMet = laterArrivals(pool, [...sides.a, ...sides.b].filter(isServer)).some(
+    ({ firstSeenMs = 0 }) => (pool.atMs ?? Infinity) - firstSeenMs < BETWEEN_RAFT_READINGS_MS,
+  );
+  return areTwoRafts(state) && hasJustMet && [sides.a, sides.b].every((side) => side.some(isServer))
+    ? "justMet"
+    : state;
 }

@@ -81,7 +81,11 @@ export function copyFirst(kind: ProductId): Message {
 
 /** Like `copyFirst`, but it begins with "In that case". It is for log lines that healthy clusters write too. */
 export function copyIfSo(kind: ProductId): Message {
-  return inFull(copy(kind, msg`In that case, copy Raft's folder on every server, now:`));
+  return inFull(copyInThatCase(kind));
+}
+
+export function copyInThatCase(kind: ProductId): Parts {
+  return copy(kind, msg`In that case, copy Raft's folder on every server, now:`);
 }
 
 /**

@@ -222,9 +222,9 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
   const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;
   if (stray !== undefined) return [stillInWan(stray)];
 
-  const { sentence, step } = question;
+  const { sentence, step, arrived = [] } = question;
   const datacenters = view.info.poolType === "lan" ? surveyPool(view).clusters : [];
-  return [{ kind: "question", sentence, step, subject: { kind: "sides", datacenters } }];
+  return [{ kind: "question", sentence, step, names: arrived, subject: { kind: "sides", datacenters } }];
 }
 
 /**

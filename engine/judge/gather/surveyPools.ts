@@ -68,6 +68,7 @@ export const surveyPool = memoize((view: PoolView): Survey => {
     servers,
     rings: isRing ? ringsIn(view) : "none",
     hasLoneIngester: view.hasLoneIngester,
+    leftOfTwoSets: view.census?.leftOfTwoSets,
     isAnonymous:
       isRing &&
       states.some(
@@ -117,6 +118,7 @@ export function surveyCluster(cluster: WholeCluster): Survey {
   const joined = {
     ...surveyPool(view),
     ...(forwarded.length > 0 && withoutUncounted(cluster)),
+    leftOfTwoSets: cluster.own.census?.leftOfTwoSets,
     federated,
     links,
     wan: currentWan(pools),

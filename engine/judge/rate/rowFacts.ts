@@ -301,13 +301,18 @@ function rings({ rings, mayHavePartitions, hasLoneIngester }: Survey): RowFacts 
 
 /** "none seen", unless the member list lacks what it takes to notice that two pools have merged. */
 function merges(survey: Survey): RowFacts {
-  const { kind, isAnonymous, lacksTags, servers } = survey;
+  const { kind, isAnonymous, lacksTags, servers, leftOfTwoSets: left } = survey;
   if (isAnonymous && !areAllNamed(survey))
     return notChecked(msg`peers have random names, so compare their addresses with yours`);
   if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
     return {
       status: "unchecked",
       facts: msg`none seen without tags: add \`${raftProductOf(kind).commands.membersWithTags}\``,
+    };
+  if (left !== undefined)
+    return {
+      status: "unchecked",
+      facts: msg`can't tell: with ${listed(left)}, which left, the servers are enough for two clusters; a replacement looks the same`,
     };
   return { status: "ok", facts: msg`none seen` };
 }

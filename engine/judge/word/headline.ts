@@ -185,6 +185,14 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
     );
 
+  // A finished replacement must pass, although a merge whose dead server was removed looks the same.
+  const left = survey.leftOfTwoSets;
+  if (left !== undefined && !isUnchecked(rows, "members") && !hasUntriedLinks(rows, survey))
+    return {
+      status: "ok",
+      headline: msg`${place} ${count}{is|are} healthy, if ${listed(left)} ${left.length}{was|were} replaced on purpose`,
+    };
+
   const isPartlyRead = isUnchecked(rows, "members", "merges", "rings");
   if (survey.peers !== undefined && !areAllNamed(survey))
     return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(survey.peers.named, survey) };

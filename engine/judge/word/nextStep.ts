@@ -29,6 +29,13 @@ export function nextStep(
   const [first] = problems;
   if (first === undefined) return [];
 
+  // Servers that don't follow may have a leader of their own. Once they can call each other, one side is overwritten.
+  const doubt = isKind(first, "notFollowing") ? problems.find(isMergeInDoubt) : undefined;
+  if (doubt !== undefined) {
+    const text = msg`They may be another cluster's servers. Until that is ruled out, open no port and change no certificate.`;
+    return [{ text, caution: "always" }, ...nextStep([doubt], { survey, isListRead, cluster }, commands)];
+  }
+
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
   const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, survey)];

@@ -2,7 +2,7 @@
 import type { Address } from "../../base/address.ts";
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
+import { sidesOfMerge, toAssign, UNKNOWN_SIDES } from "../../diagnose/census/sidePairs.ts";
 import { EVERYBODY, namesOfSelected } from "../../diagnose/census/sides.ts";
 import { countLinks } from "../../diagnose/evidence/linkTrial.ts";
 import { examine, toExamined } from "../../diagnose/examine/examine.ts";
@@ -37,6 +37,8 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
 export interface CheckRun {
   /** The two sides of a merge or a question: as `--a` and `--b` take them, and as people call them. */
   readonly sides?: readonly string[] | undefined;
+  /** The options for the members that are on neither. */
+  readonly toAssign?: readonly string[] | undefined;
   readonly sideNames?: readonly string[] | undefined;
   /** How much of the pool was checked. */
   readonly scope: readonly Message[];
@@ -127,7 +129,11 @@ export function pingRun(
       (each) => wanAddressOf(each, each.agent.wanJoinPort) ?? [],
     ),
     sides,
-    sideNames: sides && namesOfSelected(sides, results.members),
+    ...(sides !== undefined &&
+      sides !== UNKNOWN_SIDES && {
+        sideNames: namesOfSelected(sides, results.members),
+        toAssign: toAssign(sides, results.members),
+      }),
     scope,
     poolSize,
     members,
@@ -202,14 +208,18 @@ function examineResults(results: Results): ReturnType<typeof examine> {
 }
 
 /** The two sides of a merge, or of an open question, as `--a` and `--b` take them. */
-function sidesOf(results: Results, findings: readonly Finding[], { gaps }: Examined): string[] | undefined {
+function sidesOf(
+  results: Results,
+  findings: readonly Finding[],
+  { gaps }: Examined,
+): readonly string[] | undefined {
   const merge = findings.find(hasTwoSides);
   if (merge === undefined && !gaps.some(({ kind }) => kind === "question")) return undefined;
 
   const named = new Set(merge?.members.map(({ name }) => name));
   const placed = results.members.filter(({ ip }) => ip !== "");
   const pair = sidesOfMerge(placed, evidenceOf(results).raft, ({ name }) => named.has(name), merge?.kind);
-  return pair && [pair.a.selector, pair.b.selector];
+  return pair === undefined ? UNKNOWN_SIDES : [pair.a.selector, pair.b.selector];
 }
 
 function pingedText({ kind, members }: Results, checked: readonly CheckedMember[]): Message | undefined {

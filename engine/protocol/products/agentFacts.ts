@@ -35,6 +35,8 @@ export interface AgentFacts {
   readonly isBootstrap: boolean;
   /** A server that follows Raft, but never votes: a read replica. */
   readonly isNonVoter?: true;
+  /** Its build is an Enterprise one, such as `1.20.1+ent`. */
+  readonly isEnterprise?: true;
   readonly rpcPort: number;
   /** Where a Nomad server tells its clients to call it. */
   readonly rpcIp?: string;
@@ -108,6 +110,7 @@ function sharedFacts(tags: TagRecord): AgentFacts {
     expect: numberTag(tags, "expect"),
     isBootstrap: tags["bootstrap"] !== undefined,
     ...((tags["nonvoter"] ?? tags["read_replica"]) === undefined ? {} : { isNonVoter: true }),
+    ...(tags["build"]?.includes("+ent") === true && { isEnterprise: true }),
     rpcPort: numberTag(tags, "port"),
   };
 }

@@ -1,7 +1,7 @@
 /** The pairs of sides that people can choose from: the groups of the census. */
 import { hasForceLeave } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
+import { ASSIGNED_MAX, sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
 import { parseSides, type SidesRule } from "../../diagnose/census/sides.ts";
 import { hasTwoSides, isMerge } from "../../view/kinds/findingKinds.ts";
 import { isGone } from "../../view/members/memberStates.ts";
@@ -29,9 +29,6 @@ export function likelySides(view: PoolView): SideChoice | undefined {
   const pair = sidesOfMerge(roster.members, roster.raft, ({ id }) => named.has(id), merge?.kind);
   return pair && toChoice(roster, pair);
 }
-
-/** More `--assign` options would be unreadable. Without them, `unmix plan` asks about members that it can't place. */
-const ASSIGNED_MAX = 10;
 
 /**
  * Options that put failed and left members on their sides by name. Within a minute, Serf's gossip forgets their

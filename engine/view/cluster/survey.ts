@@ -64,6 +64,8 @@ export interface Survey {
   readonly mayHavePartitions?: boolean;
   /** The ring has one ingester, and the replication factor is unknown. */
   readonly hasLoneIngester?: boolean | undefined;
+  /** Servers that have left, and with which there would be two whole sets. */
+  readonly leftOfTwoSets?: readonly string[] | undefined;
   /** The input is a pasted member table without tags, such as `consul members` prints without `-detailed`. */
   readonly lacksTags?: boolean;
   /** Whether the members were pinged. */

@@ -22,6 +22,7 @@ const RAFT_AT_RISK = [
   { program: "nomad", step: "saveNomadRaft" },
   { raft: "merged", step: "saveRaft" },
   { raft: "undecided", step: "saveRaft" },
+  { raft: "justMet", step: "saveRaft" },
   { raft: "split", step: "saveRaft" },
 ] as const;
 

@@ -50,7 +50,7 @@ export interface ProblemRow {
   /** The problem's kind in stored incidents, if that differs from the name in JSON. */
   readonly stored?: "leftovers" | "peering";
   /** Every alarm names a kind of finding. This is the one to name if the problem has no finding. */
-  readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown";
+  readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown" | "raft";
 }
 
 /** Which of our settings a member has refused: the memberlist label or the gossip key. */
@@ -70,6 +70,7 @@ export interface StepFacts {
     | "oneSide" //    read on one side only, or not from every server
     | "strayPeer" //  each side has its own, but with a peer that may be the other side's
     | "undecided" //  it lists the other side's servers, but doesn't show that they take part
+    | "justMet" //    each side has its own, but their servers met less than two minutes ago
     | "split" //      several Raft clusters, which may be parts of one
     | "merged"
     | undefined;

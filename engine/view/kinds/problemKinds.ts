@@ -100,7 +100,14 @@ const ROWS = {
   /** One running member and the rest of the pool list each other as failed. Another problem usually explains why. */
   oneApart: { nature: "absence", check: "network", status: "warning", rank: 9, released: "doubt" },
   /** Only the user knows whether some groups of members are meant to be one pool. */
-  question: { nature: "question", check: "merges", status: "warning", rank: 10, released: "question" },
+  question: {
+    nature: "question",
+    check: "merges",
+    status: "warning",
+    rank: 10,
+    released: "question",
+    alarm: "raft",
+  },
   /** Members may be missing from the list. */
   incomplete: { ...UNREAD, rank: 11, released: "incomplete" },
   /** A source is being asked for the first time. */

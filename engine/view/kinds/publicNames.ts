@@ -130,5 +130,7 @@ export function problemKindOf({
 
 /** Every alarm names a kind of finding. This chooses one for a problem that has no finding: `election` gives `noLeader`. */
 export function alarmKind(problem: Named & { readonly status: Mark }): string {
-  return problem.status === "unchecked" ? "silent" : (PROBLEMS[problem.kind].alarm ?? releasedName(problem));
+  const { alarm } = PROBLEMS[problem.kind];
+  if (problem.status === "unchecked") return "silent";
+  return alarm === undefined ? releasedName(problem) : toPublicKind(alarm);
 }

@@ -14,6 +14,8 @@ export interface CensusView {
   readonly groups: readonly CensusGroup[];
   /** Present if several groups could each be a cluster, and the user hasn't said that they are one pool. */
   readonly question?: CensusQuestion;
+  /** Servers that have left, and with which there would be two whole sets. They were replaced, or died after a merge. */
+  readonly leftOfTwoSets?: readonly string[];
   /**
    * The two sides that we propose to separate with firewall rules or a runbook. Only for an observed pool that has
    * merged.
@@ -38,6 +40,8 @@ export interface CensusQuestion {
   readonly sentence: Message;
   /** The selectors of the groups that could each be a cluster. Empty if only the number of servers is in question. */
   readonly sides: readonly string[];
+  /** The names of a second whole set of servers that arrived while we watched. Only such a question pages. */
+  readonly arrived?: readonly string[];
   /** What the user should know before answering "no"; "" if there is nothing. */
   readonly caution: Message;
   /** The advice that the report gives while the question is unanswered. */

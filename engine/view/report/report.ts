@@ -202,6 +202,11 @@ export function isOrWasMerge(problem: Pick<Problem, "kind">): boolean {
   return hasNature(problem, "merge") || problem.kind === "pastMerge";
 }
 
+/** Whether the problem asks about a second whole set of servers that has just arrived. Only that question has names. */
+export function isAboutArrival({ kind, names }: Pick<Problem, "kind" | "names">): boolean {
+  return kind === "question" && names.length > 0;
+}
+
 /** The merges, also those that are over but have left members behind. */
 export function mergesIn({ problems, notes }: Report): Problem[] {
   return [...problems, ...notes].filter(isOrWasMerge);

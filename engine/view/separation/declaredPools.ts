@@ -49,12 +49,18 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
   return { findings, edges: view.edges.filter((edge) => !edges.has(edge)) };
 }
 
-/** The view without its census question and dismissible merges, for when the user says that it is all one pool. */
+/**
+ * The view without its census question and dismissible merges, for when the user says that it is all one pool. That
+ * also answers "Has another cluster joined?", but says nothing about servers that arrive later.
+ */
 export function asOnePool(view: PoolView): PoolView {
-  const { by = [], groups = [] } = view.census ?? {};
+  const { by = [], groups = [], question } = view.census ?? {};
+  const isAnswered = (finding: FindingRow): boolean =>
+    mayBeOnePool(finding) ||
+    (finding.kind === "raft" && finding.certainty === "possible" && finding.needsLanes === true);
   return {
     ...view,
-    census: { by, groups },
-    findings: view.findings.filter((finding) => !mayBeOnePool(finding)),
+    census: { by, groups, ...(question?.arrived && { question }) },
+    findings: view.findings.filter((finding) => !isAnswered(finding)),
   };
 }

@@ -96,7 +96,11 @@ async function hintsOf(
     onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
   };
   if (apiView === undefined)
-    return { ...hints, ...pingHints(run), separate: run.sides && words.separating(run.sides) };
+    return {
+      ...hints,
+      ...pingHints(run),
+      separate: run.sides && words.separating(run.sides, undefined, run.toAssign),
+    };
   if (apiView.findings.length === 0 && apiView.census?.question === undefined) return hints;
 
   const { separation } = await import("../../poolOutput.ts");

@@ -122,7 +122,7 @@ export function alarmFinding(problem: Problem, report: Report, sinceMs: number):
   return {
     id: kind === "silent" ? kind : [kind, ...placesOf(subject)].join("/"),
     kind,
-    certainty: "likely",
+    certainty: problem.kind === "question" ? "possible" : "likely",
     sentence: sentenceOf(problem),
     evidence: problem.cause === undefined ? [] : [problem.cause.message],
     toBeCertain: msg`Check the cluster from another machine.`,

@@ -1,5 +1,9 @@
 /** The current report of each cluster that `observe` shows. Text, JSON, exit code, metrics and alarms all get it here. */
 import { assert } from "../../../base/assert.ts";
+import { isMerge } from "../../../view/kinds/findingKinds.ts";
+import type { CensusView } from "../../../view/pool/census.ts";
+import type { Hints } from "../../../view/report/inputs.ts";
+import { separation } from "../../poolOutput.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
@@ -34,6 +38,10 @@ export class ClusterReports {
   /** For each further address of a cluster, the one whose table shows it. They stay together while an agent restarts. */
   private readonly mains = new Map<LocalSession, LocalSession>();
   private readonly comparison = new PoolComparison(twoHalves);
+  private readonly answers = new WeakMap<
+    CensusView,
+    { findings: PoolView["findings"]; words: PoolWords; hints: Hints }
+  >();
   private current = new Map<LocalSession, ReportedCluster>();
   private madeFrom = { atMs: -Infinity, views: new Set<PoolView | undefined>() };
 
@@ -110,6 +118,21 @@ export class ClusterReports {
     return answering.find(({ session }) => session === main) ?? answering[0];
   }
 
+  /** The commands for both answers to "one pool or two?". They take a census, so they are kept while that stands. */
+  private answersFor(view: PoolView, words: PoolWords): Hints {
+    const { census, findings } = view;
+    if (census === undefined || (census.question === undefined && !findings.some(isMerge))) return {};
+
+    const known = this.answers.get(census);
+    if (known?.findings === findings && known.words === words) return known.hints;
+    const hints = {
+      ...separation(view, words),
+      onePool: `lanekeeper observe ${words.observing()} --one-pool`,
+    };
+    this.answers.set(census, { findings, words, hints });
+    return hints;
+  }
+
   private make(nowMs: number): Map<LocalSession, ReportedCluster> {
     const mains = this.typed.flatMap(({ session, name, words }) => {
       const { view } = session;
@@ -134,8 +157,9 @@ export class ClusterReports {
         });
         assert(whole !== undefined, `${main.name} hasn't answered`);
 
-        const { source = "" } = (this.answeringIn(main.session) ?? main).words.hints();
-        return [main.session, { whole, readings, report: makeReport(readings, { source }) }];
+        const { words } = this.answeringIn(main.session) ?? main;
+        const hints = { source: words.hints().source ?? "", ...this.answersFor(whole.own, words) };
+        return [main.session, { whole, readings, report: makeReport(readings, hints) }];
       }),
     );
   }

@@ -241,11 +241,11 @@ function printForPeople(event: PoolEvent, pool: string, finding: FindingRow | un
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
 function planCommand(view: PoolView, { words }: PrintedPool): string {
-  const { separate } = separation(view, words);
-  if (separate === undefined) return "";
+  const { sides, separate } = separation(view, words);
+  if (sides === undefined) return "";
 
   const condition = view.census?.question === undefined ? "If these are two pools:" : "If not   ";
-  return escapeControlChars(`  ${view.findings.some(isMerge) ? "Then     " : condition} ${separate}`);
+  return escapeControlChars(`  ${view.findings.some(isMerge) ? "Then     " : condition} ${separate ?? ""}`);
 }
 
 /** Prints what comparing the pools shows, each finding once. */

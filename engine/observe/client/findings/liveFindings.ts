@@ -53,7 +53,8 @@ export class LiveFindings {
   /** Kept until a row changes, because listing 10,000 members takes several milliseconds. */
   private listed: { version: string; members: readonly Member[] } = { version: "", members: [] };
   /**
-   * Whether some evidence depends on its age: names that came back, or reporters that don't list each other.
+   * Whether some evidence depends on its age: names that came back, reporters that don't list each other, or Rafts
+   * whose servers have just met.
    */
   private isTimed = false;
   private evaluatedAtMs = -Infinity;
@@ -238,7 +239,7 @@ export class LiveFindings {
       claims: this.claims.lasting(this.nameOf, this.addressOf),
       returns: this.returns.list(this.nameOf, nowMs),
     };
-    this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
+    this.isTimed = reporters.length > 1 || evidence.raft.length > 1 || evidence.returns.length > 0;
 
     const { all, findings, servers } = examine(evidence);
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);

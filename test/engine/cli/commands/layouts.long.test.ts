@@ -66,7 +66,11 @@ const PARTITION = { env: { CONSUL_PARTITION: "pay" } };
 
 it.each([
   ["mesh gateways between overlapping networks", { datacenters: ["fra", "ams"] }, "ams (3 of 3 servers"],
-  ["redundancy zones", { size: 6, voters: 3 }, "6 of 6 run"],
+  [
+    "redundancy zones",
+    { size: 6, voters: 3, lanTags: { wan_join_port: "8302", build: "1.21.4+ent:" } },
+    "6 of 6 run",
+  ],
   ["servers without a WAN port", { lanTags: {} }, "no other datacenter"],
 ])("%s are healthy", async (_, layout, words) => {
   const { code, out } = await runBuilt(["check-pool", await serve(layout)]);

@@ -258,9 +258,9 @@ describe("kind R, server sets of one datacenter name", () => {
     ]);
   });
 
-  it("is at most possible for a new generation of servers in other networks", () => {
+  it("is left to the census's question for a new generation of servers in other networks", () => {
     const generation = at(60_000, B.slice(0, 3));
-    expect(told(evidence([[...at(0, A), ...generation]]))).toEqual(["raft possible"]);
+    expect(told(evidence([[...at(0, A), ...generation]]))).toEqual([]);
   });
 });
 

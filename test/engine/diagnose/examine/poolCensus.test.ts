@@ -18,7 +18,7 @@ function askedOfPaste(members: readonly Member[], lanes: readonly Lane[] = []) {
   return censusOf(toPool(list(members)), evidence([members]), lanes).question;
 }
 
-function askedLive(members: readonly Member[], voters = members.length) {
+function askedLive(members: readonly Member[], voters = members.length, build = "1.21.4:") {
   const observer = new Observer(INFO);
   observer.handleReading(START_MS, {
     reporter: "10.1.0.1:8500",
@@ -30,7 +30,7 @@ function askedLive(members: readonly Member[], voters = members.length) {
         id: name,
         port: "8300",
         vsn: "2",
-        build: "1.21.4:",
+        build,
         expect: String(agent.expect),
       };
       return { name, ip, port, status: "alive", versions: [1, 5, 2, 2, 5, 4], tags: Object.entries(tags) };
@@ -64,10 +64,14 @@ it.each([3, 4, 5])("doesn't ask about %i servers that expect three", (count) => 
 it.each([
   [7, 3, 7],
   [6, 5, 6],
-  [6, 3, 3],
 ])("asks only in a paste about %i servers that expect %i, of which %i vote", (count, expected, voters) => {
   expect(askedLive(servers(count, expected), voters)).toBeUndefined();
   expect(askedOfPaste(servers(count, expected))).toBeDefined();
+});
+
+it("counts servers that wait for their vote, but not Enterprise's standbys", () => {
+  expect(askedLive(servers(6), 3)).toBeDefined();
+  expect(askedLive(servers(6), 3, "1.21.4+ent:")).toBeUndefined();
 });
 
 it("takes one lane as the answer", () => {

@@ -33,7 +33,7 @@ function server(name: string): PushPullNode {
   };
 }
 
-/** The findings after each answer. The answers are 5 s apart, and follow half a minute with only the blue servers. */
+/** The findings, and the servers that a question names as arrived, after each answer. The answers are 5 s apart, and follow half a minute with only the blue servers. */
 function findingsAfter(...answers: readonly JoinTimes[]): string[][] {
   const observer = new Observer({
     id: "p",
@@ -55,7 +55,8 @@ function findingsAfter(...answers: readonly JoinTimes[]): string[][] {
     nowMs += 5_000;
     const time = Math.max(...known.values()) + 1;
     observer.handleState(nowMs, "10.1.0.1:8301", rows.value, { time, known, left: new Set() });
-    return observer.viewBuilder.get("findings").map(({ id }) => id);
+    const arrived = observer.viewBuilder.get("census")?.question?.arrived ?? [];
+    return [...observer.viewBuilder.get("findings").map(({ id }) => id), ...arrived];
   };
   for (let count = 0; count < 6; count += 1) answer({});
   return answers.map(answer);
@@ -67,6 +68,6 @@ it("new servers in another subnet raise no alarm while their join times are unde
   expect(findingsAfter(EARLY, { green1: 3, green2: 4, green3: 5 })).toEqual([[], []]);
 });
 
-it("they do if the next answer still doesn't show that they joined this pool", () => {
-  expect(findingsAfter(EARLY, EARLY).at(-1)).toEqual(["mix/R/dc1"]);
+it("they are asked about if the next answer still doesn't show that they joined this pool", () => {
+  expect(findingsAfter(EARLY, EARLY).at(-1)).toEqual(["green1", "green2", "green3"]);
 });

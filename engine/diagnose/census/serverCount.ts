@@ -1,0 +1,84 @@
+/**
+ * Whether the servers of one datacenter are enough for two clusters. A merge doesn't end when a server dies, so those
+ * that have failed or left count too. The count proves nothing: servers that are being replaced look the same.
+ */
+import { groupBy } from "../../base/collections.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
+import { fullestWindow, isAfterPause, joinedHere, laterArrivals, WAVE_MS } from "../evidence/arrivals.ts";
+import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
+import { expectedServers, isPresent, isServer, successorOf, type Member } from "../evidence/member.ts";
+import { isSameServer } from "../evidence/raft.ts";
+import { couldBootstrap, isWhole, setSize } from "./census.ts";
+
+type Members = readonly Member[];
+
+/** The servers that vote, wait for their vote, or did before they went. One that got a new name counts once. */
+export function countedServers(servers: Members, raft: readonly RaftConfiguration[]): Member[] {
+  return servers.filter((server) => !staysWithoutVote(server, raft) && !successorOf(server, servers));
+}
+
+/** A read replica, or a standby of a redundancy zone. Only Enterprise has those, and they follow the leader. */
+function staysWithoutVote(server: Member, raft: readonly RaftConfiguration[]): boolean {
+  if (server.agent.isNonVoter === true) return true;
+  if (server.agent.isEnterprise !== true) return false;
+
+  const peers = raft.flatMap((each) => (each.hasOnlyAddresses ? [] : each.peers));
+  const own = peers.filter((peer) => isSameServer(peer, server));
+  const isBehind = raft.some(({ health = [] }) =>
+    health.some(({ address, isHealthy }) => !isHealthy && own.some((peer) => peer.address === address)),
+  );
+  return own.length > 0 && !own.some(({ voter }) => voter) && !isBehind;
+}
+
+/** Six servers expect three, and four to six of them run. Or three expect three, and one elects itself. */
+export function areTwoSets(servers: Members): boolean {
+  const running = servers.filter(isPresent).length;
+  const fits = (size: number): boolean => servers.length >= 2 * size && running > size && running <= 2 * size;
+  return running > 0 && (servers.map(setSize).every(fits) || setsByTags(servers).length > 1);
+}
+
+/** The same, however many of them run. */
+export function wereTwoSets(servers: Members): boolean {
+  return servers.some((server) => servers.length >= 2 * setSize(server)) || setsByTags(servers).length > 1;
+}
+
+/** The groups that each held a first election of their own, by the tags `expect` and `bootstrap`. */
+function setsByTags(servers: Members): Member[][] {
+  return [...groupBy(servers, expectedServers)]
+    .flatMap(([expect, set]) => (expect === 1 ? set.map((server) => [server]) : [set]))
+    .filter(couldBootstrap);
+}
+
+/** Pasted text may lack tags and votes. A cluster has an odd number of servers up to seven, and one more during a replacement. */
+export function isUnusualNumber(running: Members): boolean {
+  const count = running.length;
+  return (
+    count === 6 || count > 7 || running.some(({ agent: { expect } }) => expect > 1 && count >= 2 * expect)
+  );
+}
+
+/**
+ * The members from before, and those that came with a second whole set of servers, all at once and under our eyes.
+ * Gossip shows whether servers joined this pool themselves. An API doesn't, so there every such set counts.
+ */
+export function sidesOfArrival(
+  pool: MemberList,
+  servers: Members,
+): { own: Members; came: Members } | undefined {
+  const seenAt = ({ firstSeenMs = 0 }: Member): number => firstSeenMs;
+  const late = laterArrivals(pool, servers).filter((one) => !isAfterPause(seenAt(one), pool.pauses ?? []));
+  const wave = fullestWindow(late, seenAt, WAVE_MS);
+  const [first] = wave;
+  if (first === undefined || !couldBootstrap(wave)) return undefined;
+  if (pool.isFromApi !== true && wave.every(joinedHere)) return undefined;
+
+  const earlier = servers.filter((server) => seenAt(server) < seenAt(first));
+  const remains = (set: Members): boolean => set.some(({ state }) => !hasLeft(state));
+  if (!isWhole(earlier, earlier) || !remains(earlier) || !remains(wave)) return undefined;
+
+  const isWithWave = (member: Member): boolean =>
+    isServer(member) ? wave.includes(member) : Math.abs(seenAt(member) - seenAt(first)) <= WAVE_MS;
+  const members = pool.members.filter((member) => !isServer(member) || servers.includes(member));
+  const came = laterArrivals(pool, members).filter(isWithWave);
+  return { own: members.filter((member) => seenAt(member) < seenAt(first) && !came.includes(member)), came };
+}

@@ -1,0 +1,85 @@
+/** What a watcher of a URL reports while servers called node-1 to node-9 come and go in one subnet. */
+import { expect, it } from "vitest";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
+import { censusesOf } from "../../../../engine/diagnose/examine/poolCensus.ts";
+import type { MemberList, RaftConfiguration } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { client, evidence, list, raftOf, server } from "../answer/lists.ts";
+
+const STATES: Readonly<Record<string, Member["state"]>> = { f: "failed", l: "left" };
+
+/** "3 3f 1l" are servers that expect 3, 3 and 1; the second has failed, and the third has left. */
+function servers(text: string, first = 1, seenMs = 0): Member[] {
+  return text.split(" ").map(([count = "", state = ""], at) =>
+    server(`node-${first + at}`, `10.1.0.${first + at}`, "dc1", {
+      state: STATES[state] ?? "alive",
+      seenMs,
+      tags: count === "1" ? { expect: "1", bootstrap: "1" } : { expect: count },
+    }),
+  );
+}
+
+function examined(
+  members: readonly Member[],
+  rest: Partial<MemberList> = {},
+  raft: RaftConfiguration[] = [],
+) {
+  return examine(evidence([list(members, { poolType: "lan", ...rest })], { raft }));
+}
+
+it.each([
+  ["3 3 3 3 3 3f", "warning"],
+  ["3 3 3 3 3f 3f", "warning"],
+  ["3 3 3 1f", "warning"],
+  ["1 1f", "warning"],
+  ["3 3 3l 1", "error"],
+  ["3 3 3 3 3 3l", "unchecked"],
+  ["3 3 3 1l", "unchecked"],
+  ["3l 3l 3l 3 3 3", "ok"],
+  ["3 3 3 3 3f", "ok"],
+  ["3 3 3 5 5", "ok"],
+])("servers %s make the Merges row %s", (text, status) => {
+  const { rows } = makeReport({ examined: toExamined(examined(servers(text))) });
+  expect(rows.find(({ check }) => check === "merges")?.status).toBe(status);
+});
+
+it.each(["3l 3 3 3 3 3", "3l 3l 3 3 3 3", "3l 3l 3l 5 5 5 5 5", "1l 3 3 3", "3 3l 3l 5l 5 5 5 5"])(
+  "a replacement that leaves %s raises no problem",
+  (text) => {
+    const { problems } = makeReport({ examined: toExamined(examined(servers(text))) });
+    expect(problems.filter(({ check }) => check === "merges")).toEqual([]);
+  },
+);
+
+function arrival(before: string, came: string, rest: Partial<MemberList> = { isFromApi: true }) {
+  const newcomers = [...servers(came, 4, 60_000), client("node-9", "10.1.0.9", "dc1", { seenMs: 60_000 })];
+  const joined = newcomers.map((member): Member => ({ ...member, origin: "here" }));
+  const question = censusesOf(examined([...servers(before), ...joined], rest).all)[0]?.question;
+  return question?.arrived && question;
+}
+
+it("asks about a second whole set that arrives, with sides, until the first has left", () => {
+  expect(arrival("3 3 3", "3 3 3")).toMatchObject({
+    arrived: ["node-4", "node-5", "node-6"],
+    sides: ["10.1.0.1,10.1.0.2,10.1.0.3", "10.1.0.4,10.1.0.5,10.1.0.6,10.1.0.9"],
+  });
+  expect(arrival("3 3 3", "3 3 3l")).toBeDefined();
+  expect(arrival("3l 3l 3l", "3 3 3")).toBeUndefined();
+});
+
+it("doesn't for growth, for the servers that the first waited for, or if gossip saw them join this pool", () => {
+  expect(arrival("3 3 3", "3 3")).toBeUndefined();
+  expect(arrival("3", "3 3 3")).toBeUndefined();
+  expect(arrival("3 3 3", "3 3 3", {})).toBeUndefined();
+});
+
+it.each([
+  [1_000, "saveRaft"],
+  [119_000, "saveRaft"],
+  [121_000, "cut"],
+])("two Rafts whose servers met %i ms ago get the step %s", (agoMs, step) => {
+  const sets = [servers("3 3 3"), servers("3 3 3", 4, 60_000)];
+  const { findings } = examined(sets.flat(), { atMs: 60_000 + agoMs }, sets.map(raftOf));
+  expect(findings.map((finding) => finding.step)).toEqual([step]);
+});
