@@ -7,8 +7,11 @@ import { hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/product
 import { CLI } from "../../view/text/commandWords.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { MemberList } from "../evidence/evidence.ts";
-import { isPresent, type Member } from "../evidence/member.ts";
+import { couldBootstrap } from "../census/census.ts";
+import { wereTwoSets } from "../census/serverCount.ts";
+import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { byCluster, byDatacenter, toPool, type Pool } from "../model/pools.ts";
+import { namesOf } from "../model/words.ts";
 import { copyAdvice } from "../steps/steps.ts";
 
 /** One side of a join, as the member that was asked sees its pool. */
@@ -48,6 +51,8 @@ export function checkJoin(from: JoinSide, to: JoinSide): JoinAnswer {
     overlapping(a, b) ??
     hidden(a, b) ??
     otherKinds(a, b) ??
+    returning(a, b) ??
+    returning(b, a) ??
     federation(a, b) ??
     clusters(a, b)
   );
@@ -155,6 +160,56 @@ function kindOf({ pool: { product, poolType }, isRing }: Side): keyof typeof KIN
   return product === "consul" ? poolType : product;
 }
 
+/**
+ * `part` was cut off from `rest`: it lists members as failed that run there. The sides of a separated merge do too, so
+ * `part` must be no cluster of its own, and bring along no server that `rest` doesn't know.
+ */
+function returning(part: Side, rest: Side): JoinAnswer | undefined {
+  if (part.isRing || refusalOf(part, rest) !== undefined) return undefined;
+
+  const hasServers = hasRaft(part.pool.product);
+  const core = part.pool.members.filter(
+    (member) => member.state !== "left" && (!hasServers || !isClient(member)),
+  );
+  const isAmong = (members: readonly Member[], member: Member): boolean =>
+    members.some((each) => mayBeSame(each, member));
+  const lost = core.filter((member) => !isPresent(member) && isAmong(rest.pool.present, member));
+  if (lost.length === 0 || !core.every((member) => isAmong(rest.pool.members, member))) return undefined;
+
+  // One of three servers can't have gone on alone, unless it was recovered and leads. Serf has no such majority.
+  const running = core.filter(isPresent);
+  const isCluster = hasServers
+    ? 2 * running.length >= core.length ||
+      wereTwoSets(core.filter(isServer)) ||
+      running.some(({ name }) => part.list.isFromApi === true && name === part.leader)
+    : running.length > 1;
+  if (isCluster) return undefined;
+
+  const name = part.self?.name ?? part.place;
+  const isProven = hasServers
+    ? lost.some(({ agent }) => agent.nodeId !== "") &&
+      core.every(isServer) &&
+      (running.length === 0 || part.list.isFromApi === true)
+    : lost.some(({ ip }) => ip !== "");
+  if (!isProven)
+    return unknown(
+      msg`Can't tell, because gossip doesn't show whether ${name} was only cut off from ${describe(rest)}.`,
+      msg`Give the API of ${name} instead of its gossip address.`,
+    );
+  return {
+    verdict: "oneCluster",
+    effect: "adds",
+    sentence: msg`No merge: ${name} was cut off from its own cluster, in which ${namesOf(lost)} still ${lost.length}{runs|run}. The join returns it to ${describe(rest)}.`,
+    advice: "",
+  };
+}
+
+/** Like `isSame`, but a machine may have moved, and gossip soon keeps only the name of a failed one. */
+function mayBeSame(a: Member, b: Member): boolean {
+  if (a.agent.nodeId !== "" && b.agent.nodeId !== "") return a.agent.nodeId === b.agent.nodeId;
+  return a.ip === "" || b.ip === "" ? a.name === b.name : isSame(a, b);
+}
+
 /** Datacenters or regions that share a pool on purpose. Each name must belong to one side only. */
 function federation(a: Side, b: Side): JoinAnswer | undefined {
   const { poolType, product } = a.pool;
@@ -197,17 +252,26 @@ function clusters(a: Side, b: Side): JoinAnswer {
     if (refusal !== undefined)
       return refused(msg`${name} is alone, and doesn't fit the pool of ${describe(pool)}.`, refusal);
 
-    const isServer = alone.self?.agent.role === "server";
     return {
       verdict: "meant",
       effect: "adds",
-      sentence: isServer
-        ? msg`No merge: ${name} is alone and has never had a leader. The join adds it to ${describe(pool)}.`
-        : msg`No merge: ${name} is alone. The join adds it to ${describe(pool)}.`,
+      sentence:
+        alone.self?.agent.role === "server"
+          ? msg`No merge: ${name} is alone and has never had a leader. The join adds it to ${describe(pool)}.`
+          : msg`No merge: ${name} is alone. The join adds it to ${describe(pool)}.`,
       // A pool keeps failed members for days, and merges with any agent that answers at such an address.
       advice: msg`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
     };
   }
+
+  const unled = [a, b].find(haveNeverBeenLed);
+  if (unled !== undefined && refusal === undefined)
+    return {
+      verdict: "meant",
+      effect: "adds",
+      sentence: msg`No merge: ${namesOf(unled.pool.present.filter(isServer))} can't elect a leader by themselves, and ${unled.self?.name ?? unled.place} has never had one. The join adds them to ${describe(unled === a ? b : a)}.`,
+      advice: "",
+    };
 
   const unsure = [a, b].find((side) => newcomer(side) === "unknown");
   if (unsure !== undefined) return mayBeNew(unsure);
@@ -229,6 +293,12 @@ function clusters(a: Side, b: Side): JoinAnswer {
     sentence: joinMessages([both, areBothEncrypted ? mergeIfSameKey : merge]),
     advice: msg`Don't join them. Find out which of the two this agent belongs to, and join a member of that one.`,
   };
+}
+
+/** New servers that have found only each other. Any member that is gone may have led them. */
+function haveNeverBeenLed({ pool, leader, hasRaftData }: Side): boolean {
+  const doAllRun = pool.members.every(isPresent);
+  return hasRaftData === false && leader === undefined && doAllRun && !couldBootstrap(pool.members);
 }
 
 function twoClusters(a: Side, b: Side): Message {

@@ -1,6 +1,6 @@
-import { expect, it } from "vitest";
-import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { describe, expect, it } from "vitest";
 import { checkJoin, type JoinSide } from "../../../../engine/diagnose/examine/joinCheck.ts";
+import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { client, list, member, server } from "../answer/lists.ts";
 import { worded } from "../../../support/worded.ts";
 
@@ -135,4 +135,54 @@ it("a list that ACLs have filtered proves nothing", () => {
   expect(checkJoin(side(OWN), { ...filtered, list: { ...filtered.list, isPartial: true } }).verdict).toBe(
     "unknown",
   );
+});
+
+describe("after a cut", () => {
+  const set = (first: number, tags = {}): Member[] =>
+    [0, 1, 2].map((at) => server(`node-${first + at}`, `10.1.0.${first + at}`, "dc1", { tags }));
+  const [own, other] = [set(1), set(4)];
+  const web = client("web", "10.1.0.9", "dc1");
+  const failed = (members: readonly Member[]): Member[] =>
+    members.map((one) => ({ ...one, state: "failed" }));
+  const byApi = (members: readonly Member[], more: Partial<JoinSide> = {}): JoinSide =>
+    side(members, { list: list(members, { isFromApi: true }), ...more });
+  const verdictOf = (from: JoinSide, to: readonly Member[]): string => {
+    const { verdict } = checkJoin(from, side(to));
+    expect(checkJoin(side(to), from).verdict).toBe(verdict);
+    return verdict;
+  };
+
+  it("a client, or one of three servers, may return", () => {
+    expect(verdictOf(byApi([web, ...failed(own)]), [...own, ...failed([web])])).toBe("oneCluster");
+    const [one, rest] = [own.slice(0, 1), own.slice(1)];
+    expect(verdictOf(byApi([...one, ...failed(rest)]), [...rest, ...failed(one)])).toBe("oneCluster");
+  });
+
+  it("a server that was recovered, and leads itself, may not", () => {
+    const [one, rest] = [own.slice(0, 1), own.slice(1)];
+    const recovered = byApi([...one, ...failed(rest)], { leader: "node-1" });
+    expect(verdictOf(recovered, [...rest, ...failed(one)])).toBe("twoClusters");
+  });
+
+  it("a client whose failed servers only have the same names and addresses is stopped", () => {
+    expect(verdictOf(byApi([web, ...failed(set(1, { id: "another" }))]), own)).toBe("twoClusters");
+  });
+
+  it("neither side of a separated merge may return, nor its clients while their servers are down", () => {
+    const here = [...own, ...failed([...other, web])];
+    expect(verdictOf(byApi([web, ...other, ...failed(own)]), here)).toBe("twoClusters");
+    expect(verdictOf(byApi([web, ...failed([...other, ...own])]), here)).toBe("twoClusters");
+  });
+
+  it("can't tell once gossip has only the servers' names", () => {
+    const names = failed(own.map(({ name }) => memberByName(name)));
+    expect(verdictOf(side([web, ...names]), own)).toBe("unknown");
+  });
+
+  it("new servers that found only each other may join, unless one has had a leader", () => {
+    const fresh = set(4, { expect: "" });
+    expect(verdictOf(byApi(fresh, { hasRaftData: false }), own)).toBe("meant");
+    expect(verdictOf(byApi(fresh, { hasRaftData: true }), own)).toBe("twoClusters");
+    expect(verdictOf(byApi(other, { hasRaftData: false }), own)).toBe("twoClusters");
+  });
 });
