@@ -8,6 +8,7 @@ import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
+import { compareNames } from "../../view/members/nameOrder.ts";
 import { firstAndMore } from "../../view/text/groupNames.ts";
 import { selectorFor } from "../census/selectorFor.ts";
 import { areTwoSets, countedServers, isUnusualNumber, sidesOfArrival } from "../census/serverCount.ts";
@@ -99,7 +100,7 @@ function askAboutArrival(pool: Pool, servers: readonly Member[]): CensusView | u
   const sides = isWanPool(pool.product, pool.poolType) ? undefined : sidesOfArrival(pool, servers);
   if (sides === undefined) return undefined;
 
-  const came = sides.came.filter(isServer);
+  const came = sides.came.filter(isServer).sort((a, b) => compareNames(a.name, b.name));
   const sentence = msg`A second whole set of servers has joined: ${namesOf(came)}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
   const groups = [sides.own, sides.came].map((members) => {
     const selector = selectorFor(members, pool.members, []);

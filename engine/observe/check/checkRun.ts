@@ -113,7 +113,6 @@ export function pingRun(
 
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
-  const sides = sidesOf(results, found, examined);
   return {
     examined: {
       ...examined,
@@ -128,12 +127,7 @@ export function pingRun(
     wanAddresses: results.reachableMembers.flatMap(
       (each) => wanAddressOf(each, each.agent.wanJoinPort) ?? [],
     ),
-    sides,
-    ...(sides !== undefined &&
-      sides !== UNKNOWN_SIDES && {
-        sideNames: namesOfSelected(sides, results.members),
-        toAssign: toAssign(sides, results.members),
-      }),
+    ...sidesOf(results, found, examined),
     scope,
     poolSize,
     members,
@@ -212,14 +206,18 @@ function sidesOf(
   results: Results,
   findings: readonly Finding[],
   { gaps }: Examined,
-): readonly string[] | undefined {
+): Pick<CheckRun, "sides" | "sideNames" | "toAssign"> {
   const merge = findings.find(hasTwoSides);
-  if (merge === undefined && !gaps.some(({ kind }) => kind === "question")) return undefined;
+  if (merge === undefined && !gaps.some(({ kind }) => kind === "question")) return { sides: undefined };
 
   const named = new Set(merge?.members.map(({ name }) => name));
   const placed = results.members.filter(({ ip }) => ip !== "");
   const pair = sidesOfMerge(placed, evidenceOf(results).raft, ({ name }) => named.has(name), merge?.kind);
-  return pair === undefined ? UNKNOWN_SIDES : [pair.a.selector, pair.b.selector];
+  if (pair === undefined) return { sides: UNKNOWN_SIDES };
+
+  const sides = [pair.a.selector, pair.b.selector];
+  const { members } = results;
+  return { sides, sideNames: namesOfSelected(sides, members), toAssign: toAssign(sides, members) };
 }
 
 function pingedText({ kind, members }: Results, checked: readonly CheckedMember[]): Message | undefined {
