@@ -21,7 +21,7 @@ import { isLoopbackHost, isShortName } from "./model/host.ts";
 import { portOf, type Join } from "./model/join.ts";
 import type { ConfigLane } from "./model/lane.ts";
 import { isBelowAny, overlaysOf } from "./model/overlay.ts";
-import { environmentWord, siteOf } from "./model/site.ts";
+import { areOneFleet, environmentWord, siteOf } from "./model/site.ts";
 import type { Location } from "./model/source.ts";
 
 export interface LintCoverage {
@@ -67,6 +67,7 @@ export function coverageOf(
         : []),
       ...distinct(lanes.flatMap((lane) => joinsBesidePort(lane, fleet))),
       ...distinct(joinsWithoutServer(fleet)),
+      ...distinct(joinsOnOneMachine(fleet)),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
       ...distinct(otherAgents.flatMap(joinsWithoutAgent)),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
@@ -284,6 +285,28 @@ function joinsWithoutServer(fleet: Fleet): UnreadLocation[] {
         return contact === undefined ? [] : [{ at: contact.join.at, what, join: "fixed" }];
       });
   });
+}
+
+/** Joins to a loopback address that only another environment has, such as 127.0.2.1. No file shows if they share a machine. */
+function joinsOnOneMachine({ agents, contacts }: Fleet): UnreadLocation[] {
+  const claims = agents.flatMap((agent) =>
+    agent.addresses
+      .filter(({ host }) => host.startsWith("127.") && host !== "127.0.0.1")
+      .map(({ host }) => ({ host, agent })),
+  );
+  if (claims.length === 0) return [];
+
+  const byHost = groupBy(claims, ({ host, agent }) => `${agent.product} ${host}`);
+  const what = t`this join leads into another environment if both run on one machine`;
+  return agents.flatMap((joiner) =>
+    contacts.of(joiner).flatMap(({ join: { at, target }, owners }): UnreadLocation[] => {
+      const others =
+        target.kind === "host" && owners.length === 0 ? byHost.get(`${joiner.product} ${target.host}`) : [];
+      return others?.some(({ agent }) => agent.site !== joiner.site && areOneFleet(agent.site, joiner.site))
+        ? [{ at, what, join: "fixed" }]
+        : [];
+    }),
+  );
 }
 
 function unappliedOverlays(files: readonly FileFacts[], agents: readonly Agent[]): UnreadLocation[] {

@@ -64,9 +64,8 @@ export class ChangedValues {
       .flatMap((source) => [...this.edits(source).values()])
       .filter((edited) => addedBy(edited).length > 0);
     const added = new Set(sources.flatMap(this.ofNewEnvironments));
-    if (changed.length + added.size === 0) return [];
 
-    const chains = findChains(sources);
+    const chains = changed.length === 0 ? new Map<ConfigStatement, ChainLink>() : findChains(sources);
     const byValue = new Map<string, ChainLink[]>();
     for (const link of chains.values())
       for (const { text } of link.statement.values) addTo(byValue, text, link);
@@ -76,7 +75,9 @@ export class ChangedValues {
       return this.firstCopy(own, chain, byValue) ?? hardCodedJoin(own, chain) ?? [];
     });
 
-    const kept = keptValues([...chains.values()], ({ statement }) => added.has(statement));
+    // A cluster's name may lead to the datacenter by a shorter chain than to the tag.
+    const joins = added.size === 0 ? [] : [...findChains(sources, "join").values()];
+    const kept = keptValues(joins, ({ statement }) => added.has(statement));
     return [...edited, ...kept.map((each) => keptFinding(each, this.shownPath))];
   }
 

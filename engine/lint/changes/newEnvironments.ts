@@ -21,9 +21,8 @@ export interface KeptValue {
   readonly original: ChainLink;
 }
 
-/** Each value once for each new environment. */
-export function keptValues(links: readonly ChainLink[], isNew: (link: ChainLink) => boolean): KeptValue[] {
-  const joins = links.filter(({ goal }) => goal === "join");
+/** One value for each variable of a new environment, however many files set it. */
+export function keptValues(joins: readonly ChainLink[], isNew: (link: ChainLink) => boolean): KeptValue[] {
   const old = groupBy(
     joins.filter((link) => !isNew(link)),
     ({ name }) => withoutEnvironment(name),
@@ -47,8 +46,8 @@ export function keptValues(links: readonly ChainLink[], isNew: (link: ChainLink)
     );
   });
 
-  const byValue = groupBy(kept, ({ own, value }) => `${environmentOf(own)} ${value.text}`);
-  return [...byValue.values()].flatMap((same) => same.slice(0, 1));
+  const byName = groupBy(kept, ({ own }) => `${environmentOf(own)} ${own.name}`);
+  return [...byName.values()].flatMap((same) => same.slice(0, 1));
 }
 
 /** Equal for the values that one environment gives to one join setting. */

@@ -44,12 +44,12 @@ const DOCUMENTATION = /(?:^|\/)readme[^/]*$|\.(?:md|rst|adoc|html)\.\w+$/i;
 const DEPTH_MAX = 6;
 
 /** For each statement that leads to a setting, the first link of its shortest chain. Searches breadth first. */
-export function findChains(all: readonly SourceText[]): ReadonlyMap<ConfigStatement, ChainLink> {
+export function findChains(all: readonly SourceText[], only?: Goal): ReadonlyMap<ConfigStatement, ChainLink> {
   const sources = all.filter((source) => !isDocumentation(source));
   const chains = new Map<ConfigStatement, ChainLink>();
   const seenNames = new Set([...NEVER_FOLLOWED].flatMap((name) => [name, `${name}[]`]));
 
-  const settings = flattened(sources, settingsIn);
+  const settings = flattened(sources, settingsIn).filter(({ goal }) => goal === (only ?? goal));
   // Of two chains of equal length, the one to a join wins.
   let links = [
     ...settings.filter(({ goal }) => goal === "join"),

@@ -68,15 +68,13 @@ export function filterFindings(
   return { all, fingerprints: prints, suppressed, known, stale, fresh: blameEdits(fresh, edited) };
 }
 
-/** Reports each edit once: drops the finding on a conflict's unedited side, and change warnings beside an error. */
+/** Reports each edit once: drops the finding on a conflict's unedited side, and change warnings beside a rule's. */
 function blameEdits(findings: readonly LintFinding[], edited: readonly LintFinding[]): LintFinding[] {
   const byLine = groupBy(edited, lineOf);
   return findings.filter((finding) => {
     const here = byLine.get(lineOf(finding));
     if (here === undefined) return otherSideOf(finding, byLine) === undefined;
-    return (
-      !isAboutChange(finding) || !here.some((other) => other.severity === "error" && !isAboutChange(other))
-    );
+    return !isAboutChange(finding) || !here.some((other) => isErrorOrWarning(other) && !isAboutChange(other));
   });
 }
 

@@ -232,6 +232,13 @@ describe("an environment that is new since the base commit", () => {
   it.each<[string, Files, string, string, number]>([
     ["the tag", JOIN, 'size = 3\nfleet = "blue"\n', 'size = 5\nfleet = "blue"\n', 2],
     ["one of the seeds", SEEDS, "seeds:\n- 10.1.0.1\n- 10.1.0.2\n", "seeds:\n- 10.2.0.1\n- 10.1.0.2\n", 3],
+    [
+      "a tag that names the datacenter too",
+      { ...JOIN, "a.tpl": 'datacenter = "${site}"', "a.tf": "fleet = var.site" },
+      "site: blue\n",
+      "site: blue\n",
+      1,
+    ],
     ["a seed's name", SEEDS, "seeds: [mesh.example.net]\n", "seeds: [mesh.example.net]\n", 1],
   ])("is reported if it keeps %s", (_, join, old, copy, line) => {
     const base = { ...join, "staging/vars.yml": old };
