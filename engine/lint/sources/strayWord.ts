@@ -12,6 +12,7 @@ export const STRAY_WORD = "stray word";
 const PLAIN = /^\/?\w[\w./:=,-]*(?<![=:.])$/;
 /** Ansible's `shell` and `command` take these out of the line. */
 const OF_ANSIBLE = /^(?:chdir|creates|removes|executable|warn)=/;
+const LINKING = /^(?:and|or|with|without)$/;
 
 /** Whether the word at `index`, which follows `flag` and its value, is surely an argument of the agent. */
 export function isStray(
@@ -24,8 +25,9 @@ export function isStray(
   if (!PLAIN.test(word) || OF_ANSIBLE.test(word) || isPlaceholderAddress(word)) return false;
   if (!words.slice(0, index).every(isWhole)) return false;
 
-  // In a sentence, such as "consul agent -dev has failed", plain words go on.
-  const isAmongFlags = next === undefined ? flag.kind !== "switch" : next.startsWith("-");
+  // In a sentence, such as "consul agent -dev has failed", plain words follow the command.
+  const isAmongFlags =
+    next === undefined ? flag.kind === "list" : next.startsWith("-") && !LINKING.test(word);
   const isValue = /^(?:true|false)$|[\d./=]/.test(word);
   return isAmongFlags || isValue || flagOf(product, word) !== undefined;
 }

@@ -35,6 +35,8 @@ it.each([
   ["start.sh", "consul agent -bind `ip route get 1.1.1.1` -server"],
   ["start.sh", "consul agent -bind $(pick $(hostname) eth0) -server"],
   ["start.sh", 'die "consul agent -server has failed"'],
+  ["start.sh", 'die "nomad agent -config /etc/nomad.d failed"'],
+  ["start.sh", 'usage "run consul agent -dev or -server"'],
   ["start.sh", "docker run fen/consul agent -server eth0 -ui"],
   ["start.sh", "consul agent -server MORE_FLAGS"],
   ["tasks/main.yml", "- shell: consul agent -data-dir=/opt/consul chdir=/opt creates=/opt/consul/raft"],
