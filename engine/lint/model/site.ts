@@ -234,11 +234,24 @@ export function exampleFolders(paths: readonly string[]): ReadonlySet<string> {
     const parent = folderOf(folder);
     byParent.set(parent, (byParent.get(parent) ?? new Set()).add(folder));
   }
-  const labs = foldersWith(/^vagrantfile$/i, paths);
-  return new Set([
-    ...[...byParent.values()].filter((folders) => folders.size >= EXAMPLES_MIN).flatMap((f) => [...f]),
-    ...(labs.size > 1 ? labs : []),
-  ]);
+  const labs = [...foldersWith(/^vagrantfile$/i, paths)];
+  const collections = [...byParent.values()]
+    .filter(({ size }) => size >= EXAMPLES_MIN)
+    .map((all) => [...all]);
+  return new Set([...collections, ...(labs.length > 1 ? [labs] : [])].flatMap(withoutEnvironments));
+}
+
+/** Leaves out folders that differ only by their environment, such as `prod/mesh` and `staging/mesh`, if most do. */
+function withoutEnvironments(folders: readonly string[]): readonly string[] {
+  const rest = (folder: string): string =>
+    folder
+      .split("/")
+      .filter((name) => environmentWord(name) === undefined)
+      .join("/");
+  const copies = [...groupBy(folders, rest).values()]
+    .filter((alike) => alike.length > 1 && alike.some((folder) => folder.split("/").some(isRealEnvironment)))
+    .flat();
+  return copies.length * 2 >= folders.length ? folders.filter((folder) => !copies.includes(folder)) : folders;
 }
 
 /** The subfolders that contain a file with that name. */

@@ -43,3 +43,13 @@ it("each of several Vagrantfiles has machines of its own; a single one is a part
   expect(siteOf("labs/web/consul.hcl", exampleFolders(labs))).toBe("labs/web/");
   expect(siteOf("labs/web/consul.hcl", exampleFolders(labs.slice(1)))).toBe("");
 });
+
+it("takes environments for no collection of examples, even if each has a README or a Vagrantfile", () => {
+  const stages = ["prod-eu", "prod-us", "staging", "dev", "qa", "test"].map(
+    (name) => `envs/${name}/README.md`,
+  );
+  expect(exampleFolders(stages).size).toBe(0);
+  expect([...exampleFolders(["mesh/Vagrantfile", "staging/mesh/Vagrantfile", "db/Vagrantfile"])]).toEqual([
+    "db",
+  ]);
+});
