@@ -46,6 +46,8 @@ export class MergedSerf {
       await serf.start(host, { name: this.nameOf(host), tags: {}, args: ["-snapshot=serf.snapshot"] });
       if (!host.endsWith("1")) await serf.serf(host, "join", serf.address(`${host[0]}1`));
     }
+    // Each join moves a pool's clock. In a pool that has run for a while, there have been many.
+    for (let joins = 0; joins < 8; joins += 1) await serf.serf("a3", "join", serf.address("a1"));
     await serf.everywhere(HOSTS, "two pools", (host) => this.hasOwnSideOnly(host));
 
     const driven = { ...serf.driven(HOSTS, { SNAPSHOT: "serf.snapshot" }), member: this.nameOf };
@@ -53,7 +55,7 @@ export class MergedSerf {
     await this.operator.observe(serf.address("a1"));
     await this.headline(/healthy/);
     await serf.stays(HOSTS, "two pools", (host) => this.hasOwnSideOnly(host), WATCHED_MS);
-    await serf.serf("b1", "join", serf.address("a2"));
+    await serf.serf("a2", "join", serf.address("b1"));
     await this.headline(/merged/);
   }
 

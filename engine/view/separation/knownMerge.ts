@@ -80,7 +80,8 @@ export function isClean({ isRead, stillLists }: SideState): boolean {
 
 /** Whether both are about the same agents. A server is `srv-1` in its LAN pool, and `srv-1.dc1` in the WAN pool. */
 export function areOneMerge(one: KnownMerge, other: KnownMerge): boolean {
-  const [here, there] = [one.datacenters, other.datacenters];
+  const here = one.datacenters;
+  const there = other.datacenters;
   if (here.length > 0 && there.length > 0 && !here.some((name) => there.includes(name))) return false;
 
   const namesOf = ({ members }: KnownSide): string[] =>
@@ -89,7 +90,8 @@ export function areOneMerge(one: KnownMerge, other: KnownMerge): boolean {
     const names = new Set(namesOf(a));
     return namesOf(b).some((name) => names.has(name));
   };
-  const [[a, b], [c, d]] = [one.sides, other.sides];
+  const [a, b] = one.sides;
+  const [c, d] = other.sides;
   return (overlap(a, c) && overlap(b, d)) || (overlap(a, d) && overlap(b, c));
 }
 
@@ -159,7 +161,8 @@ function readSides(merge: KnownMerge, view: PoolView) {
     if (rows[0].includes(list.member ?? -1)) return 0;
     if (rows[1].includes(list.member ?? -1)) return 1;
     const [a = 0, b = 0] = rows.map((ids) => ids.filter((id) => isActive(stateOf(list.states[id]))).length);
-    return a === b ? undefined : a > b ? 0 : 1;
+    if (a === b) return undefined;
+    return a > b ? 0 : 1;
   };
 
   const lists = view.reporters.flatMap((list) => {
@@ -174,6 +177,7 @@ function readSides(merge: KnownMerge, view: PoolView) {
   });
 
   const [runsA, runsB] = rows.map((ids) => ids.some((id) => isActive(stateOf(view.columns.state[id]))));
-  const near: SideIndex = runsA === runsB ? (lists[0]?.side ?? 0) : runsA ? 0 : 1;
+  const running: SideIndex = runsA === true ? 0 : 1;
+  const near = runsA === runsB ? (lists[0]?.side ?? 0) : running;
   return { view, lists, near, isMixed: runsA === true && runsB === true };
 }

@@ -81,7 +81,8 @@ function toConfirmUnread({ journal }: RunbookContext, step: StepId): Partial<Ste
   if (side === undefined || hasStatement(journal, step)) return {};
 
   const { names, poolKind, poolType } = journal.case;
-  const [here, there] = [names[otherSide(side)], names[side]];
+  const here = names[otherSide(side)];
+  const there = names[side];
   return {
     ...confirmationCheck(
       false,
