@@ -103,7 +103,7 @@ export function track(
   const pending: Pending[] = [];
   const events: IncidentEvent[] = [];
 
-  // First, each new problem opens an incident, joins an open one (`own`), or stays pending until it has lasted.
+  // Each new problem opens an incident, joins an open one (`own`), or stays pending until it has lasted.
   for (const problem of report.problems.filter((each) => opens(each, before.rowsRead))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
@@ -139,20 +139,7 @@ export function track(
     events.push(isTold ? { kind: "changed", incident: event.incident, problem } : event);
   }
 
-  // Then the incidents without any symptom left end, unless a pending symptom may be about to continue them.
-  const lasting: Incident[] = [];
-  for (const known of open.values()) {
-    const incident = readAgain(afterOutage(afterSeparation(known, report), report), report, nowMs);
-    if (isGivenUp(known, before.merges ?? [], report, nowMs))
-      events.push({ kind: "ended", incident: known, endedAtMs: nowMs, isUnlisted: true });
-    else if (incident.symptoms.length > 0) lasting.push(incident);
-    else if (pending.some((each) => belongsTo(known, each))) lasting.push(known);
-    else events.push(end(known, report, nowMs));
-
-    if (incident.unreadSinceMs !== undefined && known.unreadSinceMs === undefined)
-      events.push({ kind: "unread", incident });
-  }
-
+  const { lasting, ends } = endRecovered([...open.values()], { ...before, pending }, report, nowMs);
   return {
     tracking: {
       watch,
@@ -162,8 +149,32 @@ export function track(
       accepted: withoutLapsed(before.accepted ?? [], report, nowMs),
       merges: mergesAfter(before.merges ?? [], report),
     },
-    events,
+    events: [...events, ...ends],
   };
+}
+
+/** Ends the incidents without any symptom left, unless a pending symptom may be about to continue them. */
+function endRecovered(
+  open: readonly Incident[],
+  { pending, merges = [] }: Tracking,
+  report: Report,
+  nowMs: number,
+): { lasting: Incident[]; ends: IncidentEvent[] } {
+  const lasting: Incident[] = [];
+  const ends: IncidentEvent[] = [];
+
+  for (const known of open) {
+    const incident = readAgain(afterOutage(afterSeparation(known, report), report), report, nowMs);
+    if (isGivenUp(known, merges, report, nowMs))
+      ends.push({ kind: "ended", incident: known, endedAtMs: nowMs, isUnlisted: true });
+    else if (incident.symptoms.length > 0) lasting.push(incident);
+    else if (pending.some((each) => belongsTo(known, each))) lasting.push(known);
+    else ends.push(end(known, report, nowMs));
+
+    if (incident.unreadSinceMs !== undefined && known.unreadSinceMs === undefined)
+      ends.push({ kind: "unread", incident });
+  }
+  return { lasting, ends };
 }
 
 /** The worst of the report's problems that are part of the incident. */

@@ -113,7 +113,8 @@ function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge 
   // The user has chosen the sides of a runbook. Otherwise a side keeps its place, whichever the detector names first.
   const [a, b] = now.sides;
   const isSwapped = !a.members.some((name) => before.sides[0].members.includes(name));
-  const sides = before.cure === undefined ? (isSwapped ? ([b, a] as const) : now.sides) : before.sides;
+  const inPlace = isSwapped ? ([b, a] as const) : now.sides;
+  const sides = before.cure === undefined ? inPlace : before.sides;
   return { ...before, sides, untilMs: now.untilMs, finding: now.finding };
 }
 

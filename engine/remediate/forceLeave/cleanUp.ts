@@ -26,7 +26,7 @@ import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
 import { isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
-import { factsOfMember } from "../../view/separation/leaveFacts.ts";
+import { factsOfMember } from "../../view/cluster/leaveFacts.ts";
 import {
   refusalWords,
   refuseForceLeave,

@@ -7,7 +7,7 @@
  */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, raftProductOf } from "../../base/products.ts";
-import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "./wholeCluster.ts";
 import { forbidsCut } from "../kinds/findingKinds.ts";
 import { reportedState } from "../members/beliefs.ts";
 import { isServer } from "../members/datacenters.ts";
@@ -31,8 +31,8 @@ import {
   type LeaveFacts,
   type LeaveRefusal,
   type ListedAs,
-} from "./mayForceLeave.ts";
-import { copyNotice } from "./safeRemedies.ts";
+} from "../separation/mayForceLeave.ts";
+import { copyNotice } from "../separation/safeRemedies.ts";
 
 /** The facts about one member. With `whole`, its entries in the cluster's other pools count too, such as the WAN pool. */
 export function factsOfMember(place: MemberRef, whole?: WholeCluster): LeaveFacts {

@@ -1,6 +1,6 @@
 /**
  * Answers "may this member be force-left?" for the dashboard's button, the command for one member, the cleanup of failed
- * clients, and the scripts for a side. They gather the facts (for a live pool, with `leaveFacts.ts`), and show the words
+ * clients, and the scripts for a side. They gather the facts (for a live pool, with `../cluster/leaveFacts.ts`), and show the words
  * of `REFUSALS`:
  *
  *     web-7 can't be force-left: srv-2 still lists it as alive. Check the network, or wait until …

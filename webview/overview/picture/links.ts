@@ -162,16 +162,15 @@ function plainLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described 
 /** The first of `merges` that names a member of the group. A merge that names no members is matched by datacenter. */
 function mergeAbout({ view, ids, datacenter }: DrawnGroup, merges: readonly Problem[]): Problem | undefined {
   const members = new Set(ids);
-  return merges.find(({ live, subject, merge }) =>
-    merge !== undefined && live === undefined
-      ? isPoolOf(merge, view) &&
-        rowsOfSides(merge, view)
-          .flat()
-          .some((id) => members.has(id))
-      : live === undefined || live.finding.members.length === 0
-        ? placesOf(subject).includes(datacenter)
-        : live.view === view && live.finding.members.some((id) => members.has(id)),
-  );
+  const hasOneOf = (named: readonly number[]): boolean => named.some((id) => members.has(id));
+
+  return merges.find(({ live, subject, merge }) => {
+    if (merge !== undefined && live === undefined)
+      return isPoolOf(merge, view) && hasOneOf(rowsOfSides(merge, view).flat());
+    if (live === undefined || live.finding.members.length === 0)
+      return placesOf(subject).includes(datacenter);
+    return live.view === view && hasOneOf(live.finding.members);
+  });
 }
 
 /** The link between two sides within one datacenter that have, or may have, merged. */
