@@ -4,15 +4,17 @@
  *
  * Invariant: they only add accepts. They never flush, reload or enable a firewall.
  * Invariant: they come before the host's own drops, but after Lanekeeper's blocks, which drop a packet earlier.
- * Invariant: a second run changes nothing.
+ * Invariant: a second run changes nothing, and the undo removes all that they added.
+ * Invariant: they never say that a port is open. Only a packet from another host can show that.
  * Invariant: they fail if the host has another firewall that drops by default, and lacks them. A packet must pass all.
  */
-import { formatCidr } from "../../../base/address.ts";
+import { formatAddress, formatCidr } from "../../../base/address.ts";
 import { msg, term, type Message } from "../../../base/message.ts";
 import type { AllowFormat } from "../../../view/separation/commandSheet.ts";
 import { familyOf } from "../cidrs.ts";
 import { fingerprint } from "../plainText.ts";
 import type { Opening } from "./openings.ts";
+import { findUfwObstacle } from "./ufwSkips.ts";
 
 export interface AcceptRules {
   readonly lines: readonly string[];
@@ -21,7 +23,11 @@ export interface AcceptRules {
 }
 
 /** One format's lines for a `RuleSet`. `isApplied` is a command that fails if the host doesn't use that firewall. */
-type Written = Pick<AcceptRules, "lines" | "undo"> & { readonly isApplied: string };
+interface Written extends Pick<AcceptRules, "lines" | "undo"> {
+  readonly isApplied: string;
+  /** Lines that look for what else keeps this firewall from taking the rules. */
+  readonly check?: readonly string[];
+}
 
 /** The rules of one address family. */
 interface RuleSet {
@@ -43,14 +49,16 @@ const FORMATS: Readonly<Record<AllowFormat, (set: RuleSet) => Written>> = {
 export const HOW_LONG_RULES_LAST: Readonly<Record<AllowFormat, Message>> = {
   nftables: msg`The rules last until a reload or reboot. To keep them, add them to the host's nftables.conf.`,
   iptables: msg`The rules last until a reload or reboot. To keep them, save them as you do the host's other rules.`,
-  ufw: msg`ufw keeps the rules after a reboot. The undo also removes an equal rule that you had before.`,
+  ufw: msg`ufw keeps the rules after a reboot.`,
   firewalld: msg`The rules last until a reload or reboot. To keep them, run them again with ${term("`--permanent`")}.`,
 };
 
+/** `host` is the address of the one host that gets these rules, for the command that tests them. */
 export function acceptRules(
   format: AllowFormat,
   openings: readonly Opening[],
   calledPorts: readonly number[],
+  host = "THIS_HOST",
 ): AcceptRules {
   const sets = ([4, 6] as const).flatMap((family) => {
     const rules = openings.flatMap((opening) => rulesOf(opening, family));
@@ -61,16 +69,34 @@ export function acceptRules(
 
   const check = [
     "# Another firewall may drop these packets too.",
-    "other=",
+    format === "ufw" ? "other= obstacle=" : "other=",
     ...written.map(({ isApplied }) => `${isApplied} || other='its own firewall'`),
+    ...written.flatMap((each) => each.check ?? []),
     ...sets.flatMap((set) => findOthers(format, set)),
-    `[ -z "$other" ] || { echo "Not open yet: this host needs these rules for $other." >&2; false; }`,
+    `if [ "$other" ]; then echo "Not open yet: this host needs these rules for $other." >&2; false`,
+    ...(format === "ufw" ? [`elif [ "$obstacle" ]; then echo "${UFW_SKIPPED}" >&2; false`] : []),
+    `else echo "${whatWasAdded(format, sets, host)}"; fi`,
   ];
   return {
     lines: [...written.flatMap(({ lines }) => lines), ...check],
     checkLength: check.length,
     undo: written.flatMap(({ undo }) => undo),
   };
+}
+
+const UFW_SKIPPED =
+  "Not open yet: ufw skipped a rule, because it has an equal one. In the way is: $obstacle. Find that with 'ufw status numbered', and delete or move it.";
+
+/** `check-pool` tests a gossip port over both protocols, and `nc` any other. */
+function whatWasAdded(format: AllowFormat, sets: readonly RuleSet[], host: string): string {
+  const rules = sets.flatMap((set) => set.rules);
+  const added = new Set(rules.map(({ protocol, port }) => `${port}/${protocol}`));
+  const tests = [...new Set(rules.map(({ port }) => port))].map((port) =>
+    added.has(`${port}/udp`)
+      ? `'lanekeeper check-pool ${formatAddress({ ip: host, port })}'`
+      : `'nc -vzw 3 ${host} ${port}'`,
+  );
+  return `Added to ${format}, unless it had them: rules that accept ${[...added].join(", ")}. To test the path, run ${tests.join(" and ")} on a host that they admit.`;
 }
 
 /** Each line sets `other` to a firewall that drops by default, and lacks the rules. ufw works through iptables. */
@@ -112,7 +138,8 @@ function rulesOf({ from: ranges, ports, protocols }: Opening, family: 4 | 6): Ru
 
 /**
  * An accept doesn't overrule another chain's drop, so the rules go into each of the host's input chains. Those of
- * firewalld and iptables are left alone: iptables can't read its table any more once it has such a rule.
+ * firewalld and iptables are left alone: iptables can't read its table any more once it has such a rule. A chain with
+ * one of iptables' names, such as `ip filter INPUT`, is the host's own if iptables can't list it.
  */
 function nftables({ family, tag, rules, calledPorts }: RuleSet): Written {
   const ip = ipFor(family);
@@ -124,13 +151,15 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): Written {
   ];
   const inEachChain = (lines: readonly string[]): string[] => [
     `nft list chains | awk '$1 == "table" { t = $2 " " $3 } $1 == "chain" { c = $2 } /filter hook input/ { print t, c }' |`,
-    `  grep -E '^(inet|${ip}) ' | grep -Ev '^inet firewalld |^${ip} (filter|mangle|security) INPUT$' | while read -r chain; do`,
+    `  grep -E '^(inet|${ip}) ' | grep -v '^inet firewalld ' | while read -r chain; do`,
     ...lines.map((line) => `    ${line}`),
     "  done",
   ];
 
   return {
     lines: inEachChain([
+      `table=$(echo "$chain" | sed -En 's/^${ip} (filter|mangle|security) INPUT$/\\1/p')`,
+      `[ "$table" ] && ${iptablesFor(family)}-nft -w -t "$table" -S INPUT >/dev/null 2>&1 && continue`,
       `nft list chain "$chain" | grep -q ${tag} && continue`,
       ...matches.map((match) => `nft insert rule "$chain" '${match} accept comment "${tag}"'`),
     ]),
@@ -141,38 +170,62 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): Written {
   };
 }
 
-/** Under ufw, Lanekeeper's blocks are reached from INPUT, so an accept at its top would overrule them. */
+/**
+ * Under ufw, Lanekeeper's blocks are reached from INPUT, so an accept at its top would overrule them. If nftables has
+ * written to INPUT, iptables can still add rules there, but can no longer list them.
+ */
 function iptables({ family, tag, rules, calledPorts }: RuleSet): Written {
   const program = iptablesFor(family);
-  const matches = [
-    ...rules.map(({ protocol, port, from }) => `-s ${from.join(",")} -p ${protocol} --dport ${port}`),
-    ...calledPorts.map((port) => `-p tcp --sport ${port} -m conntrack --ctstate ESTABLISHED`),
-  ];
+  const accept = `-m comment --comment ${tag} -j ACCEPT`;
+  const matchOf = ({ protocol, port }: RuleSet["rules"][number], from: string): string =>
+    `-s ${from} -p ${protocol} --dport ${port}`;
+  const replies = calledPorts.map((port) => `-p tcp --sport ${port} -m conntrack --ctstate ESTABLISHED`);
+  const matches = [...rules.map((rule) => matchOf(rule, rule.from.join(","))), ...replies];
+  const deleteAll = (match: string): string =>
+    `while ${program} -w -D INPUT ${match} ${accept} 2>/dev/null; do :; done`;
+  const canList = `${program} -w -S INPUT >/dev/null`;
 
   return {
     lines: [
-      `if ! ${usesUfw(family)} && ! ${program} -w -S INPUT | grep -q ${tag}; then`,
-      ...matches.map((match) => `  ${program} -w -I INPUT ${match} -m comment --comment ${tag} -j ACCEPT`),
+      `if ${canList} && ! ${usesUfw(family)} && ! ${program} -w -S INPUT | grep -q ${tag}; then`,
+      ...matches.map((match) => `  ${program} -w -I INPUT ${match} ${accept}`),
       "fi",
     ],
     isApplied: `${program} -w -S INPUT | grep -q ${tag}`,
-    undo: [`${program} -w -S INPUT | sed -n '/${tag}/s/^-A/-D/p' | xargs -r -L 1 ${program} -w`],
+    check: [
+      `${canList} 2>&1 || ! nft list chain ${ipFor(family)} filter INPUT >/dev/null 2>&1 || other=nftables`,
+    ],
+    // A rule can be deleted by its text even where it can't be listed.
+    undo: [
+      ...rules.map(
+        (rule) => `for from in ${rule.from.join(" ")}; do ${deleteAll(matchOf(rule, '"$from"'))}; done`,
+      ),
+      ...replies.map(deleteAll),
+      `[ "$(id -u)" = 0 ] || { echo "Nothing was removed: run this as root." >&2; false; }`,
+    ],
   };
 }
 
-/** ufw accepts replies by itself, and skips a rule that it has. While it is off, its rules do nothing. */
+/**
+ * ufw accepts replies by itself. While it is off, its rules do nothing. With the comment, `ufw delete` spares an equal
+ * rule that the host had before.
+ */
 function ufw({ family, tag, rules }: RuleSet): Written {
-  const allows = rules.flatMap(({ protocol, port, from }) =>
-    from.map((range) => `allow from ${range} to any port ${port} proto ${protocol}`),
+  const admitted = rules.flatMap(({ protocol, port, from }) =>
+    from.map((range) => [range, protocol, port] as const),
+  );
+  const allows = admitted.map(
+    ([range, protocol, port]) => `allow from ${range} to any port ${port} proto ${protocol} comment ${tag}`,
   );
   return {
-    lines: allows.map((allow) => `ufw prepend ${allow} comment ${tag}`),
+    lines: allows.map((allow) => `ufw prepend ${allow}`),
     isApplied: usesUfw(family),
+    check: findUfwObstacle(iptablesFor(family), `${family === 4 ? "ufw" : "ufw6"}-user-input`, admitted),
     undo: allows.map((allow) => `ufw delete ${allow}`),
   };
 }
 
-/** So does firewalld. Members may arrive in any zone that is in use. */
+/** firewalld accepts replies by itself too. Members may arrive in any zone that is in use. */
 function firewalld(set: RuleSet): Written {
   const inEachZone = (task: "add" | "remove"): string[] => [
     "for zone in $({ firewall-cmd --get-default-zone; firewall-cmd --get-active-zones; } | cut -d ' ' -f 1 | sort -u); do",

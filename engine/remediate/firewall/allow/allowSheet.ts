@@ -1,5 +1,5 @@
 /** The answer to "which ports must be open?", for a whole cluster or for one path: the rules for each kind of host. */
-import { formatCidr } from "../../../base/address.ts";
+import { formatCidr, parseIp } from "../../../base/address.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { series, t, textOf } from "../../../base/message.ts";
 import { familyOf, PRODUCTS, type ProductId } from "../../../base/products.ts";
@@ -84,6 +84,8 @@ function rulesAtEnd(
   // A host that drops all of the cluster's packets also drops the answers to its own requests.
   const calledPorts = isOneWay(path) ? [] : tcpPortsOf(all);
 
+  const address = parseIp(hosts[0]?.ip ?? "");
+
   // Where the problem names one end, that one is more likely at fault.
   const isFallback = end === "far" && path.to.length === 0;
   return {
@@ -92,7 +94,12 @@ function rulesAtEnd(
       ? t`If that doesn't help, on ${hostsOf(group)}, as root`
       : t`On ${hostsOf(group)}, as root`,
     ...(isFallback && { isFallback }),
-    ...acceptRules(format, openings, calledPorts),
+    ...acceptRules(
+      format,
+      openings,
+      calledPorts,
+      address.ok && hosts.length === 1 ? address.value : undefined,
+    ),
   };
 }
 
