@@ -63,11 +63,12 @@ export const ALARM_FORMATS = {
       },
     ],
   },
-  // Members choose their names, and `<!channel>` would notify a whole channel.
+  // Members choose their names, and `<!channel>` would notify a whole channel. With markup, `web_1_a` would be in italics.
   slack: {
     ends: "posted",
     body: ({ text }) => ({
       text: text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
+      mrkdwn: false,
     }),
   },
   // A workflow of Teams takes an Adaptive Card. Unlike a TextBlock, a TextRun doesn't read Markdown.

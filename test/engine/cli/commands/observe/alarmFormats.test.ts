@@ -5,9 +5,10 @@ import { parseEarlierAlerts } from "../../../../../engine/cli/commands/observe/e
 const text = "<!channel> & [this](https://example.org) joined";
 const alarm = { pool: "dc1", text, finding: undefined, labels: {}, startsAtMs: 0, endsAtMs: 1 };
 
-it("a member's name notifies no channel in Slack", () => {
+it("a member's name notifies no channel in Slack, and formats no text", () => {
   expect(ALARM_FORMATS.slack.body(alarm)).toEqual({
     text: "&lt;!channel&gt; &amp; [this](https://example.org) joined",
+    mrkdwn: false,
   });
 });
 
