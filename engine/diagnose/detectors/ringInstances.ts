@@ -28,6 +28,7 @@ export const ringInstances: Detector = {
     yield* rings.flatMap((ring) => tooFewReplicas(ring, all));
     yield* rings.flatMap(inKubernetes);
     yield* rings.flatMap(leftTogether);
+    yield* rings.flatMap(oneTakesWrites);
     yield* unhealthy(
       rings.filter((ring) => ring.page === undefined && !unusable.includes(ring)),
       unusable.flatMap(({ idle }) => idle),
@@ -45,7 +46,7 @@ interface PodState {
 }
 
 interface Ring extends SeenRing {
-  /** The instances that take no writes. Those without `isDown` may just be starting or stopping. */
+  /** The instances that don't work. Those without `isDown` may just be starting or stopping. */
   readonly idle: readonly (Member & PodState & { readonly isDown: boolean })[];
   /** The active instances whose members run. */
   readonly working: readonly Member[];
@@ -172,7 +173,7 @@ function unhealthy(rings: readonly Ring[], told: readonly Member[], { evidence }
 }
 
 function awayFrom({ takesWrites, idle }: Ring): Ring["idle"] {
-  return takesWrites ? idle.filter(({ isJoining }) => !isJoining) : [];
+  return takesWrites ? writersOf(idle).filter(({ isJoining }) => !isJoining) : [];
 }
 
 function deadAmong(members: readonly Member[], evidence: Evidence): DeadInstance[] {
@@ -228,6 +229,43 @@ function leftTogether(ring: Ring): Detection[] {
   ];
 }
 
+/** Without the replication factor, as in gossip, only this many read-only ingesters are a sure enough sign. */
+function oneTakesWrites(ring: Ring): Detection[] {
+  const { from, takesWrites, replicas, instances } = ring;
+  const readOnly = readOnlyOf(instances);
+  if (!takesWrites || replicas !== undefined || readOnly.length < 2 || failsWrites(ring)) return [];
+  const { all, areZones } = placesOf(ring);
+  if (all > 1) return [];
+
+  const rest = areZones ? msg`Only one zone takes writes.` : msg`Only one ingester takes writes.`;
+  return [
+    {
+      id: "strayInstance/readOnly",
+      kind: "strayInstance",
+      subject: aboutMembers(readOnly),
+      certainty: "likely",
+      sentence: msg`${aboutReadOnly(readOnly)} ${rest} They may fail, unless the replication factor is 1.`,
+      evidence: [from],
+      checks: [msg`give a distributor's URL, which shows the replication factor`],
+      members: readOnly,
+      isReadOnly: true,
+    },
+  ];
+}
+
+/** Distributors leave read-only ingesters out. Source: dskit ring/ring.go, filterOutReadOnlyInstances. */
+function writersOf<Instance extends Member>(instances: readonly Instance[]): Instance[] {
+  return instances.filter(({ isReadOnly }) => !isReadOnly);
+}
+
+function readOnlyOf(instances: readonly Member[]): Member[] {
+  return instances.filter(({ isReadOnly }) => isReadOnly).sort((a, b) => compareNames(a.name, b.name));
+}
+
+function aboutReadOnly(readOnly: readonly Member[]): Message {
+  return readOnly.length === 0 ? "" : msg`${namesOf(readOnly)} ${readOnly.length}{is|are} read-only.`;
+}
+
 function evidenceFor(instances: Ring["idle"]): Message[] {
   return instances.slice(0, EVIDENCE_MAX).map(({ name, ip, seen }) => msg`${name} (${ip}): ${seen}`);
 }
@@ -239,7 +277,9 @@ function inKubernetes(ring: Ring): Detection[] {
 
   // With an unknown replication factor, any instance that is missing may cost writes.
   const isNeeded = ring.takesWrites && replicas === undefined;
-  const missed = idle.filter(({ isDown, hasNoTokens }) => isDown || (isNeeded && !hasNoTokens));
+  const missed = idle.filter(
+    ({ isDown, hasNoTokens, isReadOnly }) => isDown || (isNeeded && !hasNoTokens && !isReadOnly),
+  );
 
   return [false, true].flatMap((areGone): Detection[] => {
     const members = missed.filter(({ isGone, isDown }) => (isGone && isDown) === areGone);
@@ -320,8 +360,11 @@ function placesOf({ instances, idle }: Readonly<Record<"instances" | "idle", rea
   const zones = new Set(instances.map(({ zone = "" }) => zone));
   const areZones = zones.size > 1 && !zones.has("");
   const count = (some: readonly Member[]): number =>
-    new Set(some.filter(({ hasNoTokens }) => !hasNoTokens).map(({ name, zone }) => (areZones ? zone : name)))
-      .size;
+    new Set(
+      writersOf(some)
+        .filter(({ hasNoTokens }) => !hasNoTokens)
+        .map(({ name, zone }) => (areZones ? zone : name)),
+    ).size;
   return { all: count(instances), down: count(idle), areZones };
 }
 
@@ -332,7 +375,7 @@ function placesOf({ instances, idle }: Readonly<Record<"instances" | "idle", rea
 function failsWrites(ring: Ring): boolean {
   const { takesWrites, replicas, idle, instances } = ring;
   if (!takesWrites) return false;
-  if (replicas === undefined) return idle.length === instances.length;
+  if (replicas === undefined) return writersOf(idle).length === writersOf(instances).length;
 
   const { all, down } = placesOf(ring);
   return Math.min(all, replicas) - down < majority(replicas);
@@ -347,9 +390,10 @@ function aboutWrites(ring: Ring): Message {
   const { takesWrites, replicas, instances, idle } = ring;
   if (!takesWrites || failsWrites(ring)) return "";
 
-  const active = instances.length - idle.length;
+  const { length: writers } = writersOf(instances);
+  const active = writers - writersOf(idle).length;
   if (replicas === undefined)
-    return msg`${active} of ${instances.length} ingesters ${active}{is|are} active. Writes may fail: the replication factor wasn't read.`;
+    return msg`${active} of ${writers} ingesters ${active}{is|are} active. Writes may fail: the replication factor wasn't read.`;
   return placesOf(ring).areZones
     ? msg`With zone-aware replication, writes still have enough replicas (replication factor ${replicas}).`
     : msg`Writes still have enough replicas (replication factor ${replicas}).`;
@@ -358,7 +402,11 @@ function aboutWrites(ring: Ring): Message {
 function tooFewReplicas(ring: Ring, { evidence }: Pools): Detection[] {
   if (!failsWrites(ring)) return [];
 
-  const { from, page, instances, replicas, idle: members } = ring;
+  const { from, page, instances, replicas, idle } = ring;
+  const readOnly = readOnlyOf(instances);
+  const isOnlyReadOnly = readOnly.length > 0 && writersOf(idle).length === 0;
+  // A read-only ingester that is leaving is being scaled down, and needn't be started again.
+  const members = isOnlyReadOnly ? readOnly : idle.filter(({ isReadOnly, isDown }) => isDown || !isReadOnly);
   const need =
     replicas === undefined
       ? ""
@@ -374,10 +422,16 @@ function tooFewReplicas(ring: Ring, { evidence }: Pools): Detection[] {
       kind: "ringUnusable",
       subject: aboutDatacenter(""),
       certainty: "likely",
-      sentence: joinMessages([apart?.sentence ?? "", sentence, need]),
+      sentence: joinMessages([
+        apart?.sentence ?? "",
+        sentence,
+        isOnlyReadOnly ? msg`${readOnly.length}{It is|They are} read-only.` : aboutReadOnly(readOnly),
+        need,
+      ]),
       evidence: [from],
       checks: [msg`look for "live replicas required" or "empty ring" in the logs of the distributors`],
       members,
+      ...(isOnlyReadOnly && { isReadOnly: true }),
       ...(page === undefined
         ? { isOfRing: true, ...apart?.facts, instances: deadAmong(members, evidence) }
         : { isOfPods: true, page }),

@@ -37,6 +37,8 @@ export interface Member {
   readonly isJoining?: true;
   /** The instance is new in the ring, and gets no writes yet. */
   readonly hasNoTokens?: true;
+  /** The instance stays active, but gets no writes. Mimir scales ingesters down in this way. */
+  readonly isReadOnly?: true;
   /** Its installation in Kubernetes, such as `prod/loki`, or `NO_POD`; "" or absent if no pods show it. */
   readonly release?: string;
   /** Such as `prod/alertmanager-0`, if its own name is random. */

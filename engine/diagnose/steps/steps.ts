@@ -324,6 +324,10 @@ export const FIRST = {
       onPage,
     ];
   },
+  makeWritable: ({ members = [] }) => [
+    say(msg`Make ${namesOf(members)} take writes again, or add ingesters before you scale down.`),
+    detail(msg`In Mimir, send DELETE to /ingester/prepare-instance-ring-downscale on each.`),
+  ],
   startPods: ({ members: [member] = [], page }) =>
     member === undefined
       ? START_INGESTERS

@@ -25,6 +25,8 @@ export interface RingInstance {
   /** "" if it has none. */
   readonly zone: string;
   readonly hasTokens: boolean;
+  /** It stays active, but gets no writes. */
+  readonly isReadOnly: boolean;
   readonly heartbeatMs: number;
   /** 0 if it doesn't say. */
   readonly registeredMs: number;
@@ -109,6 +111,7 @@ function addInstances(instances: RingInstance[], key: string, ring: Uint8Array):
       state: INSTANCE_STATES[numberOf(fields, 3)] ?? "unknown",
       zone: textOf(fields, 7),
       hasTokens: fields[6] !== undefined,
+      isReadOnly: numberOf(fields, 11) !== 0,
       heartbeatMs: 1_000 * numberOf(fields, 2),
       registeredMs: 1_000 * numberOf(fields, 8),
     });
@@ -137,7 +140,7 @@ function addPartitions(partitions: RingPartition[], key: string, ring: Uint8Arra
 
 /** The fields of a protobuf message by their numbers, up to `FIELD_MAX`. */
 type Fields = readonly (number | Uint8Array | undefined)[];
-const FIELD_MAX = 8;
+const FIELD_MAX = 11;
 
 function fieldsOf(message: Uint8Array): Fields | undefined {
   const fields: Fields[number][] = [];

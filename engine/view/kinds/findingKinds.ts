@@ -49,6 +49,7 @@ const MISSING_SERVERS = [
 const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
 const FIX_OWN_ERROR = { hasOwnError: true, step: "fixOwnError" } as const;
 const RECONNECT_RING = { isApart: true, step: "reconnectSides" } as const;
+const MAKE_WRITABLE = { isReadOnly: true, step: "makeWritable" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
 const FIND_PODS = { isEffect: true, isListed: false, platform: "kubernetes", step: "findPods" } as const;
 
@@ -233,7 +234,7 @@ export const KINDS = {
     title: msg`Unhealthy instances in a ring`,
     check: "rings",
     nature: "absence",
-    when: [START_PODS, RECONNECT_RING],
+    when: [MAKE_WRITABLE, START_PODS, RECONNECT_RING],
     step: "forgetInstances",
   },
   ringAddress: { title: msg`Odd ring address`, check: "rings", nature: "hint", step: "correctRingAddress" },
@@ -459,6 +460,7 @@ export const KINDS = {
     check: "rings",
     nature: "outage",
     when: [
+      MAKE_WRITABLE,
       START_PODS,
       RECONNECT_RING,
       { isOfRing: true, step: "forgetInstances" },

@@ -107,6 +107,8 @@ export interface StepFacts {
   readonly isOfPods?: true;
   /** Set if the hash ring was read, but not the pods. */
   readonly isOfRing?: true;
+  /** Set if too few ingesters take writes because the others are read-only, and none of those few is down. */
+  readonly isReadOnly?: true;
   /** Set if instances that look unhealthy in one member's copy of the ring are working in another member's copy. */
   readonly isApart?: true;
   /** The peer refuses the label or the key that the others accept. */

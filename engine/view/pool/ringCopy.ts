@@ -54,6 +54,7 @@ export interface RingEntry {
   readonly zone?: string;
   readonly isJoining?: true;
   readonly hasNoTokens?: true;
+  readonly isReadOnly?: true;
 }
 
 /** What one or more sources know of a cluster's rings. */

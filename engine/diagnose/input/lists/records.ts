@@ -348,14 +348,16 @@ function memberOf(fields: Fields, isUnderMembersKey: boolean): Member | undefine
   };
 }
 
-function placeInRing(fields: Fields): Pick<Member, "zone" | "isJoining" | "hasNoTokens"> {
+function placeInRing(fields: Fields): Pick<Member, "zone" | "isJoining" | "hasNoTokens" | "isReadOnly"> {
   const zone = textOf(fields, "availabilityzone", "zone");
   const isJoining = /^(?:pending|joining)$/i.test(textOf(fields, "state"));
   const hasNoTokens = isJoining && Number(asList(fields.get("tokens"))?.length ?? fields.get("tokens")) === 0;
+  const isReadOnly = fields.get("readonly") === true || textOf(fields, "readonly") === "true";
   return {
     ...(zone === "" ? {} : { zone }),
     ...(isJoining ? { isJoining } : {}),
     ...(hasNoTokens ? { hasNoTokens } : {}),
+    ...(isReadOnly ? { isReadOnly } : {}),
   };
 }
 

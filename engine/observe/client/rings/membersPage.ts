@@ -177,10 +177,13 @@ export function problemsInMetrics(
 
 /** Whether the replication factor matters. Metrics are long, and three instances are a majority of up to five replicas. */
 export function needsReplicas(
-  instances: readonly Pick<Member, "ip" | "state" | "isJoining">[],
+  instances: readonly Pick<Member, "ip" | "state" | "isJoining" | "isReadOnly">[],
   isRunning: (instance: Pick<Member, "ip">) => boolean,
 ): boolean {
-  return instances.length < 3 || instances.some((each) => isOutOfRing(each) || !isRunning(each));
+  return (
+    instances.length < 3 ||
+    instances.some((each) => isOutOfRing(each) || each.isReadOnly === true || !isRunning(each))
+  );
 }
 
 export function ringFailed(url: string): PoolProblem {

@@ -136,8 +136,14 @@ function runningIn(rows: PushPullColumns, rings: number): Map<string, RunningMem
 
 /** The instance as its ring's page would list it. */
 function asEntry(instance: RingInstance, silentMs: number): RingEntry {
-  const { id, address, state, zone, hasTokens } = instance;
-  const entry = { name: id, ip: ipOf(instance), port: portIn(address) ?? 0, ...(zone !== "" && { zone }) };
+  const { id, address, state, zone, hasTokens, isReadOnly } = instance;
+  const entry = {
+    name: id,
+    ip: ipOf(instance),
+    port: portIn(address) ?? 0,
+    ...(zone !== "" && { zone }),
+    ...(isReadOnly && { isReadOnly }),
+  };
   if (state === "left") return { ...entry, state };
 
   // It may keep its place while it restarts.

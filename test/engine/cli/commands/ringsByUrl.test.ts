@@ -88,6 +88,48 @@ it.each([
   expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
 });
 
+/** The ingesters of zones b and c are read-only. */
+function withReadOnly(pages: Readonly<Record<string, string>>): Record<string, string> {
+  const ring = pages["/ingester/ring"]?.replace(/("mimir-ingester-[bc]-0"[^}]*"read_only":)false/g, "$1true");
+  return { ...pages, "/ingester/ring": ring ?? "" };
+}
+
+it.each([
+  ["with", "take none. They are read-only. With replication factor 3", {}],
+  ["without", "are read-only. Only one zone takes writes.", { "/metrics": "" }],
+])("names read-only ingesters that writes need, %s the replication factor", async (_, words, more) => {
+  const urls = await serveRing("before-split", MIMIR, (pages) => ({ ...withReadOnly(pages), ...more }));
+  const { status, stdout } = await check(...urls);
+  expect([status, stdout]).toEqual([1, expect.stringContaining(words)]);
+  expect(stdout).toContain("Make mimir-ingester-b-0 and mimir-ingester-c-0 take writes again");
+});
+
+it.each([
+  ["LEAVING", 0, "no unhealthy instance"],
+  ["UNHEALTHY", 1, "writes still have enough replicas"],
+])(
+  "doesn't count a read-only ingester in each zone that is %s against writes",
+  async (state, code, words) => {
+    const scaledDown = (pages: Readonly<Record<string, string>>) => {
+      const { shards } = JSON.parse(pages["/ingester/ring"] ?? '{"shards":[]}') as {
+        shards: { id: string }[];
+      };
+      const going = shards.map((each, at) => ({
+        ...each,
+        id: each.id.replace(/0$/, "1"),
+        address: `10.77.3.${at + 1}:9095`,
+        read_only: true,
+        state,
+      }));
+      return { ...pages, "/ingester/ring": JSON.stringify({ shards: [...shards, ...going] }) };
+    };
+    const { status, stdout } = await check(
+      ...(await serveRing("before-split", MIMIR.slice(0, 1), scaledDown)),
+    );
+    expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
+  },
+);
+
 it("takes other addresses of all instances for a second network", async () => {
   const elsewhere = (pages: Readonly<Record<string, string>>) =>
     Object.fromEntries(

@@ -164,6 +164,7 @@ function answerOf(ingesters: readonly Ingester[]): Answer {
     state: "active" as const,
     zone: "",
     hasTokens: true,
+    isReadOnly: false,
     heartbeatMs,
     registeredMs: heartbeatMs - ageMs,
   }));
@@ -182,6 +183,24 @@ it("finds a second cluster of the same product by its age, also after it has res
   expect(found(viewOf(...merged, ...steady([...OWN, ...zone("b", 3, 0, "11111111")])))).toEqual([
     "mix/P/ likely",
   ]);
+});
+
+it("reads from gossip that an ingester is read-only", () => {
+  const field = (number: number, bytes: readonly number[]) => [number * 8 + 2, bytes.length, ...bytes];
+  const text = (number: number, value: string) => field(number, [...Buffer.from(value)]);
+  const readOnly = [11 * 8, 1];
+  const ring = field(1, [...text(1, "a-1"), ...field(2, [...text(1, "10.1.1.1:9095"), ...readOnly])]);
+  const asSnappyLiteral = [ring.length, (ring.length - 1) * 4, ...ring];
+  const pair = [...text(1, "ring"), ...field(2, asSnappyLiteral), ...text(3, "ringDesc")];
+  expect(decodeRingStore(Uint8Array.from([0, 0, 0, pair.length, ...pair]))?.instances).toMatchObject([
+    { id: "a-1", isReadOnly: true },
+  ]);
+});
+
+it("warns from gossip alone if all ingesters but one are read-only", () => {
+  const [rows, store] = answerOf([...OWN, ["a-3-00000000", "10.1.1.3", DAY]]);
+  const instances = (store?.instances ?? []).map((each, at) => ({ ...each, isReadOnly: at > 0 }));
+  expect(found(viewOf([rows, store && { ...store, instances }]))).toEqual(["strayInstance/readOnly likely"]);
 });
 
 it("is quiet when a new zone starts, and when a zone restarts elsewhere with its old entries", () => {
