@@ -34,6 +34,7 @@ import { withEarlierPings } from "./rate/earlierPings.ts";
 import { explain } from "./explain/explain.ts";
 import { federatedNews } from "./gather/otherDatacenters.ts";
 import { headlineOf } from "./word/headline.ts";
+import { withKnownCauses } from "./word/knownCauses.ts";
 import { withLeftovers } from "./explain/leftovers.ts";
 import { joinStates } from "./gather/memberStates.ts";
 import { nextStep } from "./word/nextStep.ts";
@@ -164,7 +165,9 @@ function compose(
   without: readonly Check[],
 ): Report {
   const survey = withoutAccepted(gathered.survey, aside, hints.isOneLook);
-  const { problems, notes, explained } = withClosedPaths(rate({ ...gathered, survey }), cluster, survey);
+  const rated = rate({ ...gathered, survey });
+  const withCauses = { ...rated, problems: withKnownCauses(rated.problems) };
+  const { problems, notes, explained } = withClosedPaths(withCauses, cluster, survey);
   const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
     state,

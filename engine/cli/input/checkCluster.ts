@@ -17,7 +17,8 @@ import type { Background, Condition } from "../../view/report/background.ts";
 import { backgroundOf, startTracking } from "../../incidents/track.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/members/poolFacts.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
-import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { countsServers } from "../../view/kinds/findingKinds.ts";
+import { memberRow, type MemberRow, type PoolProblem } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, streams, warn } from "../terminal.ts";
@@ -92,12 +93,10 @@ export async function checkCluster(
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
+    const known = { missingServers: missingIn(reading?.whole), readRaft: () => cluster && raftIn(cluster) };
+    const onListed = options.output === "text" ? firstLookPrinter(background) : undefined;
     const { checkPool } = await loadPings();
-    const run = await checkPool(
-      { ...pings, readRaft: () => cluster && raftIn(cluster), onProgress },
-      stopped,
-      options.output === "text" ? firstLookPrinter(background) : undefined,
-    );
+    const run = await checkPool({ ...pings, ...known, onProgress }, stopped, onListed);
     if (!run.ok) return fail(problemText(run.error));
 
     const checked = {
@@ -151,6 +150,14 @@ function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSe
     ],
     strangers,
   });
+}
+
+/** The servers that a source misses in the pinged pool, with their gossip addresses. */
+function missingIn(whole: WholeCluster | undefined): MemberRow[] {
+  const alike = whole?.pools.filter(({ view }) => view.info.poolType === whole.own.info.poolType) ?? [];
+  return alike.flatMap(({ view }) =>
+    view.findings.filter(countsServers).flatMap(({ members }) => members.map((id) => memberRow(view, id))),
+  );
 }
 
 /** What the APIs say about Raft, which the pings of a secured cluster can't ask for. */

@@ -67,6 +67,11 @@ function ofItsMembers(...kinds: readonly FindingKind[]): Rule {
   return { kinds, same: "signals" };
 }
 
+/** A member that has stopped seems to lose packets, or to be slow. But it can't seem to answer only the small ones. */
+function butForMtu(kinds: readonly FindingKind[]): FindingKind[] {
+  return kinds.filter((kind) => kind !== "largePacketsDropped");
+}
+
 function surerMerge(atLeast: Certainty, atMost: Certainty, ...kinds: readonly FindingKind[]): Rule {
   return { kinds, same: "merge", atLeast, atMost };
 }
@@ -91,12 +96,13 @@ const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
 
   quorumLost: [ofItsMembers(...DOWN), GUESSED_WAN],
   noLeader: [{ kinds: ["noLeader"], same: "outage" }, ofItsMembers(...DOWN), GUESSED_WAN],
-  notFollowing: [ofItsMembers(...UNRELIABLE)],
-  serversDown: [ofItsMembers(...UNRELIABLE)],
+  // What was measured at a server that gossips stays, since it may be why the server doesn't follow.
+  notFollowing: [ofItsMembers("thisMachine", ...UNSTEADY)],
+  serversDown: [ofItsMembers(...butForMtu(UNRELIABLE))],
   networkDown: [ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
   cutOff: [
     { kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"], same: "list", atLeast: "likely" },
-    ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN),
+    ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...butForMtu(DOWN)),
   ],
   crashLoop: [ofItsMembers("unreachableAddress", ...APART)],
   vanished: [ofItsMembers(...UNRELIABLE)],

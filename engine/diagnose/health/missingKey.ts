@@ -67,6 +67,9 @@ function usesOtherKey(tally: Tally): Suspect[] {
 function cutOffEvidence(tally: Tally, member: string, most: readonly string[]): Message | undefined {
   if (tally.all("list").some(({ reporter, failed }) => most.includes(reporter) && failed.includes(member)))
     return msg`It answers with another key than ${tally.names(most)}, and is listed as failed.`;
+  // Autopilot soon marks a failed server as left.
+  if (tally.members.get(member)?.state === "left")
+    return msg`It answers with another key than ${tally.names(most)}, and is listed as left.`;
 
   const pings = tally.all("probe").filter(({ from, to }) => most.includes(from) && to === member);
   return pings.length >= 3 && pings.every(isUnanswered)

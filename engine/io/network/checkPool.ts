@@ -45,6 +45,7 @@ export interface CheckRequest extends Pick<
   readonly isOnePool?: boolean | undefined;
   readonly onlyLinks?: CheckOptions["onlyLinks"];
   readonly readRaft?: CheckOptions["readRaft"];
+  readonly missingServers?: CheckOptions["missingServers"];
   readonly onProgress?: CheckOptions["onProgress"];
   /** Addresses by member name from earlier observing, for failed members that the pool no longer lists. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
@@ -100,6 +101,7 @@ export async function checkPool(
       isOnePool: request.isOnePool,
       onlyLinks: request.onlyLinks,
       lastSeen: request.lastSeen ?? new Map(),
+      missingServers: request.missingServers,
       security: guestSecurity(request),
       confirmed: validCidrs(request.confirmedCidrs),
       onListed,

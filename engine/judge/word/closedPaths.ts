@@ -39,7 +39,10 @@ type Rated = Pick<Report, "problems" | "notes" | "explained">;
 /** If more members than this have failed, their own firewalls are an unlikely cause. */
 const FAILED_MAX = 3;
 
-/** Adds no path while there is a merge or a split: a port may then be closed on purpose, to separate two pools. */
+/**
+ * Adds no path while there is a merge or a split: a port may then be closed on purpose, to separate two pools. Nor does a
+ * problem get one whose cause is known.
+ */
 export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, survey: Survey): Rated {
   if (forbidsOpening(rated) !== undefined) return rated;
 
@@ -55,7 +58,8 @@ export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined,
 }
 
 function pathOf(problem: Problem, cluster: WholeCluster | undefined, survey: Survey): ClosedPath | undefined {
-  const { kind, finding, step, names, failedForMs } = problem;
+  const { kind, finding, step, names, failedForMs, because } = problem;
+  if (because !== undefined) return undefined;
   if (finding?.brief?.closed !== undefined) return finding.brief.closed;
 
   // A member behind a closed port looks like one that has died. So rules are offered for a failed member whose host has

@@ -147,7 +147,8 @@ function ofFinding(
   );
   const pool = live?.view.info.poolType === "wan" && hasWanPool(survey.kind) ? msg`the WAN pool` : place;
   const noun = term(PRODUCTS[survey.kind].clusterNoun);
-  return FINDINGS[kind]?.({ place, pool, noun, who, count, isCertain, isLeaderless }) ?? title;
+  const effect = FINDINGS[kind]?.({ place, pool, noun, who, count, isCertain, isLeaderless }) ?? title;
+  return problem.because === undefined ? effect : msg`${effect}: ${problem.because}`;
 }
 
 /** The headline for a problem without a detector's finding, such as a member's state. */

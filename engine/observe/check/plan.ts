@@ -40,6 +40,9 @@ export function* planCheck(
   if (results.poolType === "wan") results = yield* tryLinks(results, trials);
   if (results.target.onlyLinks !== undefined) return;
 
+  const missing = leftButMissed(results);
+  if (missing.length > 0) results = yield missing.map((to) => ({ kind: "list", to }));
+
   const { isTcpOnly } = PRODUCTS[results.kind];
   if (reachable(results).length > CHECKED_MAX) results = yield* screen(results, random);
 
@@ -84,6 +87,14 @@ export function* planCheck(
 
   // Only new lists tell a member that has left in order from one that has crashed.
   if (peers.some((peer) => mayHaveLeft(results, peer))) yield readAgain(results, 0);
+}
+
+/** Autopilot marks a silent server as left. It may only lack the gossip key, so it is asked before it is told to start. */
+function leftButMissed(results: Results): Peer[] {
+  return (results.target.missingServers ?? [])
+    .filter(({ name }) => results.left.some((each) => each.name === name))
+    .flatMap((server) => results.peerOf(server) ?? [])
+    .filter((peer) => results.sentTo(peer).length === 0);
 }
 
 /** A ring keeps the instances of members that its pool has forgotten. They may run on the other side of a split. */

@@ -36,6 +36,8 @@ export interface CheckTarget {
   readonly onlyLinks?: { readonly spentMs: number } | undefined;
   /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
+  /** The servers that an API misses. They are asked even if gossip lists them as left, since they may run. */
+  readonly missingServers?: readonly (Address & { readonly name: string })[] | undefined;
 }
 
 /** Yields the requests of each step, and gets the results so far. */

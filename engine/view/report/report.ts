@@ -115,6 +115,8 @@ export interface Problem extends Effect {
   readonly merge?: KnownMerge & { readonly separation: Separation };
   /** The problem that causes this one, by the table in `judge/explain/explanations.ts`. */
   readonly explainedBy?: Problem;
+  /** Its known cause, such as "large packets don't reach it", which has also given the step. */
+  readonly because?: Message;
   /** The traffic that a firewall may be blocking, if that could be the cause. */
   readonly closed?: ClosedPath;
   /** What the user would have to accept to set this problem aside. Absent if it can't be accepted. */

@@ -273,6 +273,24 @@ it("finds the member that missed a key rotation, whichever keys it is given", ()
   }
 });
 
+it("finds the missing key of a server that is listed as left, by its address or as an API misses it", () => {
+  const [old, current] = [new Secret(new Uint8Array(16).fill(1)), new Secret(new Uint8Array(16).fill(2))];
+  const scene = new Scene(6, { isEncrypted: true });
+  for (const { name } of scene.cluster.agents) scene.setKeys(name, name === n(3) ? [old] : [current]);
+  scene.runtime.runFor(20_000);
+  scene.nodeOf(n(1))?.command({ kind: "forceLeave", node: n(3), prune: false });
+  scene.runtime.runFor(60_000);
+  expect(causes(scene.check([n(1)], secured(current, old))), "it isn't asked").toEqual([]);
+
+  const missingServers = [{ name: n(3), ...scene.address(n(3)) }];
+  for (const keys of [[current, old], [current]]) {
+    expect(causes(scene.check([n(1)], { ...secured(...keys), missingServers }))).toEqual([
+      `missingKey ${n(3)}`,
+    ]);
+  }
+  expect(causes(scene.check([n(1), n(3)], secured(current, old)))).toEqual([`missingKey ${n(3)}`]);
+});
+
 it("blames a missing key, and not UDP, even before the member is listed as failed", () => {
   const [old, current] = [new Secret(new Uint8Array(16).fill(1)), new Secret(new Uint8Array(16).fill(2))];
   const causesWith = (keysOfThird: Secret[]): string[] => {
