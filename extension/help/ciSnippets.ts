@@ -1,6 +1,7 @@
 /**
  * The texts that the command *Copy CI Snippet…* (`helpCommands.ts`) puts on the clipboard: a GitHub Actions workflow
  * and a pre-commit hook, each of which runs `lanekeeper lint` on a repository's agent configs. No VS Code here.
+ * The texts stay English.
  */
 import { t } from "../../webview/l10n.ts";
 

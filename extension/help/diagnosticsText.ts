@@ -1,7 +1,7 @@
 /**
  * Writes the text that the command *Copy Diagnostics* (`helpCommands.ts`) puts on the clipboard for a bug report:
  * versions, changed settings, and a line of counters for each observed pool. Nothing in it identifies a pool, and it
- * is never translated. No VS Code here.
+ * stays English. No VS Code here.
  *
  *     - setting trace: "messages"
  *     - pool 1: guest, no answer yet; stopped by timeout

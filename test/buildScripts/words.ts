@@ -15,7 +15,7 @@ const COMMAND_LINE =
 /** Files whose texts aren't translated, unless they ask for it. */
 const ENGLISH_ONLY = [
   // Input that only the command line reads.
-  /^engine\/io\/(network\/(apiAccess|clusterAccess)|files\/(debugArchive|decodeText|readText|rulePages|runbookFolder|startFiles|workspaceFiles))\.ts/,
+  /^engine\/io\/(network\/access\/(apiAccess|clusterAccess)|files\/(debugArchive|decodeText|readText|rulePages|runbookFolder|startFiles|workspaceFiles))\.ts/,
   /^engine\/workers\/(experimentThreads|parentPort)\.ts/,
   // Protocols and parsers: the words of agents, and of the wire.
   /^engine\/(protocol\/(wire|swim|serf)|simulate\/(world|experiments)|diagnose\/(evidence|input))\/|\/products\/mergeGuards\.ts/,

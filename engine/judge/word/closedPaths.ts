@@ -125,6 +125,6 @@ export function thisMachineLine(rated: Omit<Rated, "explained">, { openPorts }: 
 }
 
 function openCommand(openPorts: string, path: ClosedPath): string {
-  // A plain string, because commands aren't translated.
+  // A plain string, because commands stay English.
   return `${openPorts} --only ${quoteIfNeeded(pathText(path))} --format ${ALLOW_FORMATS[0]}`;
 }

@@ -13,6 +13,7 @@
  * The script waits until the agent shows all names as failed, and `settleSeconds` longer; `../waitTimes.ts` gives the
  * time limits. It then works in batches, and checks each name again just before removing it. A plan for routine cleanup
  * (`isCleanUp`) skips the wait. Tokens come from the environment, and are never written into the script.
+ * The script stays English.
  */
 import { chunks } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";

@@ -4,6 +4,7 @@
  *
  * So advice embeds a fragment of `CLI`, and the editor replaces that fragment through the translation mechanism. For
  * example, `CLI.checkPool` reads `lanekeeper check-pool` in a terminal, and “Check Pool Health” in the editor.
+ * The terminal's fragments stay English.
  */
 import { msg, t, term, type Bundle, type Message, type Sentence } from "../../base/message.ts";
 import type { PoolProblem } from "../pool/poolView.ts";

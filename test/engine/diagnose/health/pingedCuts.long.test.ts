@@ -115,7 +115,7 @@ describe.each([3, 1])("with %i servers in each datacenter", (servers) => {
     expect(check(federation, false).examined).toMatchObject({
       findings: [],
       gaps: [],
-      seen: { links: { passing: 3 } },
+      survey: { links: { passing: 3 } },
     });
 
     federation.cut("ams", "nyc");
@@ -185,7 +185,7 @@ it("servers that answer a guest only over TCP, as with mesh gateways, prove noth
   expect(check(federation, false).examined).toMatchObject({
     findings: [],
     gaps: [],
-    seen: { links: { passing: 0, failing: 0 } },
+    survey: { links: { passing: 0, failing: 0 } },
   });
   expect(makeReport(check(federation, true)).problems).toMatchObject([
     { kind: "gap", check: "network", status: "unchecked" },
