@@ -6,7 +6,7 @@
  */
 
 /** A source range, a protocol, and a port. */
-export type Admitted = readonly [from: string, protocol: string, port: number];
+type Admitted = readonly [from: string, protocol: string, port: number];
 
 /**
  * Sets `obstacle` to the first rule that refuses some of this traffic before a rule allows exactly it. The lines read
