@@ -67,6 +67,11 @@ export function consulWan({
   return { ...config, swim: { ...swim, deadNodeReclaimTimeMs: RECLAIM_MS } };
 }
 
+/** The same member as an observer. It checks the table of whoever starts a push/pull, before it answers. */
+export function asObserver(config: SerfConfig): SerfConfig {
+  return { ...config, swim: { ...config.swim, onlyObserves: true, verifiesBeforeReply: true } };
+}
+
 /**
  * A server of Nomad, in the one pool of all regions. Source: nomad nomad/config.go, nomad/server.go
  * setupSerf.

@@ -303,7 +303,9 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     }
     if (now >= reconnect.next) {
       reconnect.take(now);
-      const failed = this.phase === "staying" ? this.members.pickToReconnect(this.options.random) : undefined;
+      // An observer that reaches both sides of a cut must not be the one that joins them.
+      const reconnects = this.phase === "staying" && !this.options.config.swim.onlyObserves;
+      const failed = reconnects ? this.members.pickToReconnect(this.options.random) : undefined;
       if (failed !== undefined) this.commandSwim(this.joins.reconnect(failed, this.isGuarded));
     }
     if (now >= checkQueues.next) {
@@ -350,6 +352,8 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
       case "memberJoined":
         return this.membership.notify(this.members.joined(event.member));
       case "memberDead":
+        // Serf's own event doesn't say who has declared the death.
+        if (this.options.config.swim.onlyObserves) this.event({ kind: "swim", event });
         return this.membership.notify(this.members.gone(this.now, event.member.name));
       case "memberUpdated":
         return this.membership.notify(this.members.updated(event.member));

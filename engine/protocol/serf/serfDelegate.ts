@@ -72,10 +72,15 @@ export class SerfDelegate implements SwimDelegate {
   localState(): Uint8Array {
     const { membership, userEvents, queries } = this.node;
     const { clock, members } = membership;
+
+    // Like its table, an observer's intents may be outdated, so it sends only its own.
+    const { name, config } = this.node.options;
+    const { onlyObserves } = config.swim;
+    const own = new Map([[name, members.find(name)?.statusTime ?? 0]]);
     return encodeSerfPushPull({
       time: clock.time,
-      statusTimes: members.statusTimes(),
-      left: members.leftNames(),
+      statusTimes: onlyObserves ? own : members.statusTimes(),
+      left: onlyObserves ? [] : members.leftNames(),
       eventTime: userEvents.clock.time,
       events: userEvents.recent(),
       queryTime: queries.clock.time,

@@ -47,9 +47,7 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
   queue(subject: string, message: Message, onFinished?: () => void): void {
     const { ranks } = this;
 
-    // A subject keeps its slot number after its message is gone.
-    const old = this.bySubject?.get(subject);
-    if (old !== undefined && this.messages[old] !== undefined) this.remove(old);
+    this.drop(subject);
 
     // Slots aren't reused, so a queue that never runs empty would grow forever.
     if (this.messages.length > 2 * ranks.length + EMPTY_SLOTS_MIN) this.compact();
@@ -61,6 +59,13 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
     let at = ranks.push(rank) - 1;
     for (; at > 0 && (ranks[at - 1] ?? 0) > rank; at -= 1) ranks[at] = ranks[at - 1] ?? 0;
     ranks[at] = rank;
+  }
+
+  /** Drops the message about a subject, if there is one. */
+  drop(subject: string): void {
+    // A subject keeps its slot number after its message is gone.
+    const old = this.bySubject?.get(subject);
+    if (old !== undefined && this.messages[old] !== undefined) this.remove(old);
   }
 
   /**

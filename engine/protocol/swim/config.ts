@@ -64,6 +64,11 @@ export interface SwimConfig {
    * learns no member of this one. Differs from memberlist, which always answers first.
    */
   readonly verifiesBeforeReply: boolean;
+  /**
+   * Makes this node an observer, which may have the worst network of the pool. It answers and relays pings, passes on
+   * gossip, and refutes what is said about it. It accuses nobody, and its push/pulls have only its own row.
+   */
+  readonly onlyObserves: boolean;
   /** The address ranges that members must be in; undefined for any. */
   readonly cidrsAllowed: readonly Cidr[] | undefined;
 }
@@ -131,6 +136,7 @@ const LAN: SwimConfig = {
   handoffQueueDepth: 1_024,
   deadNodeReclaimTimeMs: 0,
   verifiesBeforeReply: false,
+  onlyObserves: false,
   cidrsAllowed: undefined,
 };
 

@@ -21,7 +21,7 @@ import { suspicionTimeoutMs, type SwimConfig } from "./config.ts";
 import type { SwimDelegate } from "./delegate.ts";
 import type { AccusationKind, SwimEvent } from "./events.ts";
 import { sameVersions, type Identity } from "./identities.ts";
-import type { MemberTable } from "./members.ts";
+import type { MemberTable, SwimMember } from "./members.ts";
 import { Suspicion, Suspicions } from "./suspicion.ts";
 import type { Sleeper } from "./timers.ts";
 
@@ -42,6 +42,10 @@ export class Membership implements Sleeper {
   readonly duplicates: DuplicateFilter | undefined;
   private readonly suspicions = new Suspicions();
   private ownIncarnation = 0;
+  /** While set, what we learn about others changes our table, but isn't passed on. */
+  private isQuiet = false;
+  /** An observer that has stood still passes nothing on before this time. */
+  quietUntil: Instant = -Infinity;
 
   constructor(
     private readonly name: string,
@@ -66,8 +70,29 @@ export class Membership implements Sleeper {
     for (const id of this.suspicions.expired(now)) {
       const { name } = this.table.identity(id);
       const incarnation = this.table.incarnation(id);
-      this.dead(now, { kind: "dead", incarnation, node: name, from: this.name }, out);
+      this.conclude(() => this.dead(now, { kind: "dead", incarnation, node: name, from: this.name }, out));
     }
+  }
+
+  /** Our probe of a member has failed. `isLinkUp`: the one before it was answered. */
+  probeFailed(now: Instant, { name, incarnation }: SwimMember, isLinkUp: boolean, out: Out): void {
+    if (!this.config.onlyObserves)
+      return this.suspect(now, { kind: "suspect", incarnation, node: name, from: this.name }, out);
+
+    // Only our own timer gets shorter. In a small pool, it would wait for the accusation that we withhold.
+    const id = this.table.find(name);
+    const open = this.suspicions.get(id);
+    if (isLinkUp && open?.confirm(this.name) === true) this.suspicions.set(id, open);
+  }
+
+  /**
+   * An observer runs again after its process stood still. What it has queued and what waits in its socket is old: an
+   * alive message from a minute ago would bring back a member that the pool has since forgotten.
+   */
+  resume(now: Instant): void {
+    this.quietUntil = now + this.config.tcpTimeoutMs;
+    for (const id of this.table.ids())
+      if (this.table.name(id) !== this.name) this.parts.broadcasts.drop(this.table.name(id));
   }
 
   nextIncarnation(): number {
@@ -99,7 +124,7 @@ export class Membership implements Sleeper {
 
     // A further accuser shortens the running suspicion; it must not start the time again.
     const open = this.suspicions.get(id);
-    if (open !== undefined) return this.confirm(id, open, suspect, out);
+    if (open !== undefined) return this.confirm(now, id, open, suspect, out);
 
     // A member that is gone stays gone until it says itself that it is alive.
     if (!table.isAlive(id)) return;
@@ -109,7 +134,7 @@ export class Membership implements Sleeper {
       return this.refute(id, suspect.incarnation, "suspect", suspect.from, out);
     }
 
-    this.spread(suspect.node, suspect);
+    this.passOn(now, suspect);
     table.setIncarnation(id, suspect.incarnation);
     table.setState(id, "suspect", now);
     this.open(now, id, suspect, out);
@@ -133,7 +158,7 @@ export class Membership implements Sleeper {
       return this.refute(id, dead.incarnation, "dead", dead.from, out);
     }
 
-    this.spread(dead.node, dead, onFinished);
+    this.passOn(now, dead, onFinished);
     table.setIncarnation(id, dead.incarnation);
     table.setState(id, dead.node === dead.from ? "left" : "dead", now);
     out.event({ kind: "memberDead", member: table.member(id), from: dead.from });
@@ -144,6 +169,15 @@ export class Membership implements Sleeper {
    * be wrong, or late. Source: state.go mergeState.
    */
   merge(now: Instant, rows: readonly PushPullNode[], out: Out): void {
+    this.conclude(() => {
+      this.mergeRows(now, rows, out);
+
+      // A guest sends no row, and an observer only its own.
+      if (this.config.onlyObserves && rows.length > 1) this.dropUnlisted(now, rows, out);
+    });
+  }
+
+  private mergeRows(now: Instant, rows: readonly PushPullNode[], out: Out): void {
     for (const { name, ip, port, meta, incarnation, state, versions } of rows) {
       switch (state) {
         case "alive":
@@ -158,6 +192,13 @@ export class Membership implements Sleeper {
           break;
       }
     }
+  }
+
+  /** An observer's probes fail nobody, so it would ping a member forever that died while it was away. */
+  private dropUnlisted(now: Instant, rows: readonly PushPullNode[], out: Out): void {
+    const listed = new Set([this.name, ...rows.map(({ name }) => name)]);
+    for (const { name, incarnation } of this.table.rows())
+      if (!listed.has(name)) this.dead(now, { kind: "dead", incarnation, node: name, from: this.name }, out);
   }
 
   /**
@@ -231,7 +272,7 @@ export class Membership implements Sleeper {
     const { table } = this;
     const was = table.member(id);
     if (this.parts.joinGossip?.isMuted === true) onFinished?.();
-    else this.spread(alive.node, withVersions(alive), onFinished);
+    else this.passOn(now, withVersions(alive), onFinished);
 
     table.setIdentity(id, identityOf(alive));
     table.setIncarnation(id, alive.incarnation);
@@ -291,15 +332,30 @@ export class Membership implements Sleeper {
     out.event({ kind: "memberSuspected", name: node, from, incarnation, confirmationsExpected, until });
   }
 
-  private confirm(id: number, suspicion: Suspicion, suspect: Suspect, out: Out): void {
+  private confirm(now: Instant, id: number, suspicion: Suspicion, suspect: Suspect, out: Out): void {
     const { node: name, from } = suspect;
 
     // Only a confirmation that counts is passed on, so that the rumour dies out.
     if (!suspicion.confirm(from)) return;
 
     const until = this.suspicions.set(id, suspicion);
-    this.spread(name, suspect);
+    this.passOn(now, suspect);
     out.event({ kind: "suspicionConfirmed", name, from, confirmations: suspicion.confirmations, until });
+  }
+
+  /** Draws conclusions of our own, from a timer or a table. An observer keeps those to itself. */
+  private conclude(change: () => void): void {
+    this.isQuiet = this.config.onlyObserves;
+    change();
+    this.isQuiet = false;
+  }
+
+  private passOn(now: Instant, rumour: Alive | Suspect | Dead, onFinished?: () => void): void {
+    const isWithheld = (this.isQuiet || now < this.quietUntil) && rumour.node !== this.name;
+
+    // What is queued about the member is outdated either way.
+    if (isWithheld) this.parts.broadcasts.drop(rumour.node);
+    else this.spread(rumour.node, rumour, onFinished);
   }
 
   private spread(subject: string, rumour: Alive | Suspect | Dead, onFinished?: () => void): void {

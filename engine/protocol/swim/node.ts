@@ -56,6 +56,8 @@ type Out = Outbox<SwimEvent>;
 /** Protocol versions that we understand. Source: net.go, ProtocolVersionMin, ProtocolVersionMax. */
 const PROTOCOL_MIN = 1;
 const PROTOCOL_MAX = 5;
+/** A step that comes this much too late, ms, shows that the process was stopped. */
+const STOOD_STILL_MS = 3_000;
 
 export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   readonly name: string;
@@ -102,7 +104,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const parts = { delegate, broadcasts, awareness, random, codec, joinGossip };
     const membership = new Membership(name, table, config, parts);
     const packets = new Packets(config, table, broadcasts, delegate, this.security, codec, this.tally);
-    const exchange = new StateExchange(address.port, config, membership, delegate);
+    const exchange = new StateExchange(name, address.port, config, membership, delegate);
     const server = new Server(name, exchange, delegate, (stream, message, out) =>
       this.streams.write(stream, message, out),
     );
@@ -133,6 +135,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   step(now: Instant, input: Input<SwimCommand>, out: Out): void {
     if (this.life === "stopped") return;
     if (this.life === "unborn") this.begin(now, out);
+    else if (this.config.onlyObserves && now - this.deadline > STOOD_STILL_MS) this.membership.resume(now);
 
     switch (input.kind) {
       case "datagram":
@@ -177,6 +180,11 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   /** Whether another node that shares our identities has the same members in the same states. */
   agreesWith(other: SwimNode): boolean {
     return this.table.agreesWith(other.table);
+  }
+
+  /** Whether this is an observer whose process has stood still, so that what it hears may be old. */
+  hasJustResumed(now: Instant): boolean {
+    return now < this.membership.quietUntil;
   }
 
   get hasLeft(): boolean {

@@ -99,6 +99,7 @@ export class Prober implements Sleeper {
   private round: Round | undefined = undefined;
   /** Position of the next member in the probe order. */
   private index = 0;
+  private lastOutcome: ProbeOutcome = "acked";
 
   constructor(
     private readonly self: ReplyTo,
@@ -187,7 +188,8 @@ export class Prober implements Sleeper {
     const { name, address, state, incarnation } = round.target;
     const { packets } = this.parts;
     const ping = this.pingOf(round);
-    if (state === "alive" || !this.config.buddySystem) return packets.sendWithBroadcasts(address, ping, out);
+    const accuses = state !== "alive" && this.config.buddySystem && !this.config.onlyObserves;
+    if (!accuses) return packets.sendWithBroadcasts(address, ping, out);
 
     // Gossip may never reach the suspect, and it can refute only what it has heard.
     const suspect = packets.codec.encode({ kind: "suspect", incarnation, node: name, from: this.self.node });
@@ -243,13 +245,13 @@ export class Prober implements Sleeper {
     // If nacks that we asked for are missing, the fault may be our own connection.
     const delta = nacksExpected > 0 ? Math.max(0, nacksExpected - nacksReceived) : 1;
 
-    const { name: node, incarnation } = target;
-    this.parts.membership.suspect(now, { kind: "suspect", incarnation, node, from: this.self.node }, out);
+    this.parts.membership.probeFailed(now, target, this.lastOutcome !== "failed", out);
     this.finish(round, "failed", delta, out);
   }
 
   private finish(round: Round, outcome: ProbeOutcome, awarenessDelta: number, out: Out): void {
     this.round = undefined;
+    this.lastOutcome = outcome;
     this.parts.acks.forget(round.seqNo);
     if (round.stream !== undefined) this.parts.streams.drop(round.stream, out);
     out.event({ kind: "probeFinished", target: round.target.name, outcome });

@@ -24,6 +24,9 @@ type Answered = (now: Instant, answer: Result<PushPull, string>, out: Out, isTim
 
 const NOTHING = { kind: "pushPull", join: false, nodes: [], userState: EMPTY_BYTES } as const;
 
+/** After this many probe intervals, an observer repeats a push/pull that has failed. */
+const RETRY_PROBES = 5;
+
 export class PushPulls implements Sleeper {
   private next: Instant = NEVER;
   /** True until the first interval begins, which happens at `next`. */
@@ -70,7 +73,12 @@ export class PushPulls implements Sleeper {
     );
     if (id === undefined) return this.scheduleNext(now);
     const { address } = table.identity(id);
-    this.exchangeWith(now, address, false, out, (later) => this.scheduleNext(later));
+    this.exchangeWith(now, address, false, out, (later, failure) => {
+      // The pool may have given up on an observer that was away, and only a push/pull brings it back.
+      if (failure !== undefined && this.config.onlyObserves)
+        this.next = later + RETRY_PROBES * this.config.probeIntervalMs;
+      else this.scheduleNext(later);
+    });
   }
 
   /** Exchanges states with each address in turn and reports how many succeeded. */
@@ -170,6 +178,7 @@ const END_REASONS: Readonly<Record<StreamEnd, string>> = {
 /** The state that we send, and whether and how we merge the state that we receive. */
 export class StateExchange {
   constructor(
+    private readonly name: string,
     private readonly ownPort: number,
     private readonly config: SwimConfig,
     private readonly membership: Membership,
@@ -178,7 +187,9 @@ export class StateExchange {
 
   /** Our member table and the delegate's state. */
   localState(join: boolean): PushPull {
-    const nodes = this.membership.table.rows();
+    // An observer's table may be outdated, and would bring back members that have died.
+    const rows = this.membership.table.rows();
+    const nodes = this.config.onlyObserves ? rows.filter(({ name }) => name === this.name) : rows;
     return { kind: "pushPull", join, nodes, userState: this.delegate.localState(join) };
   }
 
