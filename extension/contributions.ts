@@ -9,6 +9,7 @@ export const COMMANDS = {
   checkHealth: "lanekeeper.pool.checkHealth",
   checkJoin: "lanekeeper.join.check",
   joinPool: "lanekeeper.pool.join",
+  leavePool: "lanekeeper.pool.leave",
   detachPool: "lanekeeper.pool.detach",
   setKey: "lanekeeper.pool.setKey",
   forgetSecrets: "lanekeeper.pool.forgetSecrets",

@@ -164,6 +164,8 @@ const POOL_COMMANDS = [
   "connectVia",
   "addGossip",
   "addApi",
+  "join",
+  "leave",
   "detach",
   "setKey",
   "saveReport",

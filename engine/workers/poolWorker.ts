@@ -1,5 +1,4 @@
 /** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
-import { formatAddress } from "../base/address.ts";
 import { unreachable } from "../base/assert.ts";
 import { t } from "../base/message.ts";
 import type { Result } from "../base/result.ts";
@@ -144,15 +143,17 @@ async function planJoin(request: AttachRequest, name: string): Promise<void> {
   const made = await planMember(request, { name, ...(bindIp === undefined ? {} : { ip: bindIp }) });
   if (!made.ok) return reply({ kind: "problem", problem: made.error });
   planned = { request, plan: made.value };
-  const { identity, consequences } = made.value;
-  reply({ kind: "joinPlan", plan: { name, address: formatAddress(identity.address), consequences } });
+  reply({ kind: "joinPlan", plan: made.value.shown });
 }
 
 async function join(): Promise<void> {
   if (planned === undefined) throw new Error("nothing was planned");
   const { request, plan } = planned;
   planned = undefined;
-  watch(await attachMember(request, plan), request);
+  const onLeft = (isConfirmed: boolean): void => {
+    if (isConfirmed) reply({ kind: "left" });
+  };
+  watch(await attachMember(request, plan, onLeft), request);
 }
 
 function watch(attached: Result<PoolSource, PoolProblem>, request: AttachRequest): void {

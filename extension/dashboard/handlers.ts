@@ -43,6 +43,8 @@ const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
   connectVia: COMMANDS.observePool,
   addGossip: COMMANDS.observePool,
   addApi: COMMANDS.observePool,
+  join: COMMANDS.joinPool,
+  leave: COMMANDS.leavePool,
   detach: COMMANDS.detachPool,
   setKey: COMMANDS.setKey,
   checkHealth: COMMANDS.checkHealth,

@@ -90,6 +90,8 @@ export class PoolSession implements Session {
   meant: readonly MeantPool[] = [];
   /** The view without the merges that the user declared as intended; undefined before the first answer. */
   view: PoolView | undefined;
+  /** What to tell the user if this session ends now. Set while our member may be in the pool. */
+  unconfirmedLeave: JoinPlan["ifLeaveFails"] | undefined;
   private state: SessionState = { kind: "watching" };
   private readonly listeners = new Set<(update: SessionUpdate) => void>();
 
@@ -153,6 +155,9 @@ export class PoolSession implements Session {
       case "checked":
       case "joinPlan":
       case "detached":
+        return;
+      case "left":
+        this.unconfirmedLeave = undefined;
         return;
       case "traced":
         return this.onTrace(reply.line);
@@ -278,6 +283,7 @@ export class PendingJoin {
   /** Joins, after the user agreed. From now on the session gets the worker's messages. */
   join(pool: KnownPool, observation?: PoolSession["observation"]): PoolSession {
     this.session = new PoolSession(pool, "member", this.worker, observation);
+    this.session.unconfirmedLeave = this.plan.ifLeaveFails;
     this.worker.send({ kind: "join" });
     return this.session;
   }

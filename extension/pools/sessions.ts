@@ -44,6 +44,7 @@ import {
   type JoinPlanAnswer,
   type SessionUpdate,
 } from "./poolSession.ts";
+import { showWarning } from "../workbench/showMessage.ts";
 import type { PoolSecrets } from "./secrets.ts";
 import { StoredClusters } from "./storedClusters.ts";
 
@@ -355,6 +356,12 @@ export class Sessions implements vscode.Disposable {
     await this.replaceWith(planned.join(pool, this.attached.get(pool.id)?.observation));
   }
 
+  /** Replaces the member by a guest, and resolves when the member has left. */
+  async leave(member: PoolSession): Promise<void> {
+    const { pool } = member;
+    await this.replaceWith(this.startGuest(pool, await this.secretsOf(pool), member));
+  }
+
   async remember(pool: KnownPool): Promise<void> {
     if (pool.testCluster !== undefined) return;
     const others = this.rememberedPools().filter((known) => known.id !== pool.id);
@@ -536,9 +543,21 @@ function secretsText({ keys, token, inherited }: AttachSecrets): string {
 export async function detachPool(sessions: Sessions, id: string): Promise<void> {
   const session = sessions.get(id);
   if (session?.role !== "member") return sessions.detach(id);
-  const title = t`Leaving ${session.pool.name}. If you cancel, the observer stops at once and the pool marks it as failed`;
+  await whileLeaving(session, () => sessions.detach(id));
+}
+
+/** Shows the progress of a member's leave. If the pool hasn't confirmed it by the end, offers the force-leave command. */
+export async function whileLeaving(member: PoolSession, leave: () => Promise<void>): Promise<void> {
+  const title = t`Leaving ${member.pool.name}. If you cancel, the observer stops at once and the pool marks it as failed`;
   await cancellable(title, async (cancel) => {
-    cancel.onCancellationRequested(() => void session.worker.kill());
-    await sessions.detach(id);
+    cancel.onCancellationRequested(() => void member.worker.kill());
+    await leave();
+  });
+
+  // Without a view, it has never joined.
+  if (member.unconfirmedLeave === undefined || member.view === undefined) return;
+  const { message, command } = member.unconfirmedLeave;
+  void showWarning(`${message} ${command}`, t`Copy Command`).then(async (choice) => {
+    if (choice !== undefined) await vscode.env.clipboard.writeText(command);
   });
 }

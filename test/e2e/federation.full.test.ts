@@ -311,11 +311,11 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
     await workbench.answer();
     const dialog = workbench.page.locator(".monaco-dialog-box", {
-      hasText: "The WAN pool admits only servers",
+      hasText: "the LAN pool of east",
     });
     await dialog.getByRole("button", { name: "Continue…" }).click();
     await workbench.page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
-    await workbench.quickInput.locator("input.input").first().fill("east, north and west");
+    await workbench.quickInput.locator("input.input").first().fill("east");
     await workbench.answer();
     await page.getByText("joined as an observer").waitFor();
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();

@@ -111,7 +111,7 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     await workbench.answer();
     const dialog = page.locator(".monaco-dialog-box");
     await dialog.waitFor();
-    expect(await dialog.textContent()).toMatch(/crashes.*lists observer-1 as failed/);
+    expect(await dialog.textContent()).toMatch(/who suspects whom.*link is bad.*list observer-1 as failed/);
     await workbench.screenshot("join-consent");
     await dialog.getByRole("button", { name: "Continue…" }).click();
     await page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
@@ -121,7 +121,7 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     expect(await status("observer-1")).toBeUndefined();
     await workbench.quickInput.locator("input.input").first().fill("web stage");
     await workbench.answer();
-    await workbench.row("4 alive · joined").first().waitFor();
+    await workbench.row("3 alive · joined").first().waitFor();
     await workbench.screenshot("join-tree");
     await eventually("the agents to list it", async () => (await status("observer-1")) === "alive");
   });
@@ -140,10 +140,10 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
         .first()
         .waitFor();
       agents[2]?.signal("SIGCONT");
-      await workbench.row("4 alive").first().waitFor();
+      await workbench.row("3 alive").first().waitFor();
     });
     const told = ((await log.textContent()) ?? "").replace(/\s/g, " ");
-    expect(told).toMatch(/memberSuspected web-3 \d+ by (web-1|web-2|observer-1)/);
+    expect(told).toMatch(/memberSuspected web-3 \d+ by (web-1|web-2)/);
     await workbench.screenshot("join-log");
   });
 
@@ -157,14 +157,50 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
       .first()
       .waitFor();
     expect(await workbench.row("A member of another pool").count()).toBe(0);
-    await workbench.row("4 alive").first().waitFor();
+    await workbench.row("3 alive").first().waitFor();
   });
 
-  it("leaves in good order when it is detached", async () => {
-    await workbench.run("Lanekeeper: Detach from Pool");
-    await workbench.row("web stagenot observed").first().waitFor();
+  it("leaves from the dashboard, and goes on as a guest without a row of its own", async () => {
+    await workbench.run("View: Close All Editors");
+    await workbench.run("Lanekeeper: Open Dashboard");
+    const dashboard = await workbench.webview(".head");
+    await dashboard.getByText("joined as an observer").waitFor();
+    await workbench.screenshot("join-dashboard");
+    await dashboard.getByRole("button", { name: "Leave", exact: true }).click();
+    await dashboard.getByText("observed as a guest").waitFor();
     await eventually("the agents to show it as left", async () => (await status("observer-1")) === "left");
+    await workbench.notice("Leaving web stage").waitFor({ state: "hidden" });
+    await workbench.screenshot("join-left");
+
     expect(agents.map((agent) => agent.log()).join("")).not.toMatch(/observer-1 has failed/);
+    expect(await workbench.notice("force-leave").count()).toBe(0);
+    expect(await workbench.row("observer-1").count()).toBe(0);
+  });
+
+  it("joins from the dashboard, and gives the force-leave command if no member hears its leave", async () => {
+    const { page } = workbench;
+    const dashboard = await workbench.webview(".head");
+    await dashboard.getByRole("button", { name: "Join as Observer…" }).click();
+    await page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("observer-1");
+    await workbench.answer();
+    await page.locator(".monaco-dialog-box").getByRole("button", { name: "Continue…" }).click();
+    await page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("web stage");
+    await workbench.answer();
+    await dashboard.getByText("joined as an observer").waitFor();
+
+    for (const agent of agents) agent.signal("SIGSTOP");
+    await workbench.run("Lanekeeper: Detach from Pool");
+    await workbench.notice("serf force-leave observer-1").waitFor();
+    await workbench.screenshot("join-leave-failed");
+    for (const agent of agents) agent.signal("SIGCONT");
+
+    await workbench.row("web stagenot observed").first().waitFor();
+    await workbench.run("View: Close All Editors");
+    await workbench.run("Notifications: Clear All Notifications");
+    await agents[0]?.command("force-leave", "observer-1");
+    await eventually("the agents to show it as left", async () => (await status("observer-1")) === "left");
   });
 });
 

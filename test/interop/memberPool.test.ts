@@ -45,39 +45,40 @@ describe("in a Consul datacenter", () => {
     await eventually("server and client", async () => (await server.members()).length === 2);
   });
 
-  it.skipIf(isSkipped)("an observer is listed like any other member, but not in the catalog", async () => {
-    const pool = await joined(`${LOOPBACK}.20.1`, 8301, "obs");
-    const shown = await eventually("all three, alive", () => {
-      const rows = rowsOf(pool);
-      return Promise.resolve(
-        rows.length === 3 && rows.every(({ state }) => state === "alive") ? rows : undefined,
+  it.skipIf(isSkipped)(
+    "an observer is listed by the agents, but not in the catalog or in the view",
+    async () => {
+      const pool = await joined(`${LOOPBACK}.20.1`, 8301, "obs");
+      const shown = await eventually("both agents, alive", () => {
+        const rows = rowsOf(pool);
+        return Promise.resolve(
+          rows.length === 2 && rows.every(({ state }) => state === "alive") ? rows : undefined,
+        );
+      });
+      expect(shown.map(({ name, datacenter }) => [name, datacenter])).toEqual([
+        ["cli", "dc1"],
+        ["srv", "dc1"],
+      ]);
+      for (const agent of [server, client]) {
+        await eventually(`${agent.name} to list the observer`, async () =>
+          (await agent.members()).some(({ name, status }) => name === "obs" && status === "alive"),
+        );
+      }
+      await eventually("the leader to skip it", () =>
+        Promise.resolve(server.log().includes("skipping reconcile of node")),
       );
-    });
-    expect(shown.map(({ name, datacenter }) => [name, datacenter])).toEqual([
-      ["cli", "dc1"],
-      ["obs", ""],
-      ["srv", "dc1"],
-    ]);
-    for (const agent of [server, client]) {
-      await eventually(`${agent.name} to list the observer`, async () =>
-        (await agent.members()).some(({ name, status }) => name === "obs" && status === "alive"),
+      expect(await catalog(server)).not.toContain("obs");
+      expect(await pool.probe({ kind: "ping", member: "srv" })).toMatchObject({ kind: "reached" });
+      await pool.askServers();
+      await eventually("its leader", () => Promise.resolve(pool.snapshot().servers?.[0]?.leader === "srv"));
+      await pool.detach();
+      await eventually("the pool to see it leave", async () =>
+        (await server.members()).some(({ name, status }) => name === "obs" && status === "left"),
       );
-    }
-    await eventually("the leader to skip it", () =>
-      Promise.resolve(server.log().includes("skipping reconcile of node")),
-    );
-    expect(await catalog(server)).not.toContain("obs");
-    await eventually("the server's own list", () => Promise.resolve(pool.snapshot().reporters.length === 2));
-    expect(await pool.probe({ kind: "ping", member: "srv" })).toMatchObject({ kind: "reached" });
-    await pool.askServers();
-    await eventually("its leader", () => Promise.resolve(pool.snapshot().servers?.[0]?.leader === "srv"));
-    await pool.detach();
-    await eventually("the pool to see it leave", async () =>
-      (await server.members()).some(({ name, status }) => name === "obs" && status === "left"),
-    );
-    expect(await catalog(server)).not.toContain("obs");
-    expect(server.log()).not.toMatch(/obs.*(failed|Suspect)/);
-  });
+      expect(await catalog(server)).not.toContain("obs");
+      expect(server.log()).not.toMatch(/obs.*(failed|Suspect)/);
+    },
+  );
 
   it.skipIf(isSkipped).each([
     ["the WAN pool", 8302, "wan", {}, /admits only servers/],
@@ -117,7 +118,8 @@ describe("when another pool comes in", () => {
     await eventually("us to have left", async () =>
       (await here.members()).some(({ name, status }) => name === "obs" && status === "left"),
     );
-    const { problems } = pool.snapshot();
+    const { problems, info } = pool.snapshot();
+    expect(info.attach).toBe("shadow");
     expect(worded(problems.map(({ message }) => message))).toEqual([
       expect.stringContaining(`'there' lives at ${LOOPBACK}.22.1, outside of this pool's addresses`),
     ]);
@@ -147,17 +149,16 @@ describe("from the command line", () => {
       const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
       const never = new Promise<void>(() => undefined);
       expect(await runObserve([place], options, never)).toBe(2);
-      expect(said.mock.calls.join()).toMatch(
-        /the pool lists .* as failed.*run the same command with --yes-join/s,
-      );
+      expect(said.mock.calls.join()).toMatch(/list .* as failed.*run the same command with --yes-join/s);
       expect(await agent.members()).toHaveLength(1);
       const consented = { ...options, yesJoin: "watcher", bind: `${LOOPBACK}.23.9:7946` };
       expect(await runObserve([place], consented, never)).toBe(0);
       const shown = JSON.parse(printed.mock.calls.map(([text]) => text).join("")) as {
         members: { name: string }[];
       };
+      expect(said.mock.calls.join()).not.toContain("force-leave");
       vi.restoreAllMocks();
-      expect(shown.members.map(({ name }) => name)).toEqual(["only", "watcher"]);
+      expect(shown.members.map(({ name }) => name)).toEqual(["only"]);
       const listed = (await agent.members()).map(({ name, status }) => `${name} ${status}`);
       expect(listed.sort()).toEqual(["only alive", "watcher left"]);
     },

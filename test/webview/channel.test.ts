@@ -46,7 +46,7 @@ it.each([
   { id: 1, request: "wireMessages", params: { after: -1 } },
   { id: 1, request: "previewRules", params: { edge: "e", command: "rm" } },
   { id: 1, request: "toString", params: {} },
-  { id: 1, request: "poolCommand", params: { command: "join" } },
+  { id: 1, request: "poolCommand", params: { command: "forceLeave" } },
   { id: 1, request: "memberCommand", params: { command: "ping", member: 0.5 } },
   { id: 1, request: "sayOfStep", params: { runbook: "r", step: "lift", what: "down" } },
   { id: 1, request: "runbookCommands", params: { runbook: "r", action: "cut".repeat(200) } },

@@ -1,9 +1,11 @@
 <script lang="ts">
-  /** Which pool this is, how it is watched, and how old the picture is. */
+  /** Which pool this is, how it is watched, and how old the picture is. Here one joins it, and leaves it. */
   import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
+  import { PRODUCTS } from "../../engine/base/products.ts";
   import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
+  import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";
@@ -32,6 +34,13 @@
     staging: t`staging`,
   };
   const view = $derived(pool.view);
+  const ways = $derived(dashboard.whole?.pools.map((each) => each.view.info.attach) ?? []);
+  const isJoined = $derived(ways.includes("member"));
+  const mayJoin = $derived.by(() => {
+    if (view === undefined || isRingView(view) || view.info.environment === "production") return false;
+    const { attach, kind } = view.info;
+    return (attach === "shadow" || attach === "api") && !PRODUCTS[kind].onlyServersGossip;
+  });
   const playback = $derived(pool.playback);
   const age = $derived.by(() => {
     const { pastMs } = pool;
@@ -45,7 +54,7 @@
 <header class="head">
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
-    {@const how = `${WATCHED[view.info.attach]} · ${isRingView(view) ? productIn(view) : dashboard.report.survey.kind} · ${encryptionText(view.info.encrypted)}`}
+    {@const how = `${WATCHED[isJoined ? "member" : view.info.attach]} · ${isRingView(view) ? productIn(view) : dashboard.report.survey.kind} · ${encryptionText(view.info.encrypted)}`}
     {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}
@@ -54,5 +63,22 @@
       </span>{/if}
     <span class="quiet" title={how}>{how}</span>
     <span class="age" class:warning={isStale} class:is-fresh={pool.isLive && !isStale}>{age}</span>
+    {#if isJoined}
+      <Button
+        label={t`Leave`}
+        look="tool"
+        title={t`Leave the pool, and go on observing as a guest`}
+        needsPool
+        onclick={() => dashboard.send("poolCommand", { command: "leave" })}
+      />
+    {:else if mayJoin}
+      <Button
+        label={t`Join as Observer…`}
+        look="tool"
+        title={t`See who suspects whom`}
+        needsPool
+        onclick={() => dashboard.send("poolCommand", { command: "join" })}
+      />
+    {/if}
   {/if}
 </header>

@@ -37,7 +37,9 @@ import { proxyFor } from "./http/proxy.ts";
 import type { Tunnel } from "./transport/tunnel.ts";
 import {
   consequencesOfJoining,
+  joinedPoolName,
   refusalOfPool,
+  unconfirmedLeave,
   refusalToJoin,
   type JoinIdentity,
 } from "../../observe/client/connection/admission.ts";
@@ -52,6 +54,7 @@ import type {
   AttachRequest,
   HttpLogin,
   PreflightReport,
+  JoinPlan,
 } from "../../view/requests/poolProtocol.ts";
 import {
   memberRow,
@@ -470,7 +473,7 @@ export interface MemberPlan {
   readonly identity: JoinIdentity;
   readonly seed: Address;
   readonly seen: PoolView;
-  readonly consequences: string;
+  readonly shown: JoinPlan;
 }
 
 /**
@@ -500,13 +503,21 @@ export async function planMember(
   const view = { ...seen, info: { ...seen.info, kind } };
   const refusal = refusalToJoin(identity, view);
   if (refusal !== undefined) return fail(refusal);
-  return ok({ identity, seed: seed.value, seen: view, consequences: consequencesOfJoining(identity, view) });
+  const shown = {
+    name: identity.name,
+    address: formatAddress(identity.address),
+    pool: joinedPoolName(view),
+    consequences: consequencesOfJoining(identity, view),
+    ifLeaveFails: unconfirmedLeave(identity.name, view),
+  };
+  return ok({ identity, seed: seed.value, seen: view, shown });
 }
 
 /** Joins as planned. The caller must have the user's consent. */
 export async function attachMember(
   request: AttachRequest,
   { identity, seed, seen }: MemberPlan,
+  onLeft?: (isConfirmed: boolean) => void,
 ): Promise<Result<MemberPool, PoolProblem>> {
   const { MemberPool } = await import("./gossip/memberPool.ts");
   const pool = new MemberPool({
@@ -514,6 +525,7 @@ export async function attachMember(
     identity,
     seed,
     seen,
+    onLeft,
     security: guestSecurity(request),
     confirmed: validCidrs(request.confirmedCidrs),
     intervalMs: request.intervalMs,

@@ -11,7 +11,7 @@ import { hasRaft } from "../../base/products.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { listedState } from "../../diagnose/input/text/cells.ts";
-import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
+import { isObserver } from "../../protocol/products/tags.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
@@ -46,6 +46,7 @@ import {
   type MemberReport,
 } from "./members/belief.ts";
 import { addForgotten } from "./members/forgotten.ts";
+import { isObserverRow, JoinedObservers } from "./members/joinedObservers.ts";
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { datacenterOf } from "./members/viewTable.ts";
@@ -81,6 +82,7 @@ export class Observer {
   private readonly origins: Origins;
   private poolProblems: readonly PoolProblem[] = [];
   private readonly limit: MemberLimit;
+  private readonly observers: JoinedObservers;
   onSuspicion: (member: string) => void = () => undefined;
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
@@ -88,7 +90,7 @@ export class Observer {
     info: PoolInfo,
     membersMax?: number,
     sides?: PoolMemory["sides"],
-    private readonly knownObservers: readonly string[] = [],
+    knownObservers: readonly string[] = [],
   ) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
@@ -98,6 +100,7 @@ export class Observer {
     this.raft = new KnownRaft(this.viewBuilder, this.findings);
     this.origins = new Origins(this.viewBuilder, sides);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
+    this.observers = new JoinedObservers(this.viewBuilder, knownObservers);
   }
 
   /** Handles the full state that the member at `reporter` (`ip:port`) sent. */
@@ -133,7 +136,7 @@ export class Observer {
     if (this.partition.isHome(reporter)) this.handleOwnSide(nowMs, reporter, listedStates());
 
     const answer = this.handleRows(nowMs, reporter, rows, serf);
-    if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, serf);
+    if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, rows, serf);
 
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
@@ -338,11 +341,14 @@ export class Observer {
 
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
-      if (!this.limit.takesIn(name)) continue;
+      const state = stateOfRow(rows, row, name, serf);
+      const isKeptOut =
+        isObserverRow(rows, row) &&
+        this.observers.take(name, { ip: rows.ip(row), port: rows.ports[row] ?? 0 }, state);
+      if (isKeptOut || !this.limit.takesIn(name)) continue;
 
       const id = table.idOf(name, nowMs);
       const incarnation = rows.incarnations[row] ?? 0;
-      const state = stateOfRow(rows, row, name, serf);
       answer.set(id, state, incarnation);
 
       const isSameBytes = this.identities.isSame(id, rows, row);
@@ -410,9 +416,11 @@ export class Observer {
     this.limit.begin();
 
     for (const { name, ip, port, tags, versions, status } of members) {
-      if (!this.limit.takesIn(name)) continue;
-      const id = this.viewBuilder.table.idOf(name, nowMs);
       const state = listedState(status);
+      const isKeptOut = isObserver(tags) && this.observers.take(name, { ip, port }, state);
+      if (isKeptOut || !this.limit.takesIn(name)) continue;
+
+      const id = this.viewBuilder.table.idOf(name, nowMs);
       this.setIdentity(nowMs, id, ip, port, tags, reporter);
       this.viewBuilder.setVersions(id, versions);
       if (this.viewBuilder.state(id) !== state) this.apply(nowMs, id, reporter, { kind: "api", state });
@@ -480,6 +488,7 @@ export class Observer {
   ): boolean {
     if (this.viewBuilder.isAt(id, { ip, port }) && this.viewBuilder.table.hasTags(id, tags)) return false;
     const name = this.viewBuilder.table.name(id);
+    this.observers.release(name);
     const isNew = this.viewBuilder.state(id) === "unknown";
     const tagSet = this.viewBuilder.table.tagSetId(tags);
     const datacenter = datacenterOf(name, tags, this.viewBuilder.get("info"));
@@ -507,7 +516,10 @@ export class Observer {
 
   private handleAlive(nowMs: number, by: string, message: ReceivedAlive): void {
     const { node, incarnation, ip, port, meta, versions } = message;
-    if (!this.limit.takesIn(node)) return;
+    const decoded = decodeTags(meta);
+    const tags = decoded.ok ? decoded.value : [];
+    const isKeptOut = isObserver(tags) && this.observers.take(node, { ip, port }, "alive");
+    if (isKeptOut || !this.limit.takesIn(node)) return;
 
     // An old message must not bring back an old address or old tags.
     const id = this.viewBuilder.table.idOf(node, nowMs);
@@ -517,8 +529,7 @@ export class Observer {
 
     const isSameBytes = this.identities.hasMeta(id, meta);
     this.identities.forget(id);
-    const tags = decodeTags(meta);
-    const isUpdated = this.setIdentity(nowMs, id, ip, port, tags.ok ? tags.value : [], by);
+    const isUpdated = this.setIdentity(nowMs, id, ip, port, tags, by);
     if (versions !== undefined) this.viewBuilder.setVersions(id, versions);
 
     const identity = { isUpdated, isSameBytes, tagCount: this.viewBuilder.table.tagCount(id) };
@@ -526,14 +537,25 @@ export class Observer {
   }
 
   /** Adds to `answer` the failed and left members that Serf still remembers although memberlist has dropped them. */
-  private handleRemembered(nowMs: number, reporter: string, answer: ListedStates, serf: SerfState): void {
+  private handleRemembered(
+    nowMs: number,
+    reporter: string,
+    answer: ListedStates,
+    rows: PushPullColumns,
+    serf: SerfState,
+  ): void {
     for (const name of serf.known.keys()) {
       const known = this.viewBuilder.table.find(name);
-      if ((known !== undefined && answer.names(known)) || !this.limit.takesIn(name)) continue;
-      const id = this.viewBuilder.table.idOf(name, nowMs);
-      if (known === undefined && this.knownObservers.includes(name))
-        this.setIdentity(nowMs, id, "", 0, OBSERVER_TAGS, reporter);
+      if (known !== undefined && answer.names(known)) continue;
+
       const state = serf.left.has(name) ? "left" : "failed";
+      if (this.observers.has(name)) {
+        if (!rows.names.includes(name)) this.observers.setState(name, state);
+        continue;
+      }
+
+      if (!this.limit.takesIn(name)) continue;
+      const id = this.viewBuilder.table.idOf(name, nowMs);
       this.apply(nowMs, id, reporter, { kind: "remembered", state });
       answer.set(id, state, this.viewBuilder.incarnation(id));
     }
@@ -575,7 +597,7 @@ export class Observer {
 
       // Each member reaps by its own clock, so one list without the name isn't enough.
       const isNamed = answer.names(id) || this.reporters.isMentioned(id, nowMs);
-      const isForLong = this.absences.isForgotten(id, isNamed, nowMs);
+      const isForLong = this.absences.isForgotten(id, isNamed, nowMs, this.contact.pauses.at(-1)?.toMs);
       if (!isNamed) this.apply(nowMs, id, reporter, { kind: "absent", isForLong });
     }
   }

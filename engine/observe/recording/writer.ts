@@ -37,6 +37,7 @@ const NOT_RECORDED = {
   links: undefined,
   federated: undefined,
   passingLinks: undefined,
+  observers: undefined,
   raftAnswers: undefined,
 };
 

@@ -3,8 +3,9 @@
  * clusters and simulations: we never join a live pool with the tags of an agent. Source: consul
  * agent/consul/server_serf.go setupSerfConfig; client_serf.go setupSerf.
  */
+import { assert } from "../../base/assert.ts";
 import { CONSUL } from "../../base/products.ts";
-import { tagValue, type Tags } from "../serf/tags.ts";
+import { encodeTags, tagValue, type Tags } from "../serf/tags.ts";
 
 export interface ConsulIdentity {
   readonly node: string;
@@ -67,6 +68,15 @@ export const OBSERVER_TAGS: Tags = [
   ["role", "observer"],
   ["by", "lanekeeper"],
 ];
+
+/** The same tags as they are gossiped. */
+export const OBSERVER_META: Uint8Array = metaOf(OBSERVER_TAGS);
+
+function metaOf(tags: Tags): Uint8Array {
+  const meta = encodeTags(tags);
+  assert(meta.ok, "our own tags fit into a member's meta");
+  return meta.value;
+}
 
 /** Whether the tags are those of an observer. */
 export function isObserver(tags: Tags): boolean {

@@ -12,6 +12,7 @@
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
+import { isWanPool } from "../../base/products.ts";
 import {
   COLUMN_LIST,
   COLUMNS,
@@ -282,7 +283,14 @@ export class WholeCluster {
       };
     }
 
-    return withKnownNames(this.withoutOutdated(combined), own);
+    return { ...withKnownNames(this.withoutOutdated(combined), own), wanRows: this.wanRows() };
+  }
+
+  private wanRows(): ReadonlySet<MemberId> {
+    const wans = this.pools.filter(({ view: { info } }) => isWanPool(info.kind, info.poolType));
+    return new Set(
+      wans.flatMap(({ view }) => listedIn(view).flatMap(({ id }) => this.rowOf({ view, id }) ?? [])),
+    );
   }
 
   /**

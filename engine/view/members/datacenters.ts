@@ -66,7 +66,7 @@ const hasOnlyServers = memoize((view: PoolView): boolean => {
 export function isServer(view: PoolView, id: MemberId): boolean {
   const role = roleOf(view, id);
   if (role !== "") return role === "server";
-  if (isWanPool(view.info.kind, view.info.poolType)) return true;
+  if (view.wanRows?.has(id) ?? isWanPool(view.info.kind, view.info.poolType)) return true;
   // Older recordings lack `view.servers`, so also check the findings.
   return (
     view.servers?.some(({ gone }) => gone?.includes(memberName(view, id))) === true || isMissed(view, id)

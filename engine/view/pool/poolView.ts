@@ -296,6 +296,10 @@ export interface PoolView {
   readonly coordinates: ReadonlyMap<MemberId, Coordinate>;
   readonly accusations: readonly Accusation[];
   readonly reporters: readonly Reporter[];
+  /** Only in the combined list of a cluster, whose `info` describes just one pool: the rows that a WAN pool lists. */
+  readonly wanRows?: ReadonlySet<MemberId>;
+  /** The Lanekeepers that have joined this pool. They have no rows. Absent in recordings. */
+  readonly observers?: readonly JoinedObserver[];
   /** True from the event `poolSilent` until `poolAnswers`. */
   readonly isSilent?: boolean;
   /** ms since 1970 from which the view is out of date, as after a sleep. Absent in recordings and test clusters. */
@@ -484,4 +488,12 @@ export function tagRecord(
     tags[view.strings[set[i] ?? 0] ?? ""] = view.strings[set[i + 1] ?? 0] ?? "";
   }
   return tags;
+}
+
+/** A Lanekeeper that has joined a pool, as the pool last listed it. */
+export interface JoinedObserver {
+  readonly name: string;
+  /** `ip:port`; "" if only its name is known. */
+  readonly address: string;
+  readonly state: MemberState;
 }

@@ -213,8 +213,11 @@ export interface JoinPlan {
   readonly name: string;
   /** `ip:port` where we would listen. */
   readonly address: string;
-  /** Sentences, one a line: what the pool would see, and what a crash leaves behind. */
+  /** The name of the one pool that would be joined: for Consul, its datacenter. */
+  readonly pool: string;
+  /** Paragraphs, one a line: what the pool would see, and what a bad link costs it. */
   readonly consequences: string;
+  readonly ifLeaveFails: { readonly message: string; readonly command: string };
 }
 
 /** What one first request showed, before observing begins. */
@@ -287,6 +290,8 @@ export type WorkerReply =
   | { readonly kind: "events"; readonly events: readonly PoolEvent[] }
   /** Preflight or attach failed; while attached, problems are part of the view. */
   | { readonly kind: "problem"; readonly problem: PoolProblem }
+  /** Our member has left, and a member's list has shown it. */
+  | { readonly kind: "left" }
   | { readonly kind: "detached" };
 
 // Probes that a person explicitly asks for, and their results.

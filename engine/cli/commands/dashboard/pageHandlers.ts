@@ -164,6 +164,7 @@ function rulesHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => ReadCl
 
 function poolCommand(command: PoolCommand, checkArguments: string): Promise<never> {
   if (command === "checkHealth") return referToTerminal(`check-pool ${checkArguments}`);
+  if (command === "join") return referToTerminal(`observe ${checkArguments} --attach member`);
   if (command === "connectVia") return refuse("Run this command again with --via ssh://BASTION.");
   if (command === "addGossip" || command === "addApi")
     return refuse("Run this command again with both the URL of an agent and a gossip address.");

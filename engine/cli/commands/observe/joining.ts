@@ -30,8 +30,13 @@ export async function joinPool(
   const plan = await planMember(request, access);
   if (!plan.ok) return plan;
 
-  for (const line of plan.value.consequences.split("\n")) warn(line);
-  if (yesJoin !== undefined) return attachMember(request, plan.value);
+  const { consequences, ifLeaveFails } = plan.value.shown;
+  for (const line of consequences.split("\n")) warn(line);
+
+  const onLeft = (isConfirmed: boolean): void => {
+    if (!isConfirmed) warn(`${ifLeaveFails.message} ${ifLeaveFails.command}`);
+  };
+  if (yesJoin !== undefined) return attachMember(request, plan.value, onLeft);
   return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));
 }
 

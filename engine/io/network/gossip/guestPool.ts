@@ -54,8 +54,6 @@ export interface GuestPoolOptions {
   readonly membersMax?: number | undefined;
   /** What was known of the pool when it was last observed. */
   readonly memory?: PoolMemory | undefined;
-  /** Where Lanekeeper listens, if it has joined the pool. */
-  readonly ownMember?: Address;
   readonly tunnel?: Tunnel | undefined;
   /**
    * The user said that `seed` is a port forwarded to a member, as with `ssh -L`. Unlike `tunnel`, it leads only there.
@@ -109,13 +107,7 @@ export class GuestPool extends FedPool implements PoolSource {
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
 
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
-    this.transport = new GuestTransport(
-      security,
-      [seed],
-      confirmed,
-      PRODUCTS[info.kind].isTcpOnly,
-      options.ownMember,
-    );
+    this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
     this.observer.contact.intervalMs = options.intervalMs;
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
 
@@ -225,13 +217,8 @@ export class GuestPool extends FedPool implements PoolSource {
     return isSilent ? { ...event, problem: silenceThrough(tunnel, event.address) } : event;
   }
 
-  /** Applies an event to the view. */
-  protected show(event: GuestEvent): void {
-    handleGuestEvent(this.observer, wallMs(), event);
-  }
-
   private handle(event: GuestEvent): void {
-    this.show(event);
+    handleGuestEvent(this.observer, wallMs(), event);
     if (event.kind === "stateRead") {
       this.userState = event.rows.userState;
       this.recordResult(event.from, undefined);

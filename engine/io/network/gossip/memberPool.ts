@@ -2,8 +2,8 @@
  * Observes a live pool from inside: Lanekeeper joins as a real Serf member, tagged `role=observer`. `attachMember`
  * creates this pool after the user has agreed.
  *
- * It extends `GuestPool`, so the guest, which reads other members' lists from outside, keeps running. Our member's own
- * member table goes into the view as one more such list. The member also contributes suspicions and user events.
+ * It extends `GuestPool`, so the guest, which reads other members' lists from outside, keeps running. Our member adds the
+ * gossip that it hears (`memberEvents.ts`). It accuses nobody (`onlyObserves` of `SwimConfig`), and has no row in the view.
  *
  * Our member must never help two pools to merge. If, say, members of ams appear in the pool of fra, it withdraws (stops
  * forwarding gossip, and leaves), and only the guest goes on.
@@ -12,21 +12,16 @@ import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { msg, type Message } from "../../../base/message.ts";
-import { MemberContact, TICK_MS } from "../../../observe/client/connection/memberContact.ts";
-import type { GuestEvent } from "../../../observe/client/guest/guest.ts";
-import { ownTable } from "../../../observe/client/members/ownTable.ts";
+import { handleMemberEvent } from "../../../observe/client/memberEvents.ts";
 import { laneGuard } from "../../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../../protocol/products/tags.ts";
-import { laneOf, type JoinIdentity } from "../../../observe/client/connection/admission.ts";
+import { laneOf, rangesToRead, type JoinIdentity } from "../../../observe/client/connection/admission.ts";
 import { buildVitals } from "../../../observe/client/poolSource.ts";
-import { consulLan, serfAgent } from "../../../protocol/serf/config.ts";
+import { asObserver, consulLan, serfAgent, type SerfConfig } from "../../../protocol/serf/config.ts";
 import type { SerfEvent } from "../../../protocol/serf/events.ts";
-import type { UserEvent } from "../../../protocol/serf/messages.ts";
-import { lan } from "../../../protocol/swim/config.ts";
-import type { SwimEvent } from "../../../protocol/swim/events.ts";
-import type { PoolEvent } from "../../../view/pool/event.ts";
-import type { OwnTraffic, PoolProblem, PoolView } from "../../../view/pool/poolView.ts";
+import { lan, wan } from "../../../protocol/swim/config.ts";
+import type { OwnTraffic, PoolInfo, PoolProblem, PoolView } from "../../../view/pool/poolView.ts";
 import type { Vitals } from "../../../view/pool/vitals.ts";
 import { wallMs } from "../../clock.ts";
 import { GuestPool, type GuestPoolOptions } from "./guestPool.ts";
@@ -36,16 +31,14 @@ export interface MemberPoolOptions extends GuestPoolOptions {
   readonly identity: JoinIdentity;
   /** What a guest saw before joining. Together with the confirmed ranges, it defines who belongs to the pool. */
   readonly seen: PoolView;
+  /** Called at the end of `detach`, with whether a member's list has shown that ours has left. */
+  readonly onLeft?: ((isConfirmed: boolean) => void) | undefined;
 }
 
-type Suspicion = Extract<SwimEvent, { kind: "memberSuspected" | "suspicionConfirmed" }>;
-
-/** A member that starts a push/pull with us is checked before we send it our member list. */
-const STRICT = lan({ verifiesBeforeReply: true });
-/** A leave takes 13 s at most: two broadcasts, and the time for them to spread. */
+/** A leave takes 13 s at most: two broadcasts, and the time for them to spread. Then a list has to show it. */
 const LEAVE_MS_MAX = 20_000;
-/** Changes within this time, ms, are read together. */
-const READ_WITHIN_MS = 100;
+/** The time for the guest's first list, ms. */
+const FIRST_LIST_MS_MAX = 10_000;
 
 export class MemberPool extends GuestPool {
   readonly member: LiveMember;
@@ -53,24 +46,22 @@ export class MemberPool extends GuestPool {
   private readonly addresses: Set<string>;
   private readonly identity: JoinIdentity;
   private readonly seed: Address;
-  /** Notices when our member is "away": it hears nothing from the pool, as when this machine is offline or asleep. */
-  private readonly contact: MemberContact;
-  private ticking: NodeJS.Timeout | undefined;
-  private reading: NodeJS.Timeout | undefined;
+  private readonly onLeft: MemberPoolOptions["onLeft"];
   private hasWithdrawn = false;
+  private hasLostName = false;
   /** Resolves, by `goneNow`, when our member is no longer in the pool. */
   private readonly gone: Promise<void>;
   private goneNow: () => void = () => undefined;
   private isDetached = false;
 
-  constructor({ identity, seen, ...options }: MemberPoolOptions) {
-    super({ ...options, bindIp: identity.address.ip, ownMember: identity.address });
+  constructor({ identity, seen, onLeft, ...options }: MemberPoolOptions) {
+    super({ ...options, bindIp: identity.address.ip, confirmed: rangesToRead(seen, options.confirmed) });
     const { info, seed, confirmed } = options;
     // The member and the guest share one keyring, so the guest also follows a key rotation that the member receives.
     const { keyring, label } = options.security;
     this.identity = identity;
     this.seed = seed;
-    this.contact = new MemberContact(this.observer.contact, identity.name);
+    this.onLeft = onLeft;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.addresses = new Set([formatAddress(seed)]);
 
@@ -80,10 +71,7 @@ export class MemberPool extends GuestPool {
       ...identity,
       label,
       tags: OBSERVER_TAGS,
-      config:
-        info.kind === "consul"
-          ? consulLan({ swim: STRICT, timeoutOverride: reconnectTimeoutMs })
-          : serfAgent({ swim: STRICT }),
+      config: asObserver(configOf(info)),
       // Exempt our own member from the merge guard: the pool lists it too, and its address may be outside the ranges.
       guard: (candidates) =>
         guard(candidates.filter(({ name, ip }) => name !== identity.name || ip !== identity.address.ip)),
@@ -109,122 +97,64 @@ export class MemberPool extends GuestPool {
     this.member.onEvent((event) => this.handleSerf(event));
     const { reached, failures } = await this.member.join([this.seed], true);
     if (reached > 0) {
-      this.read();
-      this.ticking = setInterval(() => this.tick(), TICK_MS);
+      const listed = this.nextAnswer();
       await this.start();
+      await within(FIRST_LIST_MS_MAX, listed);
       return ok(undefined);
     }
     this.member.end();
     return fail(notJoined(this.seed, failures[0]?.reason ?? msg`no answer`));
   }
 
-  /** Leaves gracefully; the pool shows us as left. */
+  /** Leaves gracefully. The guest goes on until it has seen whether the pool shows us as left. */
   override async detach(): Promise<void> {
     if (this.isDetached) return;
     this.isDetached = true;
-    await super.detach();
-    clearInterval(this.ticking);
-    clearTimeout(this.reading);
-    const gone = this.hasWithdrawn ? this.gone : this.member.leave();
-    const patience = new AbortController();
-    await Promise.race([gone, pause(LEAVE_MS_MAX, undefined, { signal: patience.signal, ref: false })]);
-    patience.abort();
+    await within(LEAVE_MS_MAX, this.leave());
     this.member.end();
+    await super.detach();
+    this.onLeft?.(this.isOutOfPool);
   }
 
-  private tick(): void {
-    if (!this.hasWithdrawn && this.contact.tick(wallMs(), this.member.traffic.packetsIn)) this.read();
-    this.notify();
+  private async leave(): Promise<void> {
+    await (this.hasWithdrawn ? this.gone : this.member.leave());
+    while (!this.isOutOfPool) await this.nextAnswer();
   }
 
-  /**
-   * Drops the guest's events while our member is away. They would mark the pool as reachable again too early, while our
-   * member's table still has all the others as failed.
-   */
-  protected override show(event: GuestEvent): void {
-    if (this.hasWithdrawn || event.kind === "poolProblems" || !this.contact.isAway(wallMs()))
-      super.show(event);
+  /** Whether the last list had our member as left. A name that we have lost isn't ours to remove. */
+  private get isOutOfPool(): boolean {
+    const own = this.observer.viewBuilder.get("observers")?.find(({ name }) => name === this.identity.name);
+    return this.hasLostName || own?.state === "left";
+  }
+
+  private nextAnswer(): Promise<unknown> {
+    return new Promise((resolve) => (this.onAnswer = resolve));
   }
 
   private handleSerf(event: SerfEvent): void {
+    handleMemberEvent(this.observer, wallMs(), this.member.node, event);
+    this.notify();
+
     switch (event.kind) {
       case "memberJoined":
       case "memberUpdated":
-        this.addresses.add(formatAddress(event.member));
-        return this.readSoon();
-      case "memberLeft":
-      case "memberFailed":
-        return this.readSoon();
+        return void this.addresses.add(formatAddress(event.member));
       case "memberReaped":
-        this.observer.handleLeave(wallMs(), this.identity.name, { node: event.name, prune: true });
-        this.addresses.delete(formatAddress(event.member));
-        return this.notify();
-      case "coordinateHeard":
-        this.observer.handlePong(wallMs(), event.name, event.rttMs, event.coordinate);
-        return this.notify();
+        return void this.addresses.delete(formatAddress(event.member));
       case "mergeRefused":
         return this.withdraw(event.refusal.reason);
       case "nameVoteFinished":
         return event.isWon ? undefined : this.loseName();
       case "left":
         return this.goneNow();
-      case "userEvent":
-        return this.note({
-          kind: "userEvent",
-          member: "",
-          by: "",
-          incarnation: 0,
-          detail: userEventText(event),
-        });
-      case "swim":
-        return this.handleSwim(event.event);
       default:
         return;
     }
   }
 
-  private handleSwim(event: SwimEvent): void {
-    if (event.kind === "memberRefuted") return this.readSoon();
-    if (event.kind === "pushPullMerged") return this.contact.exchangedState();
-    if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
-    if (this.contact.isAway(wallMs())) return;
-
-    const incarnation = this.member.node.swim.member(event.name)?.incarnation ?? 0;
-    const count = (): void => this.showSuspicion(event, incarnation);
-    // Show another member's suspicion at once. Hold back our own until it is clear that our network wasn't at fault.
-    if (event.from !== this.identity.name) return count();
-    this.observer.contact.missed({ member: event.name, isRead: false, count });
-  }
-
-  private showSuspicion(event: Suspicion, incarnation: number): void {
-    const { name: node, from } = event;
-    this.observer.handleGossip(wallMs(), this.identity.name, {
-      kind: "suspect",
-      node,
-      from,
-      incarnation,
-    });
-
-    if (event.kind === "suspicionConfirmed")
-      this.note({
-        kind: "memberSuspected",
-        member: node,
-        by: from,
-        isAccusation: true,
-        incarnation,
-        detail: "confirms",
-        sequel: "confirms",
-      });
-    this.notify();
-  }
-
-  private note(event: Omit<PoolEvent, "atMs">): void {
-    this.observer.viewBuilder.notify({ atMs: wallMs(), ...event });
-    this.notify();
-  }
-
   /** Another member has our name and won the pool's vote on it. Our node has already stopped sending. */
   private loseName(): void {
+    this.hasLostName = true;
     const message = msg`Another member has the name ${this.identity.name}, and the pool keeps that one. Lanekeeper goes on as a guest.`;
     this.goOnAsGuest(message, msg`Stop observing, and join under another name.`);
     this.goneNow();
@@ -243,25 +173,10 @@ export class MemberPool extends GuestPool {
 
   private goOnAsGuest(message: Message, advice: Message): void {
     this.hasWithdrawn = true;
+    const { viewBuilder } = this.observer;
+    viewBuilder.set("info", { ...viewBuilder.get("info"), attach: "shadow" });
     const problem = { kind: "quarantined", message, advice } as const;
     this.observer.reporterFailed(wallMs(), formatAddress(this.identity.address), problem);
-    this.notify();
-  }
-
-  private readSoon(): void {
-    this.reading ??= setTimeout(() => {
-      this.reading = undefined;
-      if (!this.hasWithdrawn && !this.contact.isAway(wallMs())) this.read();
-    }, READ_WITHIN_MS);
-  }
-
-  /** Reads our own table, as a guest would read a member's answer. */
-  private read(): void {
-    clearTimeout(this.reading);
-    this.reading = undefined;
-    const table = ownTable(this.member.node);
-    if (table === undefined) return;
-    this.observer.handleState(wallMs(), formatAddress(this.identity.address), table.rows, table.serf);
     this.notify();
   }
 
@@ -283,9 +198,16 @@ export class MemberPool extends GuestPool {
   }
 }
 
-/** Describes the event without its payload, which belongs to the applications. */
-function userEventText({ name, payload, time }: UserEvent): Message {
-  return msg`${name}, ${payload.length} bytes, Lamport time ${time}`;
+function configOf({ kind, poolType }: PoolInfo): SerfConfig {
+  if (kind === "consul") return consulLan({ timeoutOverride: reconnectTimeoutMs });
+  return serfAgent({ swim: poolType === "wan" ? wan() : lan() });
+}
+
+/** Waits for `work`, but no longer than `ms`. */
+async function within(ms: number, work: Promise<unknown>): Promise<void> {
+  const patience = new AbortController();
+  await Promise.race([work, pause(ms, undefined, { signal: patience.signal })]);
+  patience.abort();
 }
 
 function noListener(address: Address, error: unknown): PoolProblem {

@@ -3,11 +3,10 @@
  * the consequences of joining. Source: consul leader.go, shouldHandleMember; serf config.go.
  */
 import { isLoopback, addressRange, formatAddress, type Address, type Cidr } from "../../../base/address.ts";
-import { joinMessages, listed, msg, term, textOf, type Message } from "../../../base/message.ts";
-import { agentProductOf, productOfRole, PRODUCTS } from "../../../base/products.ts";
+import { listed, msg, t, term, textOf, type Message } from "../../../base/message.ts";
+import { agentProductOf, isWanPool, productOfRole, PRODUCTS } from "../../../base/products.ts";
 import { isConsulServer, type PoolLane } from "../../../protocol/products/mergeGuards.ts";
 import { nodeOfWanName } from "../../../protocol/products/wanNames.ts";
-import { isObserver } from "../../../protocol/products/tags.ts";
 import { ownDatacenter } from "../../../view/members/datacenters.ts";
 import {
   memberRow,
@@ -16,6 +15,8 @@ import {
   type PoolProblem,
   type PoolView,
 } from "../../../view/pool/poolView.ts";
+import type { JoinPlan } from "../../../view/requests/poolProtocol.ts";
+import { validCidrs } from "./ranges.ts";
 
 /** The name and address under which an observer wants to join. */
 export interface JoinIdentity {
@@ -34,10 +35,15 @@ export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): 
       GUEST,
     );
   }
-  return poolType === "wan" || PRODUCTS[kind].onlyServersGossip ? onlyServersJoin(name) : undefined;
+  if (PRODUCTS[kind].onlyServersGossip) return onlyServersJoin(name);
+  if (!isWanPool(kind, poolType)) return undefined;
+  return refused(
+    msg`Consul's WAN pool admits only servers, so Lanekeeper observes it as a guest.`,
+    msg`You can join the LAN pool of a datacenter instead.`,
+  );
 }
 
-/** Nomad's servers reject any other member. In Consul's WAN pool, an observer would appear in the catalog. */
+/** Nomad's servers reject any other member. */
 function onlyServersJoin(pool: string): PoolProblem {
   return refused(msg`${pool} admits only servers, so Lanekeeper observes it as a guest.`, "");
 }
@@ -58,7 +64,9 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
     );
   }
 
-  const namesake = members.find((member) => member.name === name && !isFormerObserver(member));
+  // An observer that has left has given up its name.
+  const observers = (view.observers ?? []).filter(({ state }) => state !== "left" && state !== "unknown");
+  const namesake = [...members, ...observers].find((member) => member.name === name);
   if (namesake !== undefined) {
     return refused(
       msg`The pool knows a member ${name}: it is ${term(namesake.state)} at ${namesake.address}. Two members of one name make a real agent leave.`,
@@ -79,26 +87,42 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
   return riskToLanes(members) ?? unreachableFromPool(address, members);
 }
 
-/** What joining does and what it leaves behind. The user reads and confirms this first. */
-export function consequencesOfJoining(identity: JoinIdentity, view: PoolView): string {
-  const others = rowsOf(view).filter(({ state }) => state === "alive").length;
-  const hours = agentProductOf(view.info.kind).keptHours;
-  const pool = view.info.kind === "consul" ? msg`the LAN pool of ${ownDatacenter(view)}` : view.info.name;
-  const catalog =
-    view.info.kind === "consul"
-      ? msg`Consul doesn't add it to the catalog. The leader logs once a minute that it skips it.`
-      : "";
+/** The one pool that is joined. A cluster's name may stand for several, as in "ams, fra and nyc". */
+export function joinedPoolName(view: PoolView): string {
+  return (view.info.kind === "consul" && ownDatacenter(view)) || view.info.name;
+}
+
+/** What joining gains, and what it costs. The user reads and confirms this first. */
+export function consequencesOfJoining({ name, address }: JoinIdentity, view: PoolView): string {
+  const { kind } = view.info;
+  const pool = kind === "consul" ? msg`the LAN pool of ${joinedPoolName(view)}` : joinedPoolName(view);
+  const hours = agentProductOf(kind).keptHours;
   return [
-    joinMessages([
-      msg`This joins ${pool} as a member: ${identity.name} at ${formatAddress(identity.address)} appears in the lists of all members (${others} alive now), is probed by them and has to answer.`,
-      catalog,
-    ]),
-    msg`Detaching leaves gracefully: the pool shows ${identity.name} as left, and forgets it after 24 hours.`,
-    msg`If this machine crashes, sleeps or loses its connection, the pool lists ${identity.name} as failed for ${hours} hours. That can trigger alerts. To remove it sooner, force-leave it.`,
-    msg`If members of another pool appear, it stops exchanging states and leaves the pool.`,
+    msg`You see who suspects whom. The members of ${pool} list ${name} at ${formatAddress(address)}. It answers pings, accuses nobody, and leaves if another pool merges in.`,
+    msg`If this machine sleeps or its link is bad, the members lose a relay for their pings, and list ${name} as failed for up to ${hours} hours. That can trigger alerts.`,
   ]
     .map((line) => textOf(line))
     .join("\n");
+}
+
+/** For a leave that no member's list has confirmed. Valid names need no quotes. */
+export function unconfirmedLeave(name: string, view: PoolView): JoinPlan["ifLeaveFails"] {
+  const words = [
+    agentProductOf(view.info.kind).commands.forceLeave,
+    ...(name.startsWith("-") ? ["--"] : []),
+    name,
+  ];
+  return {
+    message: t`No member of ${joinedPoolName(view)} has confirmed that ${name} left, so it may stay listed as failed. To remove it, run this on a member:`,
+    command: words.join(" "),
+  };
+}
+
+/** Without ranges, a guest reads only the seed. A member contacts all others anyway, so a few can stand in for it. */
+export function rangesToRead(view: PoolView, confirmed: readonly Cidr[]): readonly Cidr[] {
+  if (confirmed.length > 0) return confirmed;
+  const alive = rowsOf(view).filter(({ state }) => state === "alive");
+  return validCidrs(alive.slice(0, STAND_INS_MAX).map(({ ip }) => `${ip}/${ip.includes(":") ? 128 : 32}`));
 }
 
 /**
@@ -125,6 +149,7 @@ export function laneOf(
   };
 }
 
+const STAND_INS_MAX = 16;
 const GUEST = msg`Observe it as a guest (shadow): that shows the members and adds none.`;
 
 function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
@@ -161,11 +186,6 @@ function unreachableFromPool(address: Address, members: readonly MemberRow[]): P
     msg`${unreachable.name} at ${unreachable.address} cannot reach ${text}: one of them is a loopback address.`,
     msg`Choose an address of this machine that all members can reach.`,
   );
-}
-
-/** An observer that has left the pool, whose name can be used again. */
-function isFormerObserver({ state, tags }: MemberRow): boolean {
-  return state === "left" && isObserver(Object.entries(tags));
 }
 
 function isConsulAgent({ tags }: MemberRow): boolean {

@@ -2,7 +2,7 @@
 import { ipOf } from "../../../base/hostPort.ts";
 import { ORIGINS } from "../../../view/pool/columns.ts";
 import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
-import { isForeign, isObserver, roleOf } from "../../../view/members/role.ts";
+import { isForeign, roleOf } from "../../../view/members/role.ts";
 import {
   addressOf,
   findMember,
@@ -18,7 +18,6 @@ import { contactable } from "./ranges.ts";
 
 /** The most groups to keep, and the most members per group. One datacenter's servers tend to fail together. */
 const EACH_MAX = 3;
-const OBSERVERS_MAX = 20;
 const HOUR_MS = 3_600_000;
 /** After a longer pause, members may have been moved to the other side on purpose. */
 const SIDES_KEPT_MS = 24 * HOUR_MS;
@@ -29,17 +28,13 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
   for (const id of idsWith(view, view.columns.state, stateCode("alive"))) {
     const group = roleOf(view, id) === "server" ? memberDatacenter(view, id) : "";
     const before = kept.get(group) ?? [];
-    if (before.length === EACH_MAX || isForeign(view, id) || isObserver(view, id)) continue;
+    if (before.length === EACH_MAX || isForeign(view, id)) continue;
     const { name, ip, port, tags } = memberRow(view, id);
     if (mayContact({ ip, port })) kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
   }
   const members = [...kept.values()].slice(0, EACH_MAX).flat();
 
-  const ids = [...Array(view.count).keys()];
-  const observers = ids
-    .filter((id) => isObserver(view, id))
-    .slice(-OBSERVERS_MAX)
-    .map((id) => memberName(view, id));
+  const observers = (view.observers ?? []).map(({ name }) => name);
   const memory = observers.length === 0 ? { members } : { members, observers };
   if (view.edges.every(({ expected }) => expected)) return memory;
 
@@ -50,7 +45,7 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
     ] as const;
   // Rounded down to the hour, so that the memory rarely changes and needs saving.
   const untilMs = view.atMs - (view.atMs % HOUR_MS) + SIDES_KEPT_MS;
-  return { ...memory, sides: { untilMs, origins: ids.map(entryOf) } };
+  return { ...memory, sides: { untilMs, origins: [...Array(view.count).keys()].map(entryOf) } };
 }
 
 /** Undefined while no server of the agent's own datacenter names its peers. */

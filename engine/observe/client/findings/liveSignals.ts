@@ -139,9 +139,7 @@ export class LiveSignals {
   }
 
   recordRise(atMs: number, member: string): void {
-    // While a member of ours is away, it accuses the others and they accuse it.
-    const isOurDoing = this.viewBuilder.get("info").attach === "member" && !this.contact.hasLastedSince(atMs);
-    if (!isOurDoing) this.record(atMs, member, { kind: "rise", member });
+    this.record(atMs, member, { kind: "rise", member });
   }
 
   /** Records an event about a member that was in the state `before`. */

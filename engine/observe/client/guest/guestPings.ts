@@ -1,6 +1,8 @@
 /** A guest's pings, over UDP: one member or link a second. An ack shows that the member answers, and carries its gossip. */
+import { sameBytes } from "../../../base/bytes.ts";
 import type { Outbox } from "../../../base/machine.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
+import { OBSERVER_META } from "../../../protocol/products/tags.ts";
 import { decodeCoordinate, type VivaldiCoordinate } from "../../../protocol/serf/coordinate.ts";
 import { decodeLeaveIntent, type LeaveIntent } from "../../../protocol/serf/messages.ts";
 import type {
@@ -280,8 +282,10 @@ export class GuestPings {
 
     switch (message.kind) {
       case "alive":
-        rounds.addNewcomer(message);
-        rounds.followUp(message);
+        if (!sameBytes(message.meta, OBSERVER_META)) {
+          rounds.addNewcomer(message);
+          rounds.followUp(message);
+        }
         return out.event({ kind: "gossip", from, message });
       case "suspect":
         reads.hint(now, rounds.isServer(message.node));

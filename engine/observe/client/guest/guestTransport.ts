@@ -63,7 +63,6 @@ export class GuestTransport {
     seeds: readonly Address[],
     private readonly confirmed: readonly Cidr[],
     readonly isRing = false,
-    private readonly ownMember?: Address,
   ) {
     this.seeds = new Set(seeds.map(formatAddress));
     this.seedIsLoopback = seeds.some(({ ip }) => isLoopback(ip));
@@ -81,7 +80,6 @@ export class GuestTransport {
   admit(address: Address): Endpoint | string {
     const text = formatAddress(address);
     if (this.seeds.has(text)) return new Endpoint(address, this);
-    if (this.ownMember && text === formatAddress(this.ownMember)) return t`${text} is Lanekeeper itself`;
     const refusal = refusalToContact(address, this.seedIsLoopback);
     if (refusal !== undefined) return refusal;
     if (this.confirmed.some((cidr) => cidrContains(cidr, address.ip))) return new Endpoint(address, this);

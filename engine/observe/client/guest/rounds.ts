@@ -12,6 +12,7 @@ import { decodeTags } from "../../../protocol/serf/tags.ts";
 import type { ReceivedAlive, Suspect } from "../../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import { FollowUps, type Target } from "../findings/followUps.ts";
+import { isObserverRow } from "../members/joinedObservers.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
 import type { ListedState, ReadSchedule } from "./readSchedule.ts";
 
@@ -133,6 +134,9 @@ export class Rounds {
     let newcomers = 0;
 
     for (let row = 0; row < rows.count; row += 1) {
+      // An observer lists only itself, and its network says nothing about the pool.
+      if (isObserverRow(rows, row)) continue;
+
       const name = rows.names[row] ?? "";
       const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
       addresses.set(name, address);

@@ -11,6 +11,7 @@ import { decodeRingStore } from "../../../protocol/wire/ringStore.ts";
 import { isActive } from "../../../view/members/memberStates.ts";
 import type { PoolKind } from "../../../view/pool/poolView.ts";
 import { stateOfRow } from "./answer.ts";
+import { isObserverRow } from "./joinedObservers.ts";
 import { ringFacts, summarizeRings, type RingSummary } from "../rings/ringSummary.ts";
 
 /** Most failed members have no address: after half a minute, gossip has only their names. */
@@ -46,6 +47,11 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemb
   }
 
   for (const [row, name] of rows.names.entries()) {
+    if (isObserverRow(rows, row)) {
+      members.delete(name);
+      continue;
+    }
+
     const tags = decodeTags(rows.meta(row));
     const agent = agentFacts(Object.fromEntries(tags.ok ? tags.value : []));
     const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };

@@ -99,14 +99,10 @@ describe("members that only Serf remembers", () => {
       const states = Array.from({ length: view.count }, (_, id) => memberRow(view, id)).map(
         ({ name, state }) => `${name} ${state}`,
       );
-      expect(states).toEqual(["a alive", "dead-1 failed", "dead-2 failed", "gone left"]);
+      expect(states).toEqual(["a alive", "dead-1 failed", "dead-2 failed"]);
+      expect(view.observers).toEqual([{ name: "gone", address: "", state: "left" }]);
       expect(memoryOf(view, "10.1.0.1", []).observers).toEqual(["gone"]);
-      expect(Array.from(view.reporters[0]?.states ?? [], stateOf)).toEqual([
-        "alive",
-        "failed",
-        "failed",
-        "left",
-      ]);
+      expect(Array.from(view.reporters[0]?.states ?? [], stateOf)).toEqual(["alive", "failed", "failed"]);
     }
   });
 });

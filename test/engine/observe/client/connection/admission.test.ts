@@ -101,12 +101,25 @@ it("may take the name again that an observer has left", () => {
   expect(refusalToJoin(identity, viewOf([...members, gone], {}, ["observer"]))).toBeUndefined();
 });
 
-it("says before joining what a crash or a sleeping laptop leaves behind", () => {
-  const consul = consequencesOfJoining(identity, viewOf(members));
-  expect(consul).toMatch(/observer at 10\.0\.0\.9:8301 appears in the lists of all members \(2 alive now\)/);
-  expect(consul).toMatch(/the pool lists observer as failed for 72 hours/);
-  expect(consul).toMatch(/Consul doesn't add it to the catalog/);
-  expect(consequencesOfJoining(identity, viewOf(members, { kind: "serf" }))).toMatch(/for 24 hours/);
+it("may join a pool of Serf that has WAN timings", () => {
+  const pool = viewOf([["cache-1", "10.0.0.1", {}]], { kind: "serf", poolType: "wan" });
+  expect(refusalToJoin(identity, pool)).toBeUndefined();
+});
+
+it("says before joining which pool it is, what is gained, and what a bad link costs", () => {
+  const consul = consequencesOfJoining(identity, viewOf(members, { name: "ams, dc1 and nyc" }));
+  expect(consul).toMatch(/who suspects whom.*the LAN pool of dc1 list observer at 10\.0\.0\.9:8301/);
+  expect(consul).toMatch(/lose a relay.*list observer as failed for up to 72 hours/);
+  expect(consul).not.toContain("ams");
+  expect(consequencesOfJoining(identity, viewOf(members, { kind: "serf" }))).toMatch(/for up to 24 hours/);
+});
+
+it("gives an observer no row, whether it runs or has left", () => {
+  const own: Row = ["observer", "10.0.0.8", Object.fromEntries(OBSERVER_TAGS)];
+  for (const left of [[], ["observer"]]) {
+    const { count, observers } = viewOf([...members, own], {}, left);
+    expect([count, observers?.map(({ name }) => name)]).toEqual([2, ["observer"]]);
+  }
 });
 
 it("joins under a role that Consul's leader does not register", () => {

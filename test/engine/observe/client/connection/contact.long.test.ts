@@ -1,6 +1,5 @@
 /** What an observer makes of all that happened while it didn't read the pool. */
 import { assert, describe, expect, it } from "vitest";
-import { MemberContact } from "../../../../../engine/observe/client/connection/memberContact.ts";
 import { outcomeOf } from "../../../../../engine/view/report/released.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
@@ -135,29 +134,5 @@ describe("a guest that loses its network", () => {
     drop(60);
     run(180);
     expect([...found]).toEqual(["tcpBlocked:m1"]);
-  });
-});
-
-describe("a member of ours", () => {
-  /** A letter for each second: p for packets, - for none, x for a push/pull too, z for a minute of sleep before. */
-  function awayIn(script: string): string {
-    const { contact } = new Watched(1, 0).observer;
-    const member = new MemberContact(contact, "me");
-    let [nowMs, packets] = [0, 0];
-    return script.replace(/./g, (letter) => {
-      nowMs += letter === "z" ? 60_000 : 1_000;
-      if (letter !== "-") packets += 1;
-      if (letter === "x") member.exchangedState();
-      if (member.tick(nowMs, packets)) return "R";
-      return member.isAway(nowMs) ? "a" : ".";
-    });
-  }
-
-  it.each([
-    ["stays in touch over a short gap", "pp--p--p", "........"],
-    ["reads its table when the others have had time to refute", "p----pppppppppp", "...aaaaaaaaaaaR"],
-    ["waits for a push/pull after a sleep", "pzppppppppppppxppppppppp", ".aaaaaaaaaaaaaaaaaaaaaaR"],
-  ])("%s", (_, script, expected) => {
-    expect(awayIn(script)).toBe(expected);
   });
 });

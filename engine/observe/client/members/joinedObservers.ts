@@ -1,0 +1,66 @@
+/**
+ * Keeps Lanekeepers that have joined a pool out of its view. They get no row, so no count, side, finding or firewall
+ * rule can have them. Only `PoolView.observers` names them.
+ */
+import { formatAddress, type Address } from "../../../base/address.ts";
+import { sameBytes } from "../../../base/bytes.ts";
+import { OBSERVER_META } from "../../../protocol/products/tags.ts";
+import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
+import type { JoinedObserver, MemberState } from "../../../view/pool/poolView.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+
+/** Names come from the network. Beyond this many that haven't left, an observer gets a row like any member. */
+const OBSERVERS_MAX = 20;
+
+export function isObserverRow(rows: PushPullColumns, row: number): boolean {
+  return rows.metaBytes[row] === OBSERVER_META.length && sameBytes(rows.meta(row), OBSERVER_META);
+}
+
+export class JoinedObservers {
+  private readonly byName = new Map<string, JoinedObserver>();
+
+  /** `remembered`: the names from an earlier watch. Half a minute after a leave, gossip has no tags to go by. */
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    remembered: readonly string[],
+  ) {
+    for (const name of remembered) this.set({ name, address: "", state: "unknown" });
+  }
+
+  /** Takes an observer that is listed with its tags. Returns whether it is kept out of the view. */
+  take(name: string, address: Address, state: MemberState): boolean {
+    if (!this.byName.has(name) && this.byName.size >= OBSERVERS_MAX) {
+      const former = [...this.byName.values()].find((each) => ["left", "unknown"].includes(each.state));
+      if (former === undefined) return false;
+      this.byName.delete(former.name);
+    }
+    this.set({ name, address: formatAddress(address), state });
+    return true;
+  }
+
+  has(name: string): boolean {
+    return this.byName.has(name);
+  }
+
+  /** For one of which the pool has only the name left. */
+  setState(name: string, state: MemberState): void {
+    const known = this.byName.get(name);
+    if (known !== undefined) this.set({ ...known, state });
+  }
+
+  /** An agent has this name, so it is no longer an observer's. */
+  release(name: string): void {
+    if (this.byName.delete(name)) this.publish();
+  }
+
+  private set(observer: JoinedObserver): void {
+    const known = this.byName.get(observer.name);
+    if (known?.state === observer.state && known.address === observer.address) return;
+    this.byName.set(observer.name, observer);
+    this.publish();
+  }
+
+  private publish(): void {
+    this.viewBuilder.set("observers", [...this.byName.values()]);
+  }
+}
