@@ -35,9 +35,11 @@
   };
   const view = $derived(pool.view);
   const ways = $derived(dashboard.whole?.pools.map((each) => each.view.info.attach) ?? []);
-  const isJoined = $derived(ways.includes("member"));
+  const isDetached = $derived(pool.lack?.kind === "detached");
+  const isJoined = $derived(ways.includes("member") && !isDetached);
   const mayJoin = $derived.by(() => {
-    if (view === undefined || isRingView(view) || view.info.environment === "production") return false;
+    if (view === undefined || isDetached || isRingView(view) || view.info.environment === "production")
+      return false;
     const { attach, kind } = view.info;
     return (attach === "shadow" || attach === "api") && !PRODUCTS[kind].onlyServersGossip;
   });
@@ -49,12 +51,17 @@
     if (view?.info.attach === "simulation" && !isStale) return t`simulated time ${clockText(view.atMs)}`;
     return isStale ? t`⚠ last answer ${durationText(ageMs)} ago` : t`updated ${durationText(ageMs)} ago`;
   });
+
+  function watchedText({ info }: PoolView): string {
+    if (isJoined) return WATCHED.member;
+    return info.attach === "member" ? t`no longer joined` : WATCHED[info.attach];
+  }
 </script>
 
 <header class="head">
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
-    {@const how = `${WATCHED[isJoined ? "member" : view.info.attach]} · ${isRingView(view) ? productIn(view) : dashboard.report.survey.kind} · ${encryptionText(view.info.encrypted)}`}
+    {@const how = `${watchedText(view)} · ${isRingView(view) ? productIn(view) : dashboard.report.survey.kind} · ${encryptionText(view.info.encrypted)}`}
     {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}
@@ -68,7 +75,6 @@
         label={t`Leave`}
         look="tool"
         title={t`Leave the pool, and go on observing as a guest`}
-        needsPool
         onclick={() => dashboard.send("poolCommand", { command: "leave" })}
       />
     {:else if mayJoin}
@@ -76,7 +82,6 @@
         label={t`Join as Observer…`}
         look="tool"
         title={t`See who suspects whom`}
-        needsPool
         onclick={() => dashboard.send("poolCommand", { command: "join" })}
       />
     {/if}
