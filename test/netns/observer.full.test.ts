@@ -56,12 +56,8 @@ it.skipIf(isSkipped).concurrent(
 
 async function joinAndSuffer(agents: Agents): Promise<void> {
   const { lab } = agents;
-  const listsAs = (status: string, name: string, withinMs?: number): Promise<unknown> =>
-    eventually(
-      `${name} to be ${status}`,
-      async () => (await agents.statuses("a1")).get(name) === status,
-      withinMs,
-    );
+  const listsAs = (status: string, name: string): Promise<unknown> =>
+    eventually(`${name} to be ${status}`, async () => (await agents.statuses("a1")).get(name) === status);
 
   await lab.build([...AGENTS, LAPTOP]);
   for (const host of AGENTS) {
@@ -74,22 +70,16 @@ async function joinAndSuffer(agents: Agents): Promise<void> {
   await listsAs("alive", "laptop");
 
   const isRightAgain = async (alive: number): Promise<void> => {
-    const repairedAt = Date.now();
-    let last = "";
-    await eventually(
-      () => `the view to be right:\n${last}\n${lab.log("observe")}`,
-      async () => {
-        last = await readMetrics(lab);
-        return (
-          /^lanekeeper_up\b.* 1$/m.test(last) &&
-          new RegExp(`^lanekeeper_members\\b.*"alive".* ${alive}$`, "m").test(last)
-        );
-      },
-      30_000,
-    );
-    console.log(agents.port, "right after", Date.now() - repairedAt);
+    const wanted = [
+      /^lanekeeper_verdict.*"well".* 1$/m,
+      new RegExp(`^lanekeeper_members.*"alive".* ${alive}$`, "m"),
+    ];
+    const isRight = async (): Promise<boolean> => {
+      const metrics = await readMetrics(lab);
+      return wanted.every((line) => line.test(metrics));
+    };
+    await eventually(() => `the view to be right:\n${lab.log("observe")}`, isRight, 30_000);
     await listsAs("alive", "laptop");
-    console.log(agents.port, "back after", Date.now() - repairedAt);
   };
   await isRightAgain(4);
 
@@ -114,8 +104,7 @@ async function joinAndSuffer(agents: Agents): Promise<void> {
   await pause(2_000);
   await lab.stop("a4");
   await listsAs("failed", "a4");
-  await agents.run("a1", "force-leave", "-prune", "a4");
-  await agents.run("a1", "force-leave", "a4");
+  expect((await agents.run("a1", "force-leave", "-prune", "a4")).code).toBe(0);
   await minute;
   const logBefore = lab.log("a1").length;
   lab.signal("observe", "SIGCONT");
@@ -131,7 +120,6 @@ async function joinAndSuffer(agents: Agents): Promise<void> {
   await lab.drop(LAPTOP, "", "oifname eth0");
   await lab.stop("observe", "SIGTERM");
   expect(lab.log("observe")).toMatch(/has confirmed that laptop left.* force-leave laptop/);
-  console.log(lab.log("observe"));
 }
 
 async function readMetrics(lab: Lab): Promise<string> {

@@ -364,7 +364,7 @@ export class Observer {
         incarnation,
         identity: { isUpdated, isSameBytes, tagCount: table.tagCount(id) },
         listedBefore: this.reporters.stateOf(reporter, id),
-        isMentioned: this.reporters.isMentioned(id, nowMs),
+        isMentioned: this.reporters.isMentioned(id, nowMs, this.contact.pauses.at(-1)?.toMs),
       });
     }
 
@@ -592,12 +592,15 @@ export class Observer {
   }
 
   private handleAbsent(nowMs: number, reporter: string, answer: ListedStates): void {
+    const pauseEndedMs = this.contact.pauses.at(-1)?.toMs;
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
       if (this.viewBuilder.state(id) === "reaped") continue;
 
       // Each member reaps by its own clock, so one list without the name isn't enough.
-      const isNamed = answer.names(id) || this.reporters.isMentioned(id, nowMs);
-      const isForLong = this.absences.isForgotten(id, isNamed, nowMs, this.contact.pauses.at(-1)?.toMs);
+      // But a list from before a pause doesn't show that it still runs.
+      const notBeforeMs = isGone(this.viewBuilder.state(id)) ? undefined : pauseEndedMs;
+      const isNamed = answer.names(id) || this.reporters.isMentioned(id, nowMs, notBeforeMs);
+      const isForLong = this.absences.isForgotten(id, isNamed, nowMs, pauseEndedMs);
       if (!isNamed) this.apply(nowMs, id, reporter, { kind: "absent", isForLong });
     }
   }

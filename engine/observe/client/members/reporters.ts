@@ -126,10 +126,11 @@ export class Reporters {
    * Whether a responsive reporter has listed the member within `RECENT_MS`. In a large pool, each is asked
    * rarely.
    */
-  isMentioned(id: MemberId, nowMs: number): boolean {
+  isMentioned(id: MemberId, nowMs: number, notBeforeMs = -Infinity): boolean {
     for (const { states, problem, answeredAtMs } of this.byAddress.values()) {
       const isNamed = (states[id] ?? 0) !== stateCode("unknown");
-      if (isNamed && problem === undefined && nowMs - answeredAtMs < RECENT_MS) return true;
+      const isRecent = nowMs - answeredAtMs < RECENT_MS && answeredAtMs >= notBeforeMs;
+      if (isNamed && problem === undefined && isRecent) return true;
     }
     return false;
   }

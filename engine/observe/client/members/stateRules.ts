@@ -131,8 +131,9 @@ export class Accusations {
 
 /** A shorter absence, ms, proves nothing: a list may lack a new member, and a starting agent knows few. */
 const ABSENT_MS = 90_000;
-/** A member from before a pause isn't new, so a few lists are enough. */
+/** A member that is missing just after a pause has gone during it, so a few lists are enough. */
 const ABSENT_AFTER_PAUSE_MS = 10_000;
+const JUST_AFTER_PAUSE_MS = 30_000;
 
 /**
  * Finds members that disappeared from all lists without being reported as failed or left. Either it happened
@@ -145,7 +146,7 @@ export class Absences {
   /** Records whether any list has the member now. Returns true once it has been absent for long enough. */
   isForgotten(id: MemberId, isNamed: boolean, nowMs: number, pauseEndedMs = -Infinity): boolean {
     const sinceMs = this.sinceMs.get(id) ?? nowMs;
-    const limitMs = sinceMs === pauseEndedMs ? ABSENT_AFTER_PAUSE_MS : ABSENT_MS;
+    const limitMs = sinceMs - pauseEndedMs < JUST_AFTER_PAUSE_MS ? ABSENT_AFTER_PAUSE_MS : ABSENT_MS;
     const isForgotten = !isNamed && nowMs - sinceMs >= limitMs;
     if (isNamed || isForgotten) this.sinceMs.delete(id);
     else this.sinceMs.set(id, sinceMs);

@@ -96,7 +96,7 @@ it("a failed member is reaped when all members that answer have dropped it", () 
   expect(stateOfFirst(observer)).toBe("reaped");
 });
 
-it("a member that disappeared while nobody watched is reaped once no list has named it for a while", () => {
+it("a member that disappeared unnoticed is reaped once no list has named it for a while", () => {
   const observer = new Observer(INFO);
   const [gone, stays] = [member("gone", "10.1.0.9"), member("stays", "10.1.0.8")];
   const after = (atMs: number): MemberState => {
@@ -105,9 +105,26 @@ it("a member that disappeared while nobody watched is reaped once no list has na
   };
   answer(observer, 0, B, gone, stays);
   answer(observer, 5_000, A, gone, stays);
-  const hour = 3_600_000;
-  expect([after(10_000), after(600_000)]).toEqual(["alive", "alive"]);
-  expect([after(hour), after(hour + 60_000), after(hour + 90_000)]).toEqual(["alive", "alive", "reaped"]);
+
+  // B's list counts for half an hour.
+  const oldAtMs = 1_800_000;
+  for (let atMs = 10_000; atMs < oldAtMs + 90_000; atMs += 10_000) expect(after(atMs)).toBe("alive");
+  expect(after(oldAtMs + 90_000)).toBe("reaped");
+});
+
+it("a member that disappeared during a pause is reaped within seconds, unless a new list has it", () => {
+  const observer = new Observer(INFO);
+  const [gone, stays] = [member("gone", "10.1.0.9"), member("stays", "10.1.0.8")];
+  const after = (atMs: number): MemberState => {
+    answer(observer, atMs, A, stays);
+    return stateOfFirst(observer);
+  };
+  answer(observer, 0, B, gone, stays);
+  answer(observer, 5_000, A, gone, stays);
+  expect([after(65_000), after(70_000), after(75_000)]).toEqual(["alive", "alive", "reaped"]);
+
+  answer(observer, 80_000, B, gone, stays);
+  expect(stateOfFirst(observer)).toBe("alive");
 });
 
 it("members that only one vantage lists are back when it answers again", () => {
