@@ -32,7 +32,7 @@ async function start(node: number, joins?: number): Promise<void> {
   agents.set(node, await startAgent("consul", { name: `node-${node}`, ip: ipOf(node), ...role }));
 }
 
-const pageWith = (text: string) => workbench.webview(`body:has-text("${text}")`);
+const pageWith = (text: string) => workbench.webview(`body:has(.drawing):has-text("${text}")`);
 
 beforeAll(async () => {
   if (isSkipped) return;
@@ -83,7 +83,9 @@ describe.skipIf(isSkipped)("two clusters that were both observed", () => {
 
   it("name both clusters when their servers meet", async () => {
     await agents.get(STAGE)?.command("join", ipOf(PROD));
-    const page = await pageWith("has servers of 2 clusters");
+    const page = await pageWith("have merged");
+    await page.getByRole("button", { name: /^Merges/ }).click();
+    await page.getByText("has servers of 2 clusters").first().waitFor();
     await workbench.screenshot("cluster-ids-merged");
     expect(await page.locator("body").innerText()).toContain(`dc1 at ${ipOf(STAGE)}:8500`);
   });

@@ -389,7 +389,7 @@ export const FIRST = {
   ],
   copyOrAccept: ({ program }) => [
     ...copy(program, msg`If you didn't plan that, copy Raft's folder on every server, now:`),
-    say(msg`If you did, ${CLI.acceptId}.`),
+    say(msg`If you planned it, ${CLI.acceptId}.`),
     detail(
       program === "nomad"
         ? msg`The ID also changes once all earlier keys have been rotated out.`

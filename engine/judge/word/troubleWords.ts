@@ -118,6 +118,7 @@ function ofFinding(
 
   if (
     kind === "datacenterCut" ||
+    (kind === "bridge" && finding.mayAccept) ||
     (kind === "packetLoss" && subject.kind !== "members") ||
     (live !== undefined && isCompared(live))
   )

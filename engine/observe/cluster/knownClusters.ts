@@ -50,8 +50,8 @@ const KEYS_MAX = 32;
 const POOLS_MAX = 20;
 
 export class KnownClusters {
-  /** By pool and place: the last ID that was read. A change isn't over just because the ID can't be read any more. */
-  private readonly lastIds = new Map<string, ClusterId>();
+  /** By pool and place: the last reading that had an ID. */
+  private readonly lastRead = new Map<string, Seen>();
 
   /** `known` has the latest first. `save` is called with all of them after each change. */
   constructor(
@@ -65,7 +65,7 @@ export class KnownClusters {
     const mayLearn = isAnswering(view) && !view.findings.some(hasTwoSides);
 
     return seenIn(pool).flatMap((seen) => {
-      if (seen.id !== undefined) this.lastIds.set(keyOf(seen), seen.id);
+      if (seen.id !== undefined) this.lastRead.set(keyOf(seen), seen);
       if (mayLearn) this.learn(seen);
       return this.surpriseOf(seen) ?? [];
     });
@@ -127,7 +127,7 @@ export class KnownClusters {
         homes.get(each)?.some((nodeId) => !isSameId(each.id, own.id) || seen.servers.includes(nodeId)),
     );
 
-    const to = this.lastIds.get(keyOf(seen));
+    const to = this.idOf(seen);
     const isChanged = to !== undefined && !isSameId(to, own.id);
     if (others.length === 0 && !isChanged) return undefined;
 
@@ -146,7 +146,7 @@ export class KnownClusters {
    */
   private ownOf(seen: Seen): KnownCluster | undefined {
     const all = this.inPlace(seen);
-    const id = this.lastIds.get(keyOf(seen)) ?? [];
+    const id = this.idOf(seen) ?? [];
     const isOfPool = ({ pools }: KnownCluster): boolean => pools.includes(seen.poolId);
     const countIn = (known: KnownCluster, nodeIds: readonly string[]): number =>
       nodeIds.filter((nodeId) => has(known, nodeId)).length;
@@ -159,6 +159,14 @@ export class KnownClusters {
       all.find(isOfPool) ??
       all.find((each) => 2 * countIn(each, seen.clients) > each.clients.length)
     );
+  }
+
+  /** A change isn't over just because the ID can't be read any more. So the last one holds while its servers run. */
+  private idOf(seen: Seen): ClusterId | undefined {
+    const last = this.lastRead.get(keyOf(seen));
+    const areOthers =
+      seen.servers.length > 0 && !seen.servers.some((nodeId) => last?.servers.includes(nodeId));
+    return seen.id ?? (areOthers ? undefined : last?.id);
   }
 
   private inPlace({ place }: Seen): KnownCluster[] {

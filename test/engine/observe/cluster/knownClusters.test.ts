@@ -210,7 +210,8 @@ describe("a cluster's own ID", () => {
   });
 
   it("may be that of another known cluster, if the address leads there now", () => {
-    expect(seenBoth().read("prod", "bbbb", STAGE)).toEqual([]);
+    const watch = seenBoth();
+    expect([watch.read("prod", undefined, STAGE), watch.read("prod", "bbbb", STAGE)]).toEqual([[], []]);
   });
 
   it("is kept when the user accepts another cluster at the same address", () => {
