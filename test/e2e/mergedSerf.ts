@@ -15,11 +15,12 @@ export const isSkipped =
 /** Small pools without tags show a merge only to a watch that has known one of them for a while. */
 const WATCHED_MS = 45_000;
 
-export const HOSTS = ["a1", "a2", "a3", "b1", "b2"];
+const APART_MS = 180_000;
+
+const HOSTS = ["a1", "a2", "a3", "b1", "b2"];
 
 /** What blames the network for our own block, or would undo the cure. */
-export const WRONG_ADVICE =
-  /Network down|Check the zone|Check routes|split in two|Don't force-leave the failed/;
+const WRONG_ADVICE = /Network down|Check the zone|Check routes|split in two|Don't force-leave the failed/;
 
 export class MergedSerf {
   readonly serf: SerfLab;
@@ -56,6 +57,7 @@ export class MergedSerf {
     await this.headline(/healthy/);
     await serf.stays(HOSTS, "two pools", (host) => this.hasOwnSideOnly(host), WATCHED_MS);
     await serf.serf("a2", "join", serf.address("b1"));
+    await this.operator.workbench.row("other side").nth(1).waitFor();
     await this.headline(/merged/);
   }
 
@@ -78,6 +80,29 @@ export class MergedSerf {
     await page.locator(".rules pre").waitFor();
     await operator.click(page.getByRole("button", { name: "Copy rules.sh" }));
     await page.locator(".now h2", { hasText: "Step 1" }).waitFor();
+  }
+
+  /** Follows the open runbook to its end. The page must turn green, and the pools stay apart without the rules. */
+  async finish(): Promise<void> {
+    const { serf, operator } = this;
+    await operator.followRunbook("Check that no member returns");
+    const undoneAtMs = Date.now();
+    await this.headline(/Next: Check that no member returns/);
+
+    await this.tab("Separate");
+    await operator.finishRunbook();
+    await this.headline(/This pool is healthy/);
+
+    await serf.stays(
+      HOSTS,
+      "two pools",
+      (host) => this.hasOwnSideOnly(host),
+      undoneAtMs + APART_MS - Date.now(),
+    );
+    for (const host of HOSTS) {
+      expect([host, await this.hasOwnSideOnly(host)]).toEqual([host, true]);
+      expect((await serf.lab.exec(host, "nft", ["list", "tables"])).stdout).not.toContain("lanekeeper");
+    }
   }
 
   /** Opens the Overview, and waits for this headline. Neither the page nor the window around it may mislead. */

@@ -1,8 +1,6 @@
 /** The story that the product exists for, by mouse: two real Serf pools merge, are blocked, cleaned, and unblocked. */
 import { afterAll, describe, expect, it } from "vitest";
-import { HOSTS, isSkipped, MergedSerf } from "./mergedSerf.ts";
-
-const APART_MS = 180_000;
+import { isSkipped, MergedSerf } from "./mergedSerf.ts";
 
 describe.skipIf(isSkipped)("two merged Serf pools with telling names", () => {
   const scene = new MergedSerf("lk-clean", ["cache-1", "cache-2", "cache-3", "queue-1", "queue-2"]);
@@ -28,24 +26,6 @@ describe.skipIf(isSkipped)("two merged Serf pools with telling names", () => {
 
   it("are cleaned on both sides, end green, and stay apart after the undo", async () => {
     await scene.tab("Separate");
-    await scene.operator.followRunbook("Check that no member returns");
-    const undoneAtMs = Date.now();
-    await scene.headline(/Next: Check that no member returns/);
-
-    await scene.tab("Separate");
-    await scene.operator.finishRunbook();
-    await scene.headline(/This pool is healthy/);
-
-    const { serf } = scene;
-    await serf.stays(
-      HOSTS,
-      "two pools",
-      (host) => scene.hasOwnSideOnly(host),
-      undoneAtMs + APART_MS - Date.now(),
-    );
-    for (const host of HOSTS) {
-      expect([host, await scene.hasOwnSideOnly(host)]).toEqual([host, true]);
-      expect((await serf.lab.exec(host, "nft", ["list", "ruleset"])).stdout).toBe("");
-    }
+    await scene.finish();
   }, 600_000);
 });

@@ -77,7 +77,11 @@
   <MissingAccess {runbook} {now} />
   {#if now.unreadSide !== "" && runbook.isAttached && !isAlarm}
     <div class="access">
-      <p role="status">{t`No agent of ${now.unreadSide} can be read from here.`}</p>
+      <p role="status">
+        {now.missingAccess === undefined
+          ? t`No agent of ${now.unreadSide} can be read from here.`
+          : t`Or go on without the lists of ${now.unreadSide}.`}
+      </p>
       <Button
         label={ANSWERS.unread}
         onclick={() => dashboard.send("sayOfStep", { runbook: runbook.id, step: now.step, what: "unread" })}

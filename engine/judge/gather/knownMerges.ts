@@ -145,9 +145,7 @@ function reasonFor(
     merge: { ...merge, cleanSinceMs, separation },
     pool: live?.pool ?? views[0] ?? cluster.own,
     ...(live?.live && { live: live.live }),
-    ...(cure && {
-      step: [{ text: cure.alarm || msg`The runbook has the commands for this step, and checks the result.` }],
-    }),
+    ...(cure && { step: [{ text: cure.alarm || whatRemains(separation, true) }] }),
     ...(isCut && { behindBlock: far.members.filter((name) => !atHome.has(name)) }),
   };
 

@@ -50,6 +50,13 @@ export class Operator {
   readonly copied: string[] = [];
   /** What the commands that ran last printed on the hosts. */
   lastOutput = "";
+  /** The buttons that the operator presses when a step has no commands left, the preferred one first. */
+  readonly buttons = [
+    "Include These Members",
+    "Read Raft over HTTP…",
+    "Show Commands: Remove the rules",
+    "Mark as Done",
+  ];
 
   private constructor(
     readonly workbench: Workbench,
@@ -167,13 +174,7 @@ export class Operator {
 
   /** Gives access where the page asks for it, and confirms a step only after its commands have run. */
   private async pressButton(page: Frame, { buttons }: StepOnPage): Promise<void> {
-    const wanted = [
-      "Include These Members",
-      "Read Raft over HTTP…",
-      "Show Commands: Remove the rules",
-      "Mark as Done",
-    ];
-    const label = wanted.find((each) => buttons.includes(each));
+    const label = this.buttons.find((each) => buttons.includes(each));
     if (label === undefined) return;
     // The page may have moved on since it was read.
     const button = page.locator(".now vscode-button", { hasText: label });

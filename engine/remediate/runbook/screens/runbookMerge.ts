@@ -1,4 +1,5 @@
 /** Tells the report about a runbook, so that it takes the runbook's block for no outage, and names the next step. */
+import { msg } from "../../../base/message.ts";
 import { hasForceLeave } from "../../../base/products.ts";
 import { clusterName } from "../../../diagnose/evidence/member.ts";
 import type { RunbookMerge } from "../../../incidents/merges.ts";
@@ -29,8 +30,8 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
 
   // The short cure blocks nothing: it stops one side.
   const isApplied = verified.isolate !== undefined || verified.stopAll !== undefined;
-  return {
-    ...merge,
-    cure: { runbook: runbookCase.id, nextStep: status.current.title, alarm: status.alarm, isApplied },
-  };
+  // A headline must not say "Remove the rules" before that is safe.
+  const isTooEarly = status.current.id === "lift" && status.actions.length === 0;
+  const nextStep = isTooEarly ? msg`Keep the rules, and wait` : status.current.title;
+  return { ...merge, cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isApplied } };
 }

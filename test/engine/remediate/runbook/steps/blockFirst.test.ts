@@ -133,6 +133,20 @@ describe("with both sides read", () => {
     repair.wait(10, { cache: "left", queue: "left" });
     expect(repair.step).toBe("freeze");
   });
+
+  it("names the undo as the next step only once it is safe", () => {
+    const repair = new Repair({ cache: "alive", queue: "alive" });
+    const nextStep = (): string => textOf(runbookMerge(repair.state)?.cure?.nextStep ?? "");
+    repair.block({ cache: "failed", queue: "failed" });
+    repair.wait(120);
+    repair.wait(5, { cache: "left", queue: "left" });
+    repair.answer("done");
+    repair.answer("done");
+    expect([repair.step, nextStep()]).toEqual(["lift", "Keep the rules, and wait"]);
+
+    repair.wait(60);
+    expect(nextStep()).toBe("Remove the rules");
+  });
 });
 
 describe("with a side that can't be read from here", () => {

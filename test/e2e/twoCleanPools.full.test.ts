@@ -1,0 +1,62 @@
+/** The way from a merge to two clean pools, where things go less well than in `twoCleanPools.test.ts`. */
+import { afterAll, describe, expect, it } from "vitest";
+import { isSkipped, MergedSerf } from "./mergedSerf.ts";
+
+const BLANK_NAMES = ["node-4", "node-1", "node-3", "node-5", "node-2"];
+
+describe.skipIf(isSkipped)("two merged Serf pools whose names tell nothing", () => {
+  const scene = new MergedSerf("lkf-blank", BLANK_NAMES);
+  const { serf } = scene;
+  afterAll(() => scene.end());
+
+  it("show a member of the near side that dies during the block", async () => {
+    await scene.start();
+    await scene.takeRules();
+    await scene.operator.followRunbook("Force-leave");
+
+    serf.lab.signal(scene.nameOf("a3"), "SIGSTOP");
+    const page = await scene.headline(/Separating|node-3/);
+    await page
+      .getByText(/node-3[^.]* failed/)
+      .first()
+      .waitFor();
+    await scene.operator.workbench.screenshot("lkf-blank-near-failure");
+    serf.lab.signal(scene.nameOf("a3"), "SIGCONT");
+    await scene.headline(/Next: Force-leave/);
+  }, 600_000);
+
+  it("aren't green while only one side is clean", async () => {
+    for (const host of ["b1", "b2"]) await serf.serf("a1", "force-leave", scene.nameOf(host));
+
+    const page = await scene.headline(/Next: Force-leave/);
+    await page
+      .getByText(/still list node-/)
+      .first()
+      .waitFor();
+    await expect
+      .poll(() => page.locator("body").innerText(), { timeout: 60_000 })
+      .toContain("still list node-4");
+    await scene.operator.workbench.screenshot("lkf-blank-one-side");
+    expect(await page.locator(".headline").getAttribute("class")).not.toContain("kind-well");
+  }, 240_000);
+
+  it("end green, and stay apart", async () => {
+    await scene.tab("Separate");
+    await scene.finish();
+  }, 600_000);
+});
+
+describe.skipIf(isSkipped)("two merged Serf pools, of which one can't be read from here", () => {
+  const scene = new MergedSerf("lkf-unread", ["cache-1", "cache-2", "cache-3", "queue-1", "queue-2"]);
+  afterAll(() => scene.end());
+
+  it("are separated on the user's word for that side", async () => {
+    await scene.start();
+    for (const host of ["b1", "b2"]) await scene.serf.lab.dropForGood(host, "ip saddr 10.77.2.1");
+    await scene.takeRules();
+
+    scene.operator.buttons.push("I'll Check That Side Myself");
+    await scene.finish();
+    expect(scene.operator.steps.at(-1)).toContain("wasn't read from here");
+  }, 900_000);
+});
