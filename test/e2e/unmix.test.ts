@@ -60,6 +60,13 @@ async function editorText(): Promise<string> {
   return ((await lines.textContent()) ?? "").replaceAll("\u00a0", " ");
 }
 
+/** Removes the runbook that the rules have led on to. */
+async function removeRunbook(): Promise<void> {
+  await workbench.run("Lanekeeper: Remove Runbook…");
+  await workbench.page.locator(".monaco-dialog-box").getByRole("button", { name: "Remove" }).click();
+  await workbench.row("1 of 8: Isolate").waitFor({ state: "detached" });
+}
+
 /** Counts what a person does: clicks, Enter, and the questions into which they type or that they see. */
 async function countInput(): Promise<{ clicks: number; typedInto: Set<string>; seen: Set<string> }> {
   const counted = { clicks: 0, typedInto: new Set<string>(), seen: new Set<string>() };
@@ -96,7 +103,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
     await preview.getByText(`Drops tcp+udp to port 7946 from ${LOOPBACK}.32.1`).waitFor();
     await workbench.screenshot("remedies-preview");
     await preview.getByText("Save in Workspace").click();
-    await workbench.webview(".markdown-body:has-text('rules.sh')");
+    await workbench.webview(".now:has-text('Step 1 of 8: Isolate')");
     await workbench.screenshot("remedies-saved");
 
     expect(counted.clicks).toBe(2);
@@ -110,6 +117,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
 
   it("offers to contact the members of the other network too, so that the runbook need not ask", async () => {
     await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).click();
+    await removeRunbook();
     const dashboard = await workbench.webview(".next-step, .finding");
     await dashboard.getByTitle("More actions").click();
     await dashboard.getByRole("button", { name: "Include These Members…" }).click();
@@ -130,7 +138,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
     await eventually("a second folder", () =>
       Promise.resolve(readdirSync(folder).some((name) => /^rules-.*-2$/.test(name))),
     );
-    await workbench.page.locator(".tab", { hasText: "README.md" }).first().waitFor();
+    await workbench.row("1 of 8: Isolate").waitFor();
   });
 });
 
@@ -223,6 +231,7 @@ describe.skipIf(isSkipped)("a config of the observed pool", () => {
 
 describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
   it("starts with one question, which remembers the last format, and its back button leads to the sides", async () => {
+    await removeRunbook();
     await workbench.run("Lanekeeper: Separate Pools…");
     await workbench.quickInput.locator(".monaco-list-row.focused", { hasText: "iptables" }).waitFor();
     await workbench.quickInput.locator(".action-label[aria-label^=Back]").click();

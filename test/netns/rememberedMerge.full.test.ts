@@ -46,7 +46,6 @@ it.skipIf(isSkipped)(
 
     await forceLeave("b1");
     await printed(/healthEnded/);
-    console.log(lab.log("observe"));
   },
   600_000,
 );
