@@ -1,7 +1,8 @@
 /**
- * The waiting times for separating two merged pools, used by the runbooks and the force-leave scripts. Firewall rules
- * ("the rules") cut the pool into two sides. Each side's agents then have to mark the other side as failed before they
- * can force-leave it. How long that takes follows from the sizes of the sides and from memberlist's LAN or WAN defaults.
+ * The waiting times for separating two gossip pools that have merged by accident, used by the step-by-step runbooks and the
+ * force-leave scripts. Firewall rules ("the rules") cut the pool into two sides. Each side's agents then have to mark the
+ * other side as failed before they can force-leave it. How long that takes follows from the sizes of the sides and from
+ * memberlist's LAN or WAN defaults.
  */
 import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../protocol/swim/config.ts";
 import type { PoolType } from "../view/pool/poolView.ts";

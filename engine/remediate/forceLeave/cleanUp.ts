@@ -1,14 +1,17 @@
 /**
- * Routine cleanup of failed members, for `lanekeeper force-leave --failed` and the dashboard. It takes a cluster and its
- * report, and returns a command sheet: one force-leave for each failed client, grouped by the agent on which to run it.
+ * Routine cleanup of failed members, for `lanekeeper force-leave --failed` and the dashboard. It takes a cluster and
+ * Lanekeeper's health report on it. It returns the commands to show (a `CommandSheet`): one force-leave for each failed
+ * client, grouped by the agent on which to run it.
  *
  *     In fra, on srv-1 (10.1.0.4)
  *     consul force-leave web-7
  *
  * Members that aren't safe to remove, such as servers, get a warning with the reason instead.
  *
- * A row is a member's index in the cluster's combined list (`whole.view`). A place is its entry in one pool; a Consul
- * server has one in its LAN pool and one in the WAN pool. A division is a merge or a split that the report has found.
+ * `whole` is the cluster with all its gossip pools, and a view is the state of one pool. A row is a member's index in the
+ * cluster's combined list (`whole.view`). A place is its entry in one pool; a Consul server has one in its LAN pool and one
+ * in the WAN pool. A view's `reporters` are the agents that were asked for their member lists. A division is a problem in
+ * the report: two pools have merged by accident, or one has split. Either way, the members form two sides.
  */
 import { addTo, groupBy } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
@@ -70,6 +73,7 @@ export function cleanUpSheet(
 
   const rows = chosen === undefined ? failedRows(whole) : chosenRows(whole, chosen);
   const divisions = new Map(rows.map((row) => [row, divisionOf(row, whole, report)]));
+  // If a merge or split affects all of these members, refuse once instead of warning about each.
   const [first = divisionAt(report, whole.own)] = divisions.values();
   if (first !== undefined && rows.every((row) => divisions.get(row) !== undefined))
     return refusedSheet(notYet(first, t`Don't force-leave any member yet.`));
@@ -158,13 +162,17 @@ function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem
   return places.map(({ view }) => divisionAt(report, view, datacenter)).find((each) => each !== undefined);
 }
 
-/** After a merge was cut, force-leave is the next step, but this sheet would clean only the side that we read. */
+/**
+ * The text that refuses a cleanup during a merge or split. If a firewall already separates the merged pools (`pastMerge`),
+ * force-leave is the next step, but these commands would clean only the side that Lanekeeper has read.
+ */
 function notYet({ kind, sentence }: Problem, wait: string): string {
   const lead =
     kind === "pastMerge" ? t`Each side must force-leave the other, so cleaning this one isn't enough.` : wait;
   return t`${lead} ${sentence} ${CLI.checkPool} shows what to do.`;
 }
 
+/** The members that are failed in some pool. One agent's list is enough for that, unless the member has left. */
 function failedRows(whole: WholeCluster): MemberId[] {
   const isFailed = ({ view, id }: MemberRef): boolean =>
     stateAt({ view, id }) === "failed" ||
@@ -218,6 +226,7 @@ function whyNoAgent(row: MemberId, whole: WholeCluster): BulkFacts["noAgent"] {
   return listersOf(row, whole).length === 0 ? "noAnswer" : undefined;
 }
 
+/** The agents that still list this member, so that a force-leave works on them. */
 function listersOf(row: MemberId, whole: WholeCluster): string[] {
   return [...new Set(placesToAsk(row, whole).flatMap(agentsThatList))];
 }
@@ -252,8 +261,8 @@ function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeC
 }
 
 /**
- * A test cluster gets one `lanekeeper cluster force-leave` line instead. `consul force-leave` would go to whichever agent
- * the user's shell is set up for, which may be a real one.
+ * A test cluster, which Lanekeeper runs on this machine, gets one `lanekeeper cluster force-leave` line instead. `consul
+ * force-leave` would go to whichever agent the user's shell is set up for, which may be a real one.
  */
 function commandsInTest(
   cluster: TestClusterInfo,

@@ -1,7 +1,8 @@
 /**
- * Writes the shell script that force-leaves the other side's members after two merged pools were cut apart. The input is
- * a plan from `leavePlan.ts` and one of its sets, which holds the names to remove from one side. The user runs the script
- * on one agent of that side. Its main function looks like this:
+ * Writes a shell script of force-leaves. It is used after two gossip pools have merged by accident, and firewall rules have
+ * separated them again into two sides: each side must then remove the other's members. The input is a plan from
+ * `leavePlan.ts` and one of its sets, which holds the names to remove from one side. The user runs the script on one agent
+ * of that side. Its main function looks like this:
  *
  *     check_nothing_is_hidden
  *     wait_until_failed
@@ -13,7 +14,7 @@
  * The script waits until the agent shows all names as failed, and `settleSeconds` longer; `../waitTimes.ts` gives the
  * time limits. It then works in batches, and checks each name again just before removing it. A plan for routine cleanup
  * (`isCleanUp`) skips the wait. Tokens come from the environment, and are never written into the script.
- * The script stays English.
+ * The script stays English (it isn't translated), because it is shell code.
  */
 import { chunks } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";

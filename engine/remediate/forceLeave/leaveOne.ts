@@ -5,7 +5,8 @@
  *     advice  If web-7 is gone for good, run this on srv-1 (10.1.0.4):
  *     line    consul force-leave web-7
  *
- * A roster is the pool's member list, read live or from pasted text.
+ * A roster is the gossip pool's member list, read live or from pasted text. A view is the state of a live pool, and a
+ * `MemberRef` is one member in it. A test cluster is one that Lanekeeper runs on this machine, for practice.
  */
 import { t } from "../../base/message.ts";
 import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
@@ -56,6 +57,7 @@ export function leaveOne(place: MemberRef, whole?: WholeCluster): Result<OneLeav
   if (member === undefined) return fail({ text: t`This member is no longer listed.` });
 
   const leave = leaveMember({ roster, view }, member, factsOfMember(place, whole));
+  // Add a warning if the member belongs to another cluster that had merged with this one, and is now cut off.
   if (!leave.ok || farSideWith(place).length === 0) return leave;
   const advice = t`This cleans only one side. Keep the firewall rules until the other side has force-left this one too. ${leave.value.advice}`;
   return ok({ ...leave.value, advice });
@@ -110,7 +112,8 @@ function leaveMember(
   if (isWan && roster.members.some((each) => each.ip !== "" && !knowsWanFlag(each)))
     return fail({ text: inOwnDatacenter(roster, member) });
 
-  // The plan knows what concerns the whole pool, such as its admin partition.
+  // Make a plan even for one member, because it checks what concerns the whole pool, such as its admin partition.
+  // `planForceLeave` works on two groups: side b is this member alone, and side a, which removes it, is all others.
   const split = splitMembers(roster.members, membersAgainstRest(name, [id]));
   const plan = planForceLeave(roster, split, { a: "", b: name }, LEAVE_DEFAULTS);
   const [refused] = plan.sets.filter(({ on }) => on === "a").flatMap((set) => set.refused);
@@ -128,8 +131,9 @@ function leaveMember(
 
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
 
-  // No terminal can reach the built-in members of a test cluster that runs inside the editor. They get the ordinary
-  // command, which the editor applies itself. Other test clusters get `lanekeeper cluster force-leave`.
+  // No terminal can reach the built-in members of a test cluster that runs inside the editor. These members, which
+  // Lanekeeper plays itself, get the ordinary command, which the editor applies itself. Other test clusters get `lanekeeper
+  // cluster force-leave`.
   const isInEditor = source.view !== undefined && isReadFromMemory(source.view);
   const agent = roster.members.find(({ state }) => state === "alive");
   if (roster.testCluster !== undefined && agent !== undefined && !isWan && !isInEditor) {

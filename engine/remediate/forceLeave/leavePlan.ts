@@ -1,12 +1,14 @@
 /**
- * Plans the force-leaves that follow once two merged pools were cut apart. It takes the pool's member list (the roster)
- * and its division into sides a and b (the split), and says for each side which of the other side's names to remove.
+ * Plans the force-leaves that are needed after two gossip pools have merged by accident, and a firewall has separated them.
+ * It takes the pool's member list (the roster) and its division into sides a and b (the split), and says for each side which
+ * of the other side's names to remove.
  *
- * For example, with the sides prod and stage, the set for prod has stage-1 as a target if no agent of prod still shows it
- * as running. If one shows stage-2 as alive, that name is refused, with the reason "it is still alive".
+ * For example, with the sides prod and stage, prod's part of the plan (its `LeaveSet`) has stage-1 as a target if no agent
+ * of prod still shows it as running. If one shows stage-2 as alive, that name is refused, with the reason "it is still
+ * alive".
  *
  * The plan rests on lists that were read earlier, so the script (`forceLeaveScript.ts`) checks each name again on the
- * agent. Tested in test/netns: serfIsolation, serfTraps and serfReturns.
+ * agent. The tests serfIsolation, serfTraps and serfReturns in test/netns run it on real agents.
  */
 import { msg, series, t } from "../../base/message.ts";
 import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
@@ -72,7 +74,10 @@ export interface LeavePlan {
   readonly isCleanUp?: boolean | undefined;
 }
 
-/** One agent's list and side. An undefined side is inferred from the members that the list shows as alive. */
+/**
+ * One agent's member list, and the side that the agent is on. An undefined side is inferred from the members that the list
+ * shows as alive.
+ */
 export interface AgentList {
   readonly side: SideKey | undefined;
   /** undefined if the list does not name the member. */
@@ -201,7 +206,10 @@ function nameRefusal(name: string): RefusalWords | undefined {
   };
 }
 
-/** Lists alone don't show whether Raft is shared. The plan has a note about that, and a runbook has its own guards. */
+/**
+ * What the agents of side `on` list about a member, as input for `refuseForceLeave`. Member lists don't show whether the
+ * sides share Raft, so that isn't refused here: the plan warns of it, and the step-by-step runbook checks it.
+ */
 function listedFacts(member: RosterMember, on: SideKey, lists: readonly SidedList[]): LeaveFacts {
   return {
     listings: lists.filter(({ side }) => side === on).map((list) => ({ state: list.stateOf(member.id) })),
@@ -286,6 +294,7 @@ export function ambiguousNames(
   return ambiguous;
 }
 
+/** Refuses if a datacenter's LAN pool has merged with its own WAN pool. */
 function lanWanRefusal(roster: Roster): RefusalWords | undefined {
   const refusal = lanWanMerge(roster);
   return refusal === undefined
@@ -293,7 +302,10 @@ function lanWanRefusal(roster: Roster): RefusalWords | undefined {
     : { reason: t`the LAN and WAN pools of one datacenter have merged`, advice: refusal.advice };
 }
 
-/** Plain memberlist has no force-leave. Source: memberlist config.go, GossipToTheDeadTime. */
+/**
+ * Plain memberlist has no force-leave, and nor has a `ring` (the pool of Loki, Tempo or Mimir). Source: memberlist
+ * config.go, GossipToTheDeadTime.
+ */
 function forgettingRefusal({ kind }: Roster): RefusalWords | undefined {
   if (kind === "ring") return { reason: t`a ring's pool has no force-leave`, advice: RING_WAY };
   if (hasForceLeave(kind)) return undefined;

@@ -1,7 +1,8 @@
 /**
- * Plans force-leaves outside a runbook, for the command line and the editor. The user names two sides
- * (`--a dc1 --b dc2`), or picks some members, in which case all others form the side called "the rest". This file gathers
- * the agents' lists, calls `planForceLeave`, and says whether anything forbids showing the commands.
+ * Plans force-leaves that the user asks for directly, on the command line or in the editor, and not as a step of a runbook
+ * (the guided procedure that separates merged pools). The user names two groups of members, the sides (`--a dc1 --b dc2`),
+ * or picks some members, in which case all others form the side called "the rest". This file gathers the agents' lists,
+ * calls `planForceLeave`, and says whether anything forbids showing the commands.
  */
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { makeReport } from "../../judge/makeReport.ts";
@@ -28,14 +29,20 @@ export interface LeaveSource {
   readonly roster: Roster;
   /** The live pool. Undefined for pasted text, which comes with `lists` instead. */
   readonly view: PoolView | undefined;
-  /** The report on the pool's cluster. If it is absent, as on the command line, one is made from `view` alone. */
+  /**
+   * Lanekeeper's health report on the pool's cluster. If it is absent, as on the command line, one is made from `view`
+   * alone.
+   */
   readonly report?: Report | undefined;
   readonly lists?: readonly ReportedList[];
 }
 
 export interface LeaveAnswer {
   readonly plan: LeavePlan;
-  /** The sets to show: one for each side, or only the set for "the rest" if the user picked members to remove. */
+  /**
+   * The sets to show, each with the names that one side must remove: one for each side, or only the set for "the rest" if
+   * the user picked members to remove.
+   */
   readonly sets: readonly LeaveSet[];
   /** What must happen before any commands are given; "" if nothing. */
   readonly obstacle: string;
@@ -49,6 +56,7 @@ export function requestForceLeave(
 ): LeaveAnswer {
   const split = splitMembers(roster.members, sides);
   const leaving = sides.rest === "b" ? split.a : split.b;
+  // True if the pool is live, and the report shows neither a merge with another pool nor a split.
   const isUnmerged =
     view !== undefined &&
     divisionAt(report ?? makeReport({ cluster: new WholeCluster({ view }) }), view) === undefined;
@@ -59,6 +67,7 @@ export function requestForceLeave(
     {
       ...LEAVE_DEFAULTS,
       ...pace,
+      // It is routine cleanup if the user picked members of such a pool, and all of them are already gone.
       isCleanUp: sides.rest !== undefined && isUnmerged && leaving.every(({ state }) => isGone(state)),
       lists: view === undefined ? reportedLists(lists, split) : agentLists(view, split),
       factsOn: view && { a: factsForScript(view, idsOf(split.a)), b: factsForScript(view, idsOf(split.b)) },
@@ -71,7 +80,8 @@ export function requestForceLeave(
   const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);
   if (isScript && roster.testCluster !== undefined) {
     const warning = notForTestCluster(roster.testCluster);
-    // Built-in members still get the script, as an example to read.
+    // A test cluster runs on this machine, for practice. If its members are played by Lanekeeper itself and not by real
+    // agents, the script is still shown, as an example to read.
     const obstacle = roster.testCluster.real === undefined ? "" : warning;
     return { plan: { ...plan, notes: [warning, ...plan.notes] }, sets, obstacle };
   }

@@ -9,7 +9,7 @@
  *     $needs       the permissions that these take, for error messages
  *
  * `whole` matters only for Consul, whose ACLs can hide single members. Serf and Nomad show all members or none.
- * The scripts stay English.
+ * The scripts stay English (they aren't translated), because they are shell code.
  */
 import { unreachable } from "../../base/assert.ts";
 import { agentProductOf, isWanPool } from "../../base/products.ts";

@@ -1,8 +1,8 @@
 /**
  * Finds the agents on which a force-leave of a given member will work, so that the advice can say where to run it. Not
  * every agent will do: Consul refuses a name that the agent doesn't list, and an agent that was restarted has forgotten
- * the failed members. A `MemberRef` is one member in the view of one pool; the view's `reporters` are the agents that
- * were asked for their lists.
+ * the failed members. A view is the current state of one gossip pool, and a `MemberRef` is one member in it. The view's
+ * `reporters` are the agents that were asked for their lists.
  */
 import { t } from "../../base/message.ts";
 import { isServer } from "../../view/members/datacenters.ts";
@@ -43,8 +43,8 @@ function listersOf({
   );
   const lists = answering.filter(({ member }) => member === undefined || isAgent(view, member));
 
-  // No agent was asked: a test cluster, or a Lanekeeper that has joined the pool, has only its own list. Take any live
-  // agent.
+  // No agent was asked for its list. That happens in a local test cluster, and if Lanekeeper has joined the pool as a member
+  // and so has its own list. Take any live agent.
   if (lists.length === 0) {
     const agent = idsWith(view, view.columns.state, stateCode("alive")).find((each) => isAgent(view, each));
     return agent === undefined ? [] : [{ member: agent, address: "" }];
@@ -55,6 +55,7 @@ function listersOf({
     .sort((a, b) => Number(isServer(view, b.member ?? -1)) - Number(isServer(view, a.member ?? -1)));
 }
 
+/** Whether the member is alive, and isn't a Lanekeeper that has joined the pool to observe it. */
 function isAgent(view: PoolView, id: MemberId): boolean {
   return stateAt({ view, id }) === "alive" && !isObserver(view, id);
 }

@@ -2,7 +2,7 @@
  * Shell lines that find out whether ufw's rules let our traffic in. ufw skips a new rule if it has one with the same
  * addresses, port and protocol, wherever that stands and even if it denies, and still exits with 0. For example, after
  * `ufw deny 8301` and then `ufw allow from 10.1.0.0/16 to any port 8301 proto tcp`, the port stays closed.
- * The lines stay English.
+ * The lines stay English (they aren't translated), because they are shell code.
  */
 
 /** A source range, a protocol, and a port. */

@@ -1,14 +1,16 @@
 /**
- * The commands that a runbook has the user run on the agents' own hosts: stop and start an agent, search or delete its
- * Serf snapshots, and rejoin a member of its own side. The sides are the two groups of members to separate. A Serf
- * snapshot is the file from which a restarted agent rejoins the members that it knew, so it can merge the pools again.
+ * A runbook is the guided procedure that separates two gossip pools which have merged by accident. This file writes the
+ * commands that it has the user run on the agents' own hosts: stop and start an agent, search or delete its Serf snapshots,
+ * and rejoin a member of its own side. The sides are the two groups of members to separate. A Serf snapshot is the file from
+ * which a restarted agent rejoins the members that it knew, so it can merge the pools again.
  *
  * `commands.ts` calls `agentCommands` with an action. `{ kind: "rejoin", members: [4] }` gives lines like these:
  *
  *     # on web-7
  *     consul join '10.1.0.4:8301'
  *
- * test/netns runs the commands on real agents.
+ * `Journal` is the runbook's saved state. Its `case` describes the merge, and lists the members with their sides; `members:
+ * [4]` is an index into that list. test/netns runs the commands on real agents.
  */
 import { formatAddress } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
@@ -62,6 +64,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
   const { members, poolType, poolKind } = journal.case;
   const down = downMembers(journal);
   const stuck = members.filter(({ id }) => ids.includes(id));
+  // A member to join needs an address. It must not have left, be stopped, or have to rejoin itself.
   const canBeJoined = ({ id, ip, state }: CaseMember): boolean =>
     ip !== "" && state !== "left" && !down.has(id) && !ids.includes(id);
   const peerOf = ({ side }: CaseMember): CaseMember | undefined =>
@@ -154,7 +157,7 @@ function startCommands({ case: runbookCase }: Journal, servers: boolean): Action
 
 /**
  * An awk program that reads a Serf snapshot, and prints the members that the agent would join when it starts, as
- * `address name`. Later lines of a snapshot undo earlier ones. Stays English: it is a command.
+ * `address name`. Later lines of a snapshot undo earlier ones. Stays English (isn't translated), because it is code.
  */
 const REJOINS_AWK = [
   '/^alive: /{ at = $NF; sub(/^alive: /, ""); sub(/ [^ ]*$/, ""); alive[$0] = at }',
@@ -163,7 +166,7 @@ const REJOINS_AWK = [
   "END { for (name in alive) print alive[name], name }",
 ].join(" ");
 
-/** Searches each host's snapshot of the case's pool for the other side's addresses. */
+/** Searches each host's Serf snapshot of the merged pool for the other side's addresses. */
 function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseMember[]): string[] {
   const { poolKind, poolType } = runbookCase;
   const inFolder = isWanPool(poolKind, poolType)

@@ -1,7 +1,8 @@
 /**
- * The shell lines with which a runbook's commands stop and start an agent, with the notes that go with them. On ordinary
- * hosts, they use systemd: `systemctl stop consul`. Kubernetes has no safe equivalent, so there each line is an `echo`
- * that tells the user what to do by hand.
+ * The shell lines that stop and start an agent, with notes for the user. They are shown by runbooks, the guided procedures
+ * that separate two merged clusters; a `RunbookCase` describes those clusters. On ordinary hosts, they use systemd:
+ * `systemctl stop consul`. Kubernetes has no safe equivalent, so there each line is an `echo` that tells the user what to do
+ * by hand.
  */
 import { msg, t, type Message } from "../../../base/message.ts";
 import { agentProductOf } from "../../../base/products.ts";
@@ -39,7 +40,7 @@ export function agentControl(runbookCase: RunbookCase): AgentControl {
  * that a block pasted into a running pod changes no file, even if an earlier step has set DATA_DIR there.
  */
 function inKubernetes(): AgentControl {
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   const reminder = (text: string): string => `echo ${shellWord(text)}`;
   const dataDir = "STOPPED_DATA_DIR";
 

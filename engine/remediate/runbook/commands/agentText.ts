@@ -1,7 +1,8 @@
 /**
- * Small pieces of the shell commands that the user runs on an agent's host, shared by the runbooks and the recovery from
- * a lost quorum. Lanekeeper doesn't know how agents are installed there. So it assumes systemd (`systemctl stop consul`),
- * leaves the data directory to the variable DATA_DIR, and has a note for each of these.
+ * Small pieces of the shell commands that the user runs on an agent's host, shared by the runbooks (the guided procedures
+ * that separate merged clusters) and the recovery from a lost Raft quorum. Lanekeeper doesn't know how agents are installed
+ * there. So it assumes systemd (`systemctl stop consul`), leaves the data directory to the variable DATA_DIR, and tells the
+ * user so (`RUN_NOTE`, `DATA_DIR_NOTE`).
  */
 import { joinMessages, listed, msg, t, textOf } from "../../../base/message.ts";
 import { agentProductOf, raftProductOf } from "../../../base/products.ts";
@@ -51,6 +52,6 @@ export function copyKeystore(kind: PoolKind): string[] {
   const { keystore } = raftProductOf(kind).files;
   if (keystore === undefined) return [];
   const folder = `${serverFolder(kind)}/${keystore}`;
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   return [`[ ! -d "${folder}" ] || cp -a "${folder}" "${folder}.copy-$(date +%s)"`];
 }

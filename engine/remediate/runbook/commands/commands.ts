@@ -1,10 +1,14 @@
 /**
- * Turns an action, which a runbook's step offers as plain data, into what the user needs to carry it out: files to save,
- * lines to type, where to run them, and notes. For example, `{ kind: "block", ports: "gossip" }` with iptables gives the
- * file `rules.sh`, and the lines `sh rules.sh check` and `sh rules.sh apply`.
+ * A runbook is the guided procedure that separates two gossip pools which have merged by accident. Its steps offer actions
+ * as plain data. This file turns an action into what the user needs to carry it out: files to save, lines to type, where to
+ * run them, and advice. For example, `{ kind: "block", ports: "gossip" }` with iptables gives the file `rules.sh`, and the
+ * lines `sh rules.sh check` and `sh rules.sh apply`.
  *
  * This file handles firewall rules and force-leaves between the two sides, the groups of members to separate, and
  * dispatches all other actions. Nothing is run. Tokens come from the operator's environment.
+ *
+ * `Journal` is the runbook's saved state. Its `case` describes the merge: the members, each on side a, side b, or neither
+ * (`apart`). A reading is one agent's member list at one moment. `offeredAt` says when an action's commands were last shown.
  */
 import { unreachable } from "../../../base/assert.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -78,10 +82,12 @@ export type ShownCommands = ActionCommands & { readonly id: string };
 
 function make(context: RunbookContext, action: Action): Result<ActionCommands, string> {
   const { journal } = context;
+  // A firewall can't separate members that are all at 127.0.0.1, so they get the commands of a local test cluster.
   const practice = isOnOneLoopbackAddress(journal.case) ? practiceCommands(journal.case, action) : undefined;
   if (practice !== undefined) return ok(practice);
 
   switch (action.kind) {
+    // A task of `cure.sh`, the script that separates a shared Raft without a firewall.
     case "cure":
       return ok(cureCommands(journal, action.task));
     case "block":
@@ -304,6 +310,7 @@ function whereText(
   const { members: all, names } = context.journal.case;
   const own = ownOf(context, on);
   const ownLists = readings.filter(({ agent }) => all[agent]?.side === on);
+  // An agent can spread a force-leave only if it sees another member of its side as alive, and none as leaving.
   const broadcasters = ownLists.filter(({ agent, stateOf }) => {
     const reachesOwnSide = own.length === 1 || own.some(({ id }) => id !== agent && stateOf(id) === "alive");
     return reachesOwnSide && !own.some(({ id }) => stateOf(id) === "leaving");

@@ -1,6 +1,8 @@
 /**
- * The commands of the runbooks for Loki, Tempo, Mimir and Alertmanager (`../steps/labels.ts`). They separate two merged
- * pools, the sides, by giving each its own cluster label. With rings, that takes three rounds of restarts:
+ * The commands that separate two merged gossip pools, the sides, of Loki, Tempo, Mimir or Alertmanager. A runbook, the
+ * guided procedure in `../steps/labels.ts`, shows them; its `RunbookCase` lists the members of each side. Each side gets its
+ * own cluster label, so that memberlist drops the other's packets. For Loki, Tempo and Mimir, that takes three rounds of
+ * restarts:
  *
  *     acceptLabels  members accept packets with any label
  *     setLabels     each side sends its own label, such as cluster_label: prod
@@ -25,7 +27,7 @@ export function restartCommands({ names, members }: RunbookCase, round: RestartR
   const labels = labelsOf(names);
   const isPeers = isAlertmanager(members);
 
-  // Stays English: these are settings.
+  // Stays English (isn't translated), because these are configuration keys.
   const settings = (key: SideKey): string[] =>
     isPeers
       ? [`--cluster.label=${labels[key]}`]

@@ -1,6 +1,8 @@
 /**
- * A runbook's commands for a test cluster whose members all have the address 127.0.0.1, as on a Mac. No firewall rule can
- * separate members that share an address, so `commands.ts` shows commands of the test cluster instead:
+ * A runbook is the guided procedure that separates two merged gossip pools, the sides a and b; its `RunbookCase` lists their
+ * members. This file has its commands for practice on a local test cluster whose members all have the address 127.0.0.1, as
+ * on a Mac. No firewall rule can separate members that share an address, so `commands.ts` shows commands of the test cluster
+ * instead:
  *
  *     lanekeeper cluster fault partition prod-1 prod-2 --to stage-1 stage-2
  */
@@ -15,7 +17,10 @@ export function isOnOneLoopbackAddress({ members }: RunbookCase): boolean {
   return ips.size === 1 && ips.has("127.0.0.1");
 }
 
-/** Whether the editor can do to its test cluster what the action's commands do to real hosts. */
+/**
+ * Whether the editor can carry out the action on its own test cluster. `lift` and `rollBack` both remove the firewall rules
+ * that `block` adds.
+ */
 export function canPractice({ isPractice, poolType }: RunbookCase, { kind }: Action): boolean {
   return (
     isPractice === true && poolType === "lan" && ["block", "lift", "rollBack", "forceLeave"].includes(kind)

@@ -1,8 +1,11 @@
 /**
- * The commands of the runbook that uses firewall rules to separate two clusters, the sides, that share a Raft
- * (`../steps/raft.ts`). They save each side's data, protect the leader's side, give the other side a Raft of its own with
- * peers.json, and restore its data from a snapshot such as `lanekeeper-3f2a-side-b.snap`. `commands.ts` calls one
- * function for each action. test/netns/consulRaftRunbook and nomadRaft run the commands, as printed, on merged clusters.
+ * The commands that separate two clusters, the sides, whose servers have merged into one Raft by accident. They belong to
+ * the runbook (guided procedure) that does this with firewall rules, `../steps/raft.ts`. They save each side's data, protect
+ * the leader's side, give the other side a Raft of its own with peers.json, and restore its data from a snapshot such as
+ * `lanekeeper-3f2a-side-b.snap`. `commands.ts` calls one function for each action. test/netns/consulRaftRunbook and
+ * nomadRaft run the commands, as printed, on merged clusters.
+ *
+ * `Journal` is the runbook's saved state, and its `case` lists the members with their sides. `on` is the side to act on.
  */
 import { msg, t } from "../../../base/message.ts";
 import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf, rpcPortOf } from "../../../base/products.ts";
@@ -91,7 +94,7 @@ export function saveAgainCommands(journal: Journal, on: SideKey): ActionCommands
     title: t`Before the rules, save ${names[on]} again`,
     where: t`Set MARK to an old ${mark} that only ${names[on]} has, and that nothing has written since the merge.`,
     files: [],
-    // Stays English: these are commands.
+    // Stays English (isn't translated), because these are shell commands.
     lines: [
       ...onEach(runningServers(journal, on), t`the one of them that has ${first}`),
       `rm -f ${unchecked}`,
@@ -111,7 +114,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   const servers = runningServers(journal, on);
   const ports = new Set(servers.map((server) => rpcPortOf(server, poolKind)));
 
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   const rules = runningServers(journal, otherSide(on)).flatMap(({ ip }) =>
     [...ports].map(
       (port) =>
@@ -145,7 +148,7 @@ export function resetCommands(runbookCase: RunbookCase, member: number): ActionC
     lines: [
       ...onEach(server),
       control.stop,
-      // Stays English: it is a command.
+      // Stays English (isn't translated), because it is a shell command.
       `mv "${folder}/raft" "${folder}/raft.$(date +%s)"`,
       control.start,
     ],
@@ -158,10 +161,10 @@ export function resetCommands(runbookCase: RunbookCase, member: number): ActionC
   };
 }
 
-/** A note for a side whose stalled log kept it from taking a snapshot: it can take one once it has a leader of its own. */
+/** A hint for a side that couldn't save a snapshot while Raft was shared: it can once it has a leader of its own. */
 function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   const file = snapshotName(runbookCase, on);
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   const save = `${raftProductOf(runbookCase.poolKind).raft.snapshot} save -stale ${file}`;
   return t`If no server of ${runbookCase.names[on]} could save ${file} before, run \`${save}\` now, on one that lists the side's own data.`;
 }
@@ -176,7 +179,7 @@ function restoreLine(journal: Journal, on: SideKey): string {
   if (offeredAt(journal, "saveAgain") === undefined) return `${restore} ${first}`;
 
   const second = snapshotName(journal.case, on, "-paused");
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   return `if [ -s ${second} ]; then ${restore} ${second}; else ${restore} ${first}; fi`;
 }
 
@@ -191,7 +194,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const { snapshot, listData, exportData } = raftProductOf(poolKind).raft;
 
   // Prints a checksum of the data. An empty or refused answer is an error, because without a token all servers would
-  // print the same sum. Stays English: it is a command.
+  // print the same sum. Stays English (isn't translated), because it is a shell command.
   const stateSum = `data=$(${exportData}); case $data in "["*"{"*) echo "$data" | cksum ;; *) echo "no sum: the answer is empty or was refused" >&2; false ;; esac`;
 
   return {
@@ -263,8 +266,8 @@ function snapshotName(runbookCase: RunbookCase, side: SideKey, suffix = ""): str
 }
 
 /**
- * The start of a snapshot's file name. Runbooks of the first edition keep their longer name, since a file may have it
- * already.
+ * The start of a snapshot's file name. A runbook that an early release opened has no `edition`. It keeps the longer name,
+ * because the user may already have saved a file under it.
  */
 function baseName({ id, edition }: RunbookCase, side: SideKey): string {
   return edition === undefined ? `lanekeeper_${id}_${side}` : `lanekeeper-${id.slice(-4)}-side-${side}`;

@@ -1,7 +1,8 @@
 /**
- * Generates the firewall rules that block a runbook's two sides from each other, using `../../firewall`. The input is the
- * runbook's case: its members with their sides, and the firewall format. The result is a rule set: files such as
- * `rules.sh` and `undo.sh`, with a README, which `setReadme` writes.
+ * Generates the firewall rules that separate two merged gossip pools, the sides, using `../../firewall`. They are for a
+ * runbook, the guided procedure that undoes the merge. The input, a `RunbookCase`, has the members with their sides, and the
+ * firewall format, such as iptables. The result is a rule set: files such as `rules.sh` and `undo.sh`, with a README, which
+ * `setReadme` writes.
  *
  * Most runbooks have one rule set, for gossip. The one for a shared Raft later applies a second set that blocks the
  * servers' RPC port too (`rules-rpc.sh`).
@@ -57,13 +58,14 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
       everything: false,
     },
     hasExactPorts: true,
-    // Only the runbook of a federation has no step that reads Raft before its rules.
+    // Every runbook checks Raft before it applies rules, except the one for datacenters that were federated by mistake.
     isRaftChecked: runbookCase.kind !== "federation",
     written: t`for the unmix runbook ${runbookCase.id}, opened ${utcText(runbookCase.openedAtMs)}`,
   });
   if (!policy.ok) return fail(t`${policy.error.message} ${policy.error.advice}`);
 
   const { kind, givenRules } = runbookCase;
+  // If the user generated rules before opening the runbook, keep those files.
   if (kind === "pools" && givenRules !== undefined)
     return ok({ policy: policy.value, format, files: givenRules });
 
@@ -89,14 +91,15 @@ export function ruleFileName(name: string, ports: BlockedPorts): string {
 }
 
 /**
- * Whether the rules block the servers' RPC port. Even the gossip rules do where that port connects two separate Rafts:
- * federated datacenters forward requests over it, and a leader keeps calling every server that it lists.
+ * Whether the rules block the servers' RPC port. Even the first rule set blocks it if the port connects two separate Rafts:
+ * - in a federation, because datacenters forward requests over it;
+ * - if each Raft lists the other's servers (`hasForeignPeers`), because a leader keeps calling every server that it lists.
  */
 export function blocksRpc({ kind, hasForeignPeers = false }: RunbookCase, ports: BlockedPorts): boolean {
   return ports === "gossipAndRpc" || kind === "federation" || hasForeignPeers;
 }
 
-/** The case's sides as member ids, so that members aren't reassigned by datacenter or IP range. */
+/** Defines the sides by member ids, so that members aren't reassigned by datacenter or IP range. */
 function caseSides({ members, names }: RunbookCase): SidesRule {
   const on = (side: CaseMember["side"]): number[] =>
     members.filter((member) => member.side === side).map(({ id }) => id);

@@ -1,6 +1,7 @@
 /**
- * Tests the firewall rules between two groups of members, the sides, from inside the pool. A member, the helper, is asked
- * to ping a member of the other side, the target. This file plans, runs, and judges these pings for `verification.ts`.
+ * Tests the firewall rules between two groups of members, the sides, from inside their gossip pool, with memberlist's
+ * indirect ping. A member, the helper, is asked to ping a member of the other side, the target. This file plans, runs, and
+ * judges these pings for `verification.ts`.
  * Not all pairs are tested, but every member is at least once a helper and once a target.
  *
  * An ack proves that both directions are open. A nack proves that one direction is closed, but only if helper and target

@@ -1,11 +1,13 @@
 /**
- * Nine mistakes that make firewall rules between two sides look right without isolating them, and what the test results
- * say about each. The input is the pings between pairs of members (`isolation.ts`), and what the member lists show;
- * `isolationReport.ts` presents the result. For example, if every pair with web-7 is open and all others are blocked, the
- * fault "one member missing" is `shown`.
+ * Nine mistakes that make firewall rules between two groups of gossip members, the sides, look right without isolating them,
+ * and what the test results say about each. In the test (`isolation.ts`), one member, the helper, pings a member of the
+ * other side, the target. Such a pair is `open` if a ping gets through, and `blocked` if none does. The agents' member lists
+ * are a second input. `isolationReport.ts` presents the result. For example, if every pair with web-7 is open and all others
+ * are blocked, the fault "one member missing" is `shown`.
  *
  * A ping is UDP and needs both directions, so it can neither show nor exclude some faults. For those, the text names a
- * check that can. Source: test/netns on real agents: serfTraps (scenes P2, P3), serfVerify and serfHoles (P4).
+ * check that can. Source: the tests serfTraps, serfVerify and serfHoles in test/netns, which make these mistakes on real
+ * agents.
  */
 import { msg, t, textOf, type Sentence, type Message } from "../../../base/message.ts";
 import { lineText } from "../../firewall/plainText.ts";
@@ -196,6 +198,7 @@ function oneSideText(hearing: readonly SideKey[]): string {
 /** Judges the faults if some pairs are open and some blocked, by looking for a pattern: one member, or IPv6. */
 function judgePartlyOpen(decided: readonly PairResult[], open: readonly PairResult[]): Judge {
   const forgotten = forgottenMembers(decided);
+  // IPv6 explains the results if every open pair has an IPv6 member, and no blocked pair has two.
   const isByFamily = decided.every((pair) => (pair.verdict.kind === "open" ? touchesV6(pair) : !isV6(pair)));
   const isExplained = forgotten.length > 0 || isByFamily;
   // If both patterns fit, neither is proven.

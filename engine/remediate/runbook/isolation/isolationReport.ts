@@ -1,12 +1,14 @@
 /**
- * Sums up a verification, the test of the firewall rules between two sides in which one member (the helper) pings a
- * member of the other side (the target). The report has a summary, the holes in the rules, and what pings can't prove:
+ * Sums up a verification, the test of the firewall rules between two groups of gossip members, the sides. One member (the
+ * helper) pings a member of the other side (the target). Such a pair is `open` if a ping gets through, and `blocked` if none
+ * does. The report has a summary, the holes in the rules, and what pings can't prove:
  *
  *     summary  10 of 12 pairs are blocked, 2 open, 0 unknown.
  *     holes    web-7 is not blocked. It applies no rules, and the other side's rules don't have its address. ...
  *
- * This file also converts the results to and from the rows that a runbook's journal stores, and judges the rules by the
- * agents' member lists (`judgeLists`).
+ * This file also judges the rules by the agents' member lists (`judgeLists`), and converts results to and from
+ * `IsolationRow`s. That is how the `Journal` stores them: the saved state of a runbook, the guided procedure that separates
+ * the sides. The journal's `case` lists the members.
  */
 import {
   literal,
@@ -169,8 +171,8 @@ function named({ name }: RosterMember): string {
 }
 
 /**
- * The journal's rows for a finished verification. Every member must have been both helper and target, because
- * one forgotten member keeps the pools connected.
+ * The results of a finished verification, in the form that the journal stores. Every member must have been both helper and
+ * target, because one forgotten member keeps the pools connected.
  */
 export function rowsOf(journal: Journal, results: readonly PairResult[]): Result<IsolationRow[], string> {
   const rows = rowsSoFar(journal, results);
@@ -236,9 +238,10 @@ export function conclusiveFromMs(
 }
 
 /**
- * Judges the rules by member lists, which show gaps that pings can't. A side is `failed` if all its agents
- * were read since the rules, and none shows the other side as active. It is `heard` if one still does after
- * the time that a failure takes.
+ * Judges the rules by member lists, which show holes that pings can't. The result for each side is:
+ * - `failed` if all its agents were read since the rules were applied, and none shows the other side as running;
+ * - `heard` if an agent still shows it as running, although there was enough time to detect the failure;
+ * - otherwise undefined.
  */
 export function judgeLists(
   lists: readonly SidedList[],

@@ -3,8 +3,9 @@
  * of members, the sides. First, members ping each other across the sides (`isolation.ts`). Pings are UDP only, so if none
  * gets through, it then waits for the agents to list the other side as failed, which shows that TCP is blocked too.
  *
- * `runbookVerification` and `poolVerification` make the plan, and `verify` runs it. The caller supplies the network and
- * the clock, as a `Verifier`.
+ * `poolVerification` makes the plan for a live gossip pool. `runbookVerification` makes it for a runbook, the guided
+ * procedure that separates the sides, from its saved state (`Journal`). `verify` runs the plan. The caller supplies the
+ * network and the clock, as a `Verifier`.
  */
 import type { Document } from "../../../base/document.ts";
 import { t } from "../../../base/message.ts";
@@ -55,8 +56,8 @@ export function casePlan(journal: Journal): IsolationPlan {
 }
 
 /**
- * Plans a verification from the runbook, which still has addresses that the pools have forgotten. Allowed only while
- * the open step applies rules: later, a ping between the sides could merge the pools again.
+ * Plans a verification from the runbook, which still has addresses that the pools have forgotten. Allowed only while the
+ * current step is one that applies firewall rules: later, a ping between the sides could merge the pools again.
  */
 export function runbookVerification(
   journal: Journal,

@@ -4,7 +4,7 @@
  * lists only srv-1 makes it a cluster of one.
  *
  * This file finds the servers in a live pool or in pasted text, and picks the instructions: for hosts (`peersJson.ts`),
- * for Kubernetes (`podRecovery.ts`), or for a test cluster (`practiceRecovery.ts`).
+ * for Kubernetes (`podRecovery.ts`), or for a local test cluster (`practiceRecovery.ts`).
  */
 import { pageTitle, paragraph, type Document } from "../../../base/document.ts";
 import { toMarkdown } from "../../../base/markdown.ts";
@@ -23,6 +23,10 @@ import { NO_RAFT } from "../../../view/testCluster/testClusterSteps.ts";
 import { podRecovery } from "./podRecovery.ts";
 import { practiceRecovery } from "./practiceRecovery.ts";
 
+/**
+ * The input: the member list (`roster`), the state of the live pool if there is one (`view`), and parsed pasted text
+ * (`evidence`).
+ */
 interface Source {
   readonly roster: Roster;
   readonly view: PoolView | undefined;
@@ -34,7 +38,7 @@ interface LostQuorum {
   readonly servers: Servers;
   /** Leaders named by answers that aren't part of `servers`. Any of them forbids a recovery. */
   readonly leaders: readonly string[];
-  /** Set if a finding says that this Raft may have the servers of two clusters. */
+  /** Set if Lanekeeper's diagnosis says that this Raft may have the servers of two clusters. */
   readonly merge: CaseFinding | undefined;
   readonly testCluster: Roster["testCluster"];
   readonly view: PoolView | undefined;
@@ -60,6 +64,7 @@ export function serversToRecover(
     raft: view?.raftAnswers?.filter(({ forwardedTo }) => forwardedTo === undefined) ?? evidence.raft,
   });
 
+  // `tolerance` is how many more servers may fail. Below 0, the majority is already gone.
   const servers = place
     ? clusters.find(({ cluster }) => cluster === place)
     : (clusters.find(({ raft }) => raft?.leader === "") ??
@@ -87,6 +92,7 @@ export function serversToRecover(
  */
 export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
   const { kind, servers, leaders, merge, testCluster, view } = lost;
+  // A test cluster without real Consul agents has no Raft.
   if (testCluster !== undefined && testCluster.real === undefined) return fail(NO_RAFT);
 
   const recovery = planRecovery(kind, servers, leaders, testCluster !== undefined);

@@ -62,7 +62,7 @@ export function peersJson<Server extends Pick<Member, "ip" | "agent">>(
 
 /** The command that makes the server the owner of peers.json, which it must delete after reading. */
 export function ownPeersJson(folder: string): string {
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   return `chown --reference="${folder}/raft" "${folder}/raft/peers.json"`;
 }
 
@@ -134,6 +134,7 @@ function wrongCause(kind: RaftKind, servers: Servers): Message | undefined {
   if (servers.raft?.peers.length === 0)
     return msg`These servers have never had a leader, so they have no data to recover. Start the missing servers, or open the RPC port.`;
   const cause = whyNoLeader(servers);
+  // peers.json helps if most voters are gone, or if Raft's entry for a running server is missing or wrong (`ownEntry`).
   if (cause === "majorityGone" || cause === "ownEntry") return undefined;
   if (cause === "oldAddresses" && kind === "nomad") return undefined;
   const areIdsRead = servers.raft?.areVotersRead && servers.running.every(({ agent }) => agent.nodeId !== "");
@@ -160,9 +161,10 @@ function wrongSurvivors(
   )
     return msg`These servers belong to several Raft clusters, and one file would overwrite the data of all but one. Run \`lanekeeper check-pool\`.`;
 
-  // A stranger is a survivor that Raft doesn't list as it is. One that only moved to a new address is accepted. One with
-  // another ID at a peer's address may be a replacement without the data, so it is accepted only if such a wrong entry is
-  // why there is no leader (`ownEntry`).
+  // A stranger is a survivor that Raft doesn't list with its current ID and address. Two kinds are accepted anyway:
+  // - A server that has only moved to a new address.
+  // - A server with another ID at a peer's address, but only if that wrong entry is why there is no leader (`ownEntry`).
+  //   Otherwise it may be a replacement without the data.
   const known = whyNoLeader(servers) === "ownEntry" ? raft.mismatched : raft.moved;
   const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
   // If only some answers list a stranger, it was either removed and has older data, or just added and may have newer
@@ -217,7 +219,7 @@ export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Rec
     [
       title(msg`3. Only when all are stopped, write the same file on ${names}.`),
       paragraph(survivors.some(({ agent }) => agent.isNonVoter) ? ALL_VOTE_NOTE : ""),
-      // Stays English: it is a command.
+      // Stays English (isn't translated), because it is a shell command.
       script([
         ...`echo '${file.trimEnd()}' > "${serverFolder(kind)}/raft/peers.json"`.split("\n"),
         ownPeersJson(serverFolder(kind)),

@@ -25,7 +25,7 @@ export function podRecovery(
   const folder = serverFolder(kind);
   const file = peersJson(kind, survivors, (server) => idIn(raft, server));
 
-  // Stays English: these are commands.
+  // Stays English (isn't translated), because these are shell commands.
   const copy = (pod: string): string =>
     `${kubectlLine(kube, "exec", pod)} -- tar -cf - -C "${folder}" raft node-id > "${pod}-$(date +%s).tar"`;
   const write = (pod: string): string =>
@@ -44,7 +44,7 @@ export function podRecovery(
     [
       title(msg`3. Only if that folder is on a persistent volume, write the file and restart ${names}.`),
       paragraph(survivors.some(({ agent }) => agent.isNonVoter) ? ALL_VOTE_NOTE : ""),
-      // Stays English: it is a command.
+      // Stays English (isn't translated), because it is a shell command.
       script([
         ...`echo '${file.trimEnd()}' > peers.json &&`.split("\n"),
         ...pods.map(write),
@@ -57,7 +57,10 @@ export function podRecovery(
   ];
 }
 
-/** The name of a server's pod. Every survivor was asked and has answered, so `view.reporters` has it as `namespace/pod`. */
+/**
+ * The name of a server's pod. Every survivor was asked and has answered, so the list of asked agents (`view.reporters`) has
+ * it as `namespace/pod`.
+ */
 function podOf(server: string, view: PoolView): string {
   const id = findMember(view, server);
   return view.reporters.find(({ member }) => member === id)?.address.split("/")[1] ?? "POD";

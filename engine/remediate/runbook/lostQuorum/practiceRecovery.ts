@@ -33,9 +33,9 @@ export function practiceRecovery(
   const folders = kept.map(({ dataDir }) => quoteIfNeeded(`${dataDir}/raft`));
   const run = (verb: string, servers: readonly RealAgent[]): string =>
     clusterCommand(cluster, verb, ...servers.map(({ name }) => name));
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   const copies = folders.map((folder) => `cp -a ${folder} ${folder}.copy-$(date +%s)`);
-  // Stays English: it is a command.
+  // Stays English (isn't translated), because it is a shell command.
   const writes = folders.flatMap((folder) => `echo '${file}' > ${folder}/peers.json`.split("\n"));
 
   return [
@@ -47,7 +47,7 @@ export function practiceRecovery(
     ],
     [
       title(msg`2. Stop ${hostNames(running)}, and copy Raft's folder.`),
-      // Stays English: it is a command.
+      // Stays English (isn't translated), because it is a shell command.
       script([run("fault kill", running), ...copies]),
     ],
     [

@@ -1,12 +1,15 @@
 /**
- * Helpers for a runbook's access settings (`Access`), which say how to reach the pool: addresses, and the files that hold
- * keys and tokens, but never a secret itself. They are the options of `lanekeeper unmix next`, remembered in the journal,
- * the runbook's saved state:
+ * The connection settings (`Access`) of a runbook. A runbook is the guided procedure that separates two clusters, the sides
+ * a and b, which have merged by accident. The user advances it by running `lanekeeper unmix next` again and again, and each
+ * run asks the agents for their state. So the command's options are kept in the runbook's saved state (`Journal`):
  *
  *     { gossip: ["10.1.0.4:8301"], keyFile: "gossip.key" }     --from 10.1.0.4:8301 --key-file gossip.key
  *
+ * The settings hold addresses and the paths of key and token files, but never a secret itself. `journal.case` describes the
+ * merge, and lists the members with their sides.
+ *
  * This file formats the settings, suggests missing ones, and adds the API's address to commands that the user runs on the
- * hosts. It contacts nothing. A side is one of the two groups of members to separate.
+ * hosts. It contacts nothing.
  */
 import { formatAddress, isLoopback, parseHostPort } from "../../../base/address.ts";
 import { t } from "../../../base/message.ts";
@@ -26,7 +29,14 @@ import { addressesOf, hasSharedRaft, isShortCure, type CaseMember, type RunbookC
 import { agentsToRead } from "./listChecks.ts";
 import type { Access, Journal } from "../state/journal.ts";
 
-/** The command line option of each field. */
+/**
+ * The command line option of each field. The less obvious ones:
+ * - `via`: an SSH host or SOCKS proxy through which all connections go, such as `ssh://bastion`.
+ * - `cidr`: the IP ranges in which Lanekeeper may contact further members.
+ * - `kube`: the installations of the product in Kubernetes.
+ * - `assign`: the side that an API address belongs to, as `ADDRESS=a` or `ADDRESS=b`.
+ * - `tokenFileB`, `authFileB`: the credentials for side b.
+ */
 export const ACCESS_OPTIONS: Readonly<Record<keyof Access, string>> = {
   via: "--via",
   gossip: "--from",
@@ -62,7 +72,7 @@ export function hasAddress({ gossip = [], http = [], rpc = [], kube = [] }: Acce
   return gossip.length + http.length + rpc.length + kube.length > 0;
 }
 
-/** The journal's access settings. Release 0.1.0 stored options as text, without the gossip address. */
+/** The saved settings. A journal of release 0.1.0 has `readBy` instead: the options as typed, without the gossip address. */
 export function rememberedAccess({ access, readBy }: Journal): Access {
   if (access !== undefined) return access;
   const options = `${readBy?.gossip ?? ""} ${readBy?.api ?? ""}`;
@@ -77,7 +87,10 @@ export function rememberedAccess({ access, readBy }: Journal): Access {
   );
 }
 
-/** The addresses in `access` that look like tunnels which the user has set up. `ownIps` are this machine's addresses. */
+/**
+ * The addresses in `access` that look like port forwards which the user has set up, as with `ssh -L`. `ownIps` are this
+ * machine's addresses.
+ */
 export function tunnelsOf(
   { case: { members } }: Journal,
   access: Access,
@@ -91,7 +104,10 @@ export function tunnelsOf(
   ];
 }
 
-/** The settings without loopback addresses, which mean another machine once `--via` changes. */
+/**
+ * The settings without loopback addresses. For when the user changes the SSH host or proxy (`via`): 127.0.0.1 then means
+ * another machine.
+ */
 export function withoutLoopback({ gossip = [], http = [], rpc = [], assign = [], ...rest }: Access): Access {
   const isRemote = (text: string): boolean => !isLoopback(placeOf(text.replace(/=[ab]$/, "")).host);
   const kept = Object.entries({ gossip, http, rpc, assign })
@@ -100,6 +116,7 @@ export function withoutLoopback({ gossip = [], http = [], rpc = [], assign = [],
   return { ...rest, ...Object.fromEntries(kept) };
 }
 
+/** Whether the URL's host is the IP address of a member of side b. */
 export function isOnSideB({ case: { members } }: Journal, url: string): boolean {
   return members.some(({ side, ip }) => side === "b" && ip !== "" && ip === placeOf(url).host);
 }
@@ -127,7 +144,7 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   if (access.kube !== undefined) return otherInstallations(agents, access.kube);
   const ips = agents.map(({ ip }) => ip);
   const isReadByApi = http.length + rpc.length >= agents.length;
-  // Once the sides are blocked from each other, a member leads only to its own side, so each side needs an address.
+  // Once a firewall separates the sides, a member can reach only its own side. So each side needs a gossip address.
   const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
   const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
   const knownUrl = http[0] ?? usualApi;
@@ -142,8 +159,9 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
 }
 
 /**
- * Whether the user's CA file may not fit `url`. If TLS has kept two Rafts apart, each side has its own CA, and the user's
- * is known to fit only the side of `knownUrl`.
+ * Whether the user's CA file may not fit `url`. With `hasForeignPeers`, the sides list each other's servers but still have
+ * separate Rafts. The reason may be that each has its own CA. The user's CA file is then known to fit only the side of
+ * `knownUrl`.
  */
 function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undefined, url: string): boolean {
   if (runbookCase.hasForeignPeers !== true || !url.startsWith("https:")) return false;
@@ -154,8 +172,8 @@ function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undef
 }
 
 /**
- * If `--kube` names one installation but the members run in several, suggests all of them. The given one stays first,
- * because `--token-file` belongs to the first.
+ * If `--kube` names one Kubernetes installation but the members run in several, suggests all of them. The given one stays
+ * first, because `--token-file` belongs to the first.
  */
 function otherInstallations(agents: readonly CaseMember[], [first, ...others]: readonly string[]): Access {
   const releases = agents.map(({ release = "" }) => release).filter((each) => !["", NO_POD].includes(each));
@@ -191,8 +209,8 @@ function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "", uses
 const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|(?:^|until )sh (?:force-leave|cure\.sh (?!reset))/;
 
 /**
- * If the API uses TLS and `lines` call it, a note on the certificates and token that each host needs. The short cure gets
- * none, because its script `cure.sh` says that itself.
+ * If the API uses TLS and `lines` call it, a note on the certificates and token that each host needs. There is no note if
+ * the runbook works with the script `cure.sh` (`isShortCure`), because that script gives the same advice itself.
  */
 export function hostAccessNotes(journal: Journal, lines: readonly string[]): string[] {
   const usesTls = likelyApi(journal, journal.access?.http?.[0]).scheme === "https";
@@ -221,7 +239,8 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
     value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
   );
 
-  // Stays English: it is a command. It exports nothing on a host where the address variable is already set.
+  // Stays English (isn't translated), because it is a shell command. It exports nothing on a host where the address variable
+  // is already set.
   return commandBlocks(lines).flatMap((block) => [
     ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
     ...(block.lines.some((line) => CALLS_API.test(line))
@@ -231,6 +250,7 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
   ]);
 }
 
+/** Whether the runbook must read the servers' Raft configurations, which takes their HTTP APIs. */
 function needsRaft({ case: runbookCase }: Journal): boolean {
   return runbookCase.kind === "raft" || runbookCase.kind === "lan-wan" || hasSharedRaft(runbookCase);
 }

@@ -1,11 +1,14 @@
 /**
- * Checks over the member lists of all agents, from which a runbook's steps are built. A runbook separates two groups of
- * members, the sides. A typical check is `everyAgentShows`, whose result reads like this:
+ * Checks over the member lists of all agents, from which a runbook's steps are built. A runbook is the guided procedure that
+ * separates two merged gossip pools, the sides. A typical check is `everyAgentShows`, whose result reads like this:
  *
  *     progress  5 of 6 agents show every member of the other side as failed
  *     missing   stage-1 is alive on prod-2.
  *
  * A list that wasn't read proves nothing, so an agent without a recent list keeps the check from passing.
+ *
+ * A `RunbookContext` has the runbook's saved state (`journal`), and the lists that were read (`seen`). `journal.case` lists
+ * the members, each on side a, side b, or neither (`apart`). A `ListReading` is one agent's member list at one moment.
  */
 import { flattened, groupBy, memoize } from "../../../base/collections.ts";
 import { listed, msg, type Message } from "../../../base/message.ts";
@@ -21,7 +24,8 @@ import type { StepCheck, RunbookContext, SideCount } from "../state/step.ts";
 import { unreadSide } from "./unreadSide.ts";
 
 /**
- * The agents whose lists must be read: all that may be running on either side, except those declared stopped.
+ * The agents whose lists must be read: all that may be running on either side, except those that the user has declared
+ * stopped, or out of reach.
  */
 export function agentsToRead(journal: Journal): CaseMember[] {
   const down = downMembers(journal);
@@ -106,8 +110,8 @@ function sightings(
 }
 
 /**
- * A member's state in one list. If ACLs may hide the member, it is `unknown` at first. It counts as gone (undefined) only
- * after every agent has shown the whole other side as failed or left.
+ * A member's state in one list. If ACLs may hide members, one that is missing from the list is `unknown` at first. It counts
+ * as gone (undefined) only after every agent has shown the whole other side as failed or left.
  */
 function shownState(
   { verified, leftAtMs }: Journal,

@@ -1,7 +1,11 @@
 /**
- * Checks over the Raft configurations that a runbook has read from the servers of its two sides, the clusters to
- * separate. Steps ask them whether Raft is shared, who leads, and whether a server can be removed without losing the
- * majority. For example, `ownPeersOnly` fails with "Raft still holds servers of the other side on prod-1."
+ * Checks over the Raft configurations of two clusters, the sides, that have merged by accident. The steps of a runbook, the
+ * guided procedure that separates them, ask here whether Raft is shared, who leads, and whether a server can be removed
+ * without losing the majority. For example, `ownPeersOnly` fails with "Raft still holds servers of the other side on
+ * prod-1."
+ *
+ * A reading (`RaftReading`) is the peer list that one server gave at one moment. A `RunbookContext` has the readings
+ * (`seen`), and the runbook's saved state (`journal`), whose `case` lists the members with their sides.
  */
 import { msg } from "../../../base/message.ts";
 import { stateOfRafts, type PlacedRaft, type RaftState } from "../../../diagnose/census/raftState.ts";
@@ -96,9 +100,11 @@ export function agreedLeader(
 }
 
 /**
- * The servers of `side`, the side without the `leader`, that are stuck with their old Raft configuration: it lists
- * servers of the leader's side, but doesn't have the leader as a voter. Their log is longer than the leader's and in the
- * same term, so they acknowledge the leader's entries but store none.
+ * The servers of `side` that are stuck with an old Raft configuration, while `leader` is on the other side. Such a server
+ * lists servers of the leader's side, but doesn't have the leader as a voter.
+ *
+ * The cause is that its log is longer than the leader's and in the same term. So it acknowledges the leader's entries, but
+ * stores none.
  */
 export function stalledServers(
   context: RunbookContext,

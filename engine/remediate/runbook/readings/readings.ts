@@ -1,7 +1,8 @@
 /**
- * Stores readings in a runbook's journal, its saved state, and gets them back. A reading is one agent's member list or
- * one server's Raft configuration, and only the newest of each is kept. So the user can paste the output of prod-1 now
- * and that of prod-2 in the next run, and the step sees both.
+ * Stores readings in the `Journal`, and gets them back. The journal is the saved state of a runbook, the guided procedure
+ * that separates two merged gossip pools. A reading is one agent's member list or one server's Raft configuration, and only
+ * the newest of each is kept. So the user can paste the output of prod-1 now and that of prod-2 in the next run, and the
+ * step sees both.
  *
  * A stored reading keeps its original time, so it proves no more than the same output given again would.
  */
@@ -9,6 +10,7 @@ import { MEMBER_STATES, stateCode } from "../../../view/pool/poolView.ts";
 import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "../state/journal.ts";
 import { NOTHING_SEEN, type ListReading, type Observation } from "../state/observation.ts";
 
+/** The member lists and Raft configurations (`seen`) that one address or one pasted text gave. */
 export interface SourceReading {
   /** The address that answered; "" for pasted output. */
   readonly source: string;
@@ -67,7 +69,10 @@ export function forgetSources(journal: Journal, sources: readonly string[]): Jou
   };
 }
 
-/** The stored readings that were taken after commands that change the pool were last shown or confirmed. */
+/**
+ * The stored readings that still count. Older ones stop counting as soon as the user is shown commands that change the pool,
+ * or confirms having run them.
+ */
 export function recallReadings(journal: Journal, nowMs: number): Observation {
   const sinceMs = lastChangeMs(journal);
   const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];

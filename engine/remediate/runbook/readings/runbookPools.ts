@@ -1,10 +1,12 @@
 /**
- * Chooses which of the pools observed in the editor a runbook may take its readings from, and joins them into one
- * observation. One connection isn't enough: once firewall rules separate the two sides, the user observes each through an
- * address of its own, such as 10.1.0.4:8301 and 10.2.0.4:8301.
+ * A runbook is the guided procedure that separates two merged gossip pools, the sides. Its steps are checked against the
+ * agents' member lists and Raft configurations. This file chooses which of the editor's connections (each a `PoolView`) may
+ * supply those, and joins their answers into one `Observation`. One connection isn't enough: once firewall rules separate
+ * the two sides, the user observes each through an address of its own, such as 10.1.0.4:8301 and 10.2.0.4:8301.
  *
  * Unrelated pools, above all test clusters, may have the same member names and addresses, and must not finish a step. So
- * an agent that was asked for its list (a reporter) counts only if it is known to be one of the runbook's members.
+ * an agent that was asked for its list (a reporter) counts only if it is known to be one of the runbook's members, which
+ * `RunbookCase` lists.
  */
 import { ipOf } from "../../../base/hostPort.ts";
 import { formatAddress } from "../../../base/address.ts";
@@ -114,12 +116,15 @@ function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefin
 }
 
 /**
- * The reporters of a view that are known to be the runbook's members: they have the same node id, or were asked at the
- * address that the runbook has for them. A tunnel's address proves nothing. The pool that the runbook was opened for, and
- * pools of its test cluster, need no such proof. A pool in which all known node ids differ never counts.
+ * The reporters of a view that are known to be the runbook's members.
+ * - If every node id that can be compared differs, this is another pool, and none counts.
+ * - Otherwise, all count in the pool that the runbook was opened for, and in the pools of its test cluster.
+ * - In any other pool, a reporter must have the same node id, or have been asked at the address that the runbook has for it.
+ *   A tunnel's address isn't enough.
  */
 function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Reporter[] {
   const reader = new ViewReader();
+  // Members of Loki, Tempo and Mimir get new names when they restart. It is enough that their side can be told.
   if (isLabelRunbook(runbookCase) && view.info.id !== own.id) {
     const sideOf = sideFinder(runbookCase.members);
     return view.reporters.filter(

@@ -1,7 +1,10 @@
 /**
- * A side that can't be read from here, as when this machine has no route to its network. The user can say so. The
- * runbook then goes on with the lists of the other side, and the user has to confirm that the unread one is clean before
- * the rules may go.
+ * Lets a runbook continue if one of its two sides can't be reached. A runbook is the guided procedure that separates two
+ * merged gossip pools, the sides, and it normally reads the member list of every agent.
+ *
+ * If this machine has no route to one side, the user can say so; `said` in the runbook's saved state (`Journal`) records
+ * that. The runbook then goes on with the other side's lists. Before the firewall rules are removed, the user has to confirm
+ * that the unread side is clean too.
  */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { hasSharedRaft, isLabelRunbook, otherSide, SIDES } from "../state/case.ts";
@@ -17,7 +20,10 @@ export function sideWithoutLists({
   return SIDES.find((side) => !read.has(side) && read.has(otherSide(side)));
 }
 
-/** The side that the user may now declare unread. Where servers may share Raft, nobody's word replaces reading it. */
+/**
+ * The side that the user may now declare unread. That is allowed only if just the gossip pools have merged: servers that may
+ * share Raft must always be read.
+ */
 export function sideToGiveUp(context: RunbookContext): SideKey | undefined {
   const { journal } = context;
   const isPlain =

@@ -1,7 +1,8 @@
 /**
- * Tells the editor how well a runbook can read its agents. A runbook's steps need recent readings: each agent's member
- * list, and often each server's Raft configuration. `readingsView` makes the dashboard's table of when each was last
- * read, with counts such as 5 of 6 lists. `unreadAgents` finds the agents that have no recent reading.
+ * Tells the editor how current a runbook's information is. A runbook is the guided procedure that separates two merged
+ * gossip pools; `context.journal.case` lists their members. A runbook's steps need recent readings: each agent's member
+ * list, and often each server's Raft configuration. `readingsView` makes the dashboard's table of when each was last read,
+ * with counts such as 5 of 6 lists. `unreadAgents` finds the agents that have no recent reading.
  */
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { either, textOf } from "../../../base/message.ts";

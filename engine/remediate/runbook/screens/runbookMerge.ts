@@ -1,4 +1,8 @@
-/** Tells the report about a runbook, so that it takes the runbook's block for no outage, and names the next step. */
+/**
+ * Sums up a runbook, the guided procedure that separates two merged gossip pools (the sides), for Lanekeeper's health
+ * report. The runbook's firewall rules make each side list the other as failed. With this summary, the report doesn't take
+ * that for an outage, and can name the next step. `journal` is the runbook's saved state, and its `case` lists the members.
+ */
 import { msg } from "../../../base/message.ts";
 import { hasForceLeave } from "../../../base/products.ts";
 import { clusterName } from "../../../diagnose/evidence/member.ts";
@@ -9,7 +13,10 @@ import { isInPool } from "../../../view/members/memberStates.ts";
 import type { RunbookState } from "../driver.ts";
 import { caseSplit } from "../state/case.ts";
 
-/** Undefined for a runbook that doesn't end with force-leaves on two sides, such as that of a ring or a federation. */
+/**
+ * Undefined for a runbook that doesn't end with force-leaves on two sides, such as that for Loki, or for federated
+ * datacenters.
+ */
 export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | undefined {
   const { case: runbookCase, verified } = journal;
   if (!hasTwoSides(runbookCase) || !hasForceLeave(runbookCase.poolKind)) return undefined;
@@ -28,7 +35,8 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
   } as const;
   if (status.current === undefined) return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
 
-  // The short cure blocks nothing: it stops one side.
+  // The sides are apart once the firewall step is done (`isolate`), or, in a runbook without a firewall, once one side is
+  // stopped (`stopAll`).
   const isApplied = verified.isolate !== undefined || verified.stopAll !== undefined;
   // A headline must not say "Remove the rules" before that is safe.
   const isTooEarly = status.current.id === "lift" && status.actions.length === 0;

@@ -4,7 +4,7 @@
  *
  *     Now       the current step, what is missing, and the commands that were shown
  *     Steps     all steps as a checklist, with their reasons and how to undo them
- *     Evidence  the members with their sides, and the last test of the firewall rules
+ *     Evidence  the members, which of the two pools (sides) each belongs to, and the last test of the firewall rules
  *     Record    the journal's log
  */
 import {

@@ -3,7 +3,9 @@
  * (`RunbookView`): all steps, the current step with its commands, and the recent log. The input is the state from
  * `../driver.ts`. Everything is computed and formatted here, so the page needs none of the runbook's logic.
  *
- * A verification is the test of the firewall rules in which pairs of members ping each other across the two sides.
+ * The `journal` is the runbook's saved state. Its `case` describes the merge, and lists the members of the two pools, the
+ * sides. A verification tests the firewall rules between the sides: one member (the helper) pings a member of the other side
+ * (the target), and each such pair gives one `IsolationRow`.
  */
 import { joinMessages, t, textOf } from "../../../base/message.ts";
 import { lineText } from "../../firewall/plainText.ts";
@@ -46,11 +48,14 @@ const RECORD_MAX = 50;
 
 /** All that the view of a runbook is made from. */
 export interface RunbookViewInput extends RunbookState {
-  /** Whether the runbook's pool is being observed. Always true for the short cure, which needs no connection. */
+  /**
+   * Whether the runbook's pool is being observed. Always true for the short cure, the runbook that separates a shared Raft
+   * with a script: the user pastes the script's output, so it needs no connection.
+   */
   readonly isAttached: boolean;
   /** A sentence that names the pools that were read, such as "Read through dc1 LAN (10.1.0.4:8301)." */
   readonly through: string;
-  /** Commands that were shown for the open step, and are still allowed. */
+  /** Commands that were shown for the current step, and are still allowed. */
   readonly shown: readonly AllowedCommands[];
   /** Whether a verification may be asked for now. */
   readonly canVerify: boolean;

@@ -1,8 +1,9 @@
 /**
- * Prints the current step of a runbook for a terminal, as `lanekeeper unmix next` shows it: one instruction, what is
- * still missing, and the commands. The input is the runbook's saved state (the journal) and its status from
- * `../runbook.ts`. The text is a title such as "Step 1 of 8: Copy Raft, now", labeled rows such as "do", "now" and
- * "missing", and a section "To run". The Markdown document and the dashboard reuse some of the pieces.
+ * A runbook is the guided procedure that separates two merged gossip pools. This file prints its current step for a
+ * terminal, as `lanekeeper unmix next` shows it: one instruction, what is still missing, and the commands. The input is the
+ * runbook's saved state (the journal) and its status from `../runbook.ts`. The text is a title such as "Step 1 of 8: Copy
+ * Raft, now", labeled rows such as "do", "now" and "missing", and a section "To run". The Markdown document and the
+ * dashboard reuse some of the pieces.
  */
 import {
   detail,
@@ -88,6 +89,8 @@ export function stepText(
     ],
   ];
 
+  // How to undo the step is shown on request. The runbook that uses the script `cure.sh` (`isShortCure`) always shows it,
+  // except in steps that wait for the script's output (`report`).
   const showsWayBack = why || (isShortCure(journal.case) && current.report === undefined);
   const facts: Row[] = [
     [t`data found`, dataLine(journal)],
@@ -123,7 +126,7 @@ export function remainingBlocks(journal: Journal): Block[][] {
   return [[list(remaining.notes)], ...(remaining.commands ? [toRunBlocks(remaining.commands)] : [])];
 }
 
-/** Why the runbook went back to the open step, or changed to another runbook. */
+/** Why the runbook went back to the current step, or changed to another runbook. */
 function reopenedRows({ log, stepSinceMs, verified }: Journal): Row[] {
   const entry = log.find(({ atMs, reopenedFor }) => reopenedFor !== undefined && atMs === stepSinceMs);
   const isStillOpen = Object.values(verified).every((atMs) => atMs <= stepSinceMs);
@@ -154,7 +157,7 @@ function progressRows(
   ];
 }
 
-/** How old the readings are: `8 member lists, 3 s ago; Raft of 6 agents, 2 s to 1 min 5 s ago`. */
+/** How long ago the agents were read: `8 member lists, 3 s ago; Raft of 6 agents, 2 s to 1 min 5 s ago`. */
 function ageText({ lists, raft }: Observation, nowMs: number): string {
   const summary = (readings: readonly (readonly [agent: number | undefined, atMs: number])[]) => {
     const newest = new Map([...readings].sort(([, one], [, other]) => one - other));

@@ -6,7 +6,8 @@
  * server's snapshots. If a new snapshot on stage-1 has prod's mark and not stage's, its data was `replaced`. A server is
  * frozen if its data is ahead of the leader's log, so that it applies no new writes (see `isPastLog`).
  *
- * This is judged once. The journal keeps the answer, and every later screen quotes it, whichever runbook follows.
+ * This is judged once, in the runbook (guided procedure) that separates the sides. Its saved state, the `Journal`, keeps the
+ * answer for all later screens. A `RunbookCase` lists the members with their sides.
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { isShared } from "../../../diagnose/census/raftState.ts";
@@ -28,6 +29,7 @@ export function judgeData(
     const ofServers = reportsOn(runbookCase, reports, side).map((report) =>
       dataOn(runbookCase, reports, report),
     );
+    // A clean snapshot is one from before the merge.
     const cleanFile = newestClean(ownSnapshots(runbookCase, reports, side));
     return { state: combine(ofServers), ...(cleanFile && { cleanFile }) };
   };
@@ -69,8 +71,9 @@ export function dataOn(
   if (isFrozen(runbookCase, reports, report)) return "frozen";
   if (report.wasFrozen) return "mixed";
 
-  // Following a leader of the other side that holds its own data means `mixed`, even without the other side's mark: a
-  // mark was written long ago, so a server can apply that side's new entries without ever getting it.
+  // The data is `mixed` if it has the other side's mark. It also is if the server follows a leader of the other side, and
+  // that leader still has its own data. The server then applies that side's new entries, but may never get its mark, which
+  // was written long ago.
   const other = otherSide(side);
   const foreignLeader = reportsOn(runbookCase, reports, other).find(
     ({ agent }) => agent === leaderIn(report)?.id,
@@ -139,7 +142,8 @@ function isForeign(marks: readonly SideKey[], side: SideKey): boolean {
 
 /** Whether a new snapshot of that side could have writes that the first one lacks. */
 export function mayGainFromSaving({ case: { strayToRecover }, data }: Journal, side: SideKey): boolean {
-  // With the stray server stopped, the frozen servers elect a leader of their own, and apply writes again.
+  // `strayToRecover`: one side is a single server that is now stopped. Without it, the frozen servers elect a leader of
+  // their own, and apply writes again.
   if (strayToRecover !== undefined) return true;
   return data?.[side].state !== "frozen" && data?.[side].state !== "replaced";
 }

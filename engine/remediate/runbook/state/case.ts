@@ -1,8 +1,8 @@
 /**
- * A case describes the merge that a runbook undoes: its kind, the members with their sides, and the firewall format. The
- * sides, a and b, are the two groups of members to separate. For example, the clusters prod and stage are both called
- * dc1, and one wrong join gave them one pool and one Raft: a case of kind `raft`, with prod as side a and stage as side
- * b.
+ * A runbook is the guided procedure that separates two gossip pools which have merged by accident. Its case describes that
+ * merge: the kind, the members with their sides, and the firewall format. The sides, a and b, are the two groups of members
+ * to separate. For example, the clusters prod and stage are both called dc1, and one wrong join gave them one pool and one
+ * Raft: a case of kind `raft`, with prod as side a and stage as side b.
  *
  * `openCase` makes a case from a member list (the roster) and the user's choice of sides. The case is plain JSON, and is
  * stored in the journal (`journal.ts`). `../steps/index.ts` picks the steps for it.
@@ -83,8 +83,8 @@ export interface RunbookCase {
    */
   readonly strayToRecover?: SideKey;
   /**
-   * Set if the sides list each other's servers as Raft peers, but two readings have shown that each side has a Raft of
-   * its own (`../twoRafts.ts`).
+   * Set if the sides list each other's servers as Raft peers, but reading every server twice has shown that each side has a
+   * Raft of its own (`../twoRafts.ts`).
    */
   readonly hasForeignPeers?: boolean;
   /**
@@ -93,8 +93,9 @@ export interface RunbookCase {
    */
   readonly coversWan?: true;
   /**
-   * The rule set that the user took from *Block Traffic…*. The runbook then begins with applying it, and ends with its
-   * `undo.sh`. Rules that the runbook wrote itself could have another id, so that their undo would miss these.
+   * The firewall files that the user has already generated with the editor's command *Block Traffic…*. The runbook then
+   * begins with applying it, and ends with its `undo.sh`. Rules that the runbook wrote itself could have another id, so that
+   * their undo would miss these.
    */
   readonly givenRules?: readonly RuleFile[];
   readonly kind: MergeKind;
@@ -109,7 +110,7 @@ export interface RunbookCase {
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
   readonly firewallFormat: FirewallFormatId;
-  /** The findings that the kind follows from, one sentence each. */
+  /** The results of Lanekeeper's diagnosis (findings) from which the kind follows, one sentence each. */
   readonly findings: readonly string[];
   /** When the runbook was opened, in ms since 1970. */
   readonly openedAtMs: number;
@@ -122,7 +123,10 @@ export interface CaseFinding {
   readonly sentence: Message;
 }
 
-/** The findings that report a merge: those of the live pool if there is a `view`, otherwise those in the pasted text. */
+/**
+ * The findings that report a merge: those of the live pool if there is a `view`, otherwise those in the pasted text
+ * (`evidence`). `lanes` are groups of members that the user wants to keep apart.
+ */
 export function mergesShownBy(
   { view, evidence }: { readonly view: PoolView | undefined; readonly evidence: Evidence },
   lanes: readonly Lane[] = [],
@@ -142,6 +146,12 @@ export interface CaseOptions {
 /**
  * If findings of equal certainty suggest several kinds, the first here wins. Kinds in which firewall rules do harm come
  * first.
+ * - `lan-wan`: a datacenter's LAN pool has merged with its own WAN pool.
+ * - `raft`: the servers of both sides share one Raft.
+ * - `federation`: two datacenters were joined over the WAN by mistake.
+ * - `bridge`: one member connects the two pools.
+ * - `one-sided`: only one side lists the other.
+ * - `pools`: only the gossip pools have merged.
  */
 const KINDS: readonly MergeKind[] = ["lan-wan", "raft", "federation", "bridge", "one-sided", "pools"];
 
@@ -204,6 +214,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   // side is a single stopped server: Raft soon drops such a server, but it may have changed the data before.
   const stray = straySide(runbookCase);
   const isStrayGone = stray !== undefined && split[stray].every(({ state }) => isGone(state));
+  // A kind that the user chose is never switched.
   const isRaftUnknown = options.kind === undefined && ((roster.raft ?? []).length === 0 || isStrayGone);
   const mayBeRaft = detected.kind === "pools" && isRaftUnknown && hasSharedRaft(runbookCase);
   return ok(mayBeRaft ? { ...withKind(runbookCase, "raft"), certainty: "possible" } : withKind(runbookCase));
@@ -253,7 +264,10 @@ export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "
   return t`${sharedRaftText(shared, rule)} A runbook ${withValues(CLI.withKind, kind)} would cost the quorum. Use the one for merged pools and Raft${CLI.kindRaft}.`;
 }
 
-/** Rings are separated by labels: their runbook reads members' pages, and has no firewall rules. */
+/**
+ * Whether the pool is a ring: that of Loki, Tempo or Mimir. Its runbook gives each side its own memberlist cluster label,
+ * and uses no firewall rules.
+ */
 export function isLabelRunbook({ poolKind }: RunbookCase): boolean {
   return poolKind === "ring";
 }
@@ -406,8 +420,8 @@ function mergeRows(known: CaseMember, line: CaseMember): CaseMember {
 }
 
 /**
- * The case that leads on from a rule set, which has passed the firewall's own guards. Undefined where rules and
- * force-leaves aren't the cure: for a ring, a federation, or servers that may share Raft.
+ * The case for a runbook that continues from firewall rules which the user has already generated (`givenRules`). Undefined
+ * if rules and force-leaves can't undo this merge: for a ring, a federation, or servers that may share Raft.
  */
 export function caseOfRules(
   roster: Roster,
@@ -417,7 +431,8 @@ export function caseOfRules(
 ): RunbookCase | undefined {
   if (!hasForceLeave(roster.kind) || options.findings.some(forbidsCut)) return undefined;
 
-  // Without a Raft configuration the kind is `raft`, to be safe. But then there are no rules until the user has checked it.
+  // If Raft wasn't read, `openCase` picks the kind `raft` to be safe. Use `pools` instead: the user got these rules only
+  // after checking Raft.
   const guessed = openCase(roster, rule, options);
   const opened =
     guessed.ok && guessed.value.kind === "raft"

@@ -1,18 +1,20 @@
 /**
- * Keeps a runbook going after the computer's clock was set back. A step counts only member lists and Raft configurations
- * that were read after it began. If a step began at 14:00 and the clock is then set to 13:00, nothing would count for an
- * hour. So `../driver.ts` passes every journal, the runbook's saved state, through `correctClockSetback`.
+ * Keeps a runbook, the guided procedure that separates merged gossip pools, going after the computer's clock was set back. A
+ * step counts only member lists and Raft configurations that were read after it began. If a step began at 14:00 and the
+ * clock is then set to 13:00, nothing would count for an hour. So `../driver.ts` passes every journal, the runbook's saved
+ * state, through `correctClockSetback`.
  */
 import { t } from "../../../base/message.ts";
 import { addToLog, type Journal } from "./journal.ts";
 import { waitText } from "../../waitTimes.ts";
 
-/** Smaller setbacks are ignored, because the clock has caught up by the next reading. */
+/** Smaller setbacks are ignored, because the clock has caught up by the time the agents are read again. */
 const SET_BACK_MS_MIN = 2_000;
 
 /**
  * If the journal has times in the future, moves all its times back by the same amount, so that the newest is now. Their
- * order and distances are kept, and stored readings are dropped. The log keeps its original times.
+ * order and distances are kept, and the stored member lists and Raft configurations (`readings`) are dropped. The log keeps
+ * its original times.
  */
 export function correctClockSetback(journal: Journal, nowMs: number): Journal {
   const { case: runbookCase, verified, said, offered, isolation, readings } = journal;

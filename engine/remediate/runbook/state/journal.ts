@@ -1,7 +1,8 @@
 /**
- * The journal is the whole state of a runbook, as plain JSON: the merge to undo (`case.ts`), the steps that are done, the
- * commands that were shown, and what the user confirmed. The command line and the editor save it, so that a runbook
- * survives a restart. `../runbook.ts` advances it. For example, this journal is at its second step:
+ * A runbook is the guided procedure that separates two gossip pools which have merged by accident. The journal is its whole
+ * state, as plain JSON: the merge to undo (`case.ts`), the steps that are done, the commands that were shown, and what the
+ * user confirmed. The command line and the editor save it, so that a runbook survives a restart. `../runbook.ts` advances
+ * it. For example, this journal is at its second step:
  *
  *     { verified: { freeze: 1718000060000 }, said: [{ step: "freeze", what: "done", atMs: 1718000060000 }], ... }
  *
@@ -106,7 +107,7 @@ export interface StoredVerification {
 
 /** How to reach the pool: the options of `unmix next`. It says where a secret is, and never holds one. */
 export interface Access {
-  /** What all connections go through: `ssh://HOST` or `socks5://HOST:PORT`. */
+  /** The SSH host or proxy that all connections go through: `ssh://HOST` or `socks5://HOST:PORT`. */
   readonly via?: string;
   /** Gossip addresses: HOST:PORT, or AGENT=HOST:PORT for a tunnel. */
   readonly gossip?: readonly string[];
@@ -157,8 +158,8 @@ export interface StoredRaft extends StoredReading {
 }
 
 /**
- * The first reading in which `server` named `leader` as the leader of a Raft in which only the server's own side takes
- * part. `../twoRafts.ts` compares a later reading with it.
+ * A first sign that each side has a Raft of its own: `server` named `leader` as the leader of a Raft in which only the
+ * server's own side takes part. `../twoRafts.ts` waits for a second reading to confirm it.
  */
 export interface OwnLeader {
   readonly server: number;
@@ -245,9 +246,9 @@ export interface Journal {
   readonly presentSinceMs?: number | undefined;
   /** When the commands that lift the rules were shown: from then on, the rules may be gone. */
   readonly liftedAtMs?: number | undefined;
-  /** Kind `pools`: every server's WAN list was read, and none had the other side. */
+  /** If only the gossip pools have merged (kind `pools`): every server's WAN list was read, and none had the other side. */
   readonly isWanApart?: boolean | undefined;
-  /** Kind `raft`: the side that keeps its Raft. */
+  /** If the sides share a Raft (kind `raft`): the side that keeps it. */
   readonly survivor?: SideKey | undefined;
   /** Kind `raft`: the lead passed from one side to the other during the runbook, so both sides need a restore. */
   readonly wasTakenOver?: boolean | undefined;

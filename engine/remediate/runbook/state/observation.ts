@@ -1,10 +1,13 @@
 /**
  * Turns a live pool or pasted output into an observation: the member lists and Raft configurations that were read from
- * the agents. A runbook's steps are checked against observations.
+ * the agents. The steps of a runbook, the guided procedure that separates two merged gossip pools, are checked against
+ * observations. A reading is one agent's answer at one moment.
  *
  * The case (`case.ts`) is the runbook's fixed list of members, each on one of the two sides to separate. An observation
  * refers to members by their ids in the case. If prod-1 is member 0 and stage-1 is member 3, then `consul members` on
  * prod-1 becomes a `ListReading` with `agent: 0`, whose `stateOf(3)` may be "failed".
+ *
+ * A live pool comes as a `PoolView`, a table with one row for each member. Pasted output comes parsed, as `Evidence`.
  *
  * A member that is missing from a list counts as gone, so much of this file makes sure that a list is complete.
  */
@@ -181,9 +184,11 @@ export function observeView(
 }
 
 /**
- * The Raft readings in a view, each with the row of the server that gave it. If the pool is observed over gossip
- * (`shadow`), the servers' HTTP APIs are read elsewhere. Then only the last answers from their RPC ports count, and only
- * if peer addresses are all that the case needs.
+ * The Raft readings in a view, each with the row of the server that gave it.
+ *
+ * If Lanekeeper reads the pool over gossip without joining it (`shadow`), the servers' HTTP APIs aren't part of this view.
+ * It then has only answers from their RPC ports, which give just the peers' addresses. These count only if
+ * `areAddressesEnough`.
  */
 function raftIn(view: PoolView, runbookCase: RunbookCase, reporters: readonly Reporter[]) {
   const { info, raft = [], raftAnswers = [], atMs } = view;
@@ -326,8 +331,9 @@ function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boole
 /**
  * Converts one agent's pasted list; the result has one reading or none.
  *
- * If a row couldn't be parsed, or an unknown name sits at a missing member's address, a missing member may not be gone.
- * Such a list is kept only if it shows a member of the other side as still running, and missing members are `unknown`.
+ * A member that is missing from the list may not be gone in two cases: a row couldn't be parsed, or an unknown name has that
+ * member's address. Such a list can't prove success. It is kept only if it shows a member of the other side as still
+ * running, and its missing members are `unknown`.
  */
 function toListReading(
   agent: number,

@@ -1,9 +1,10 @@
 /**
- * Member lists for the runbooks of Loki, Tempo and Mimir (the rings) and of Alertmanager. `observation.ts` uses them in
- * place of the lists of Consul, Nomad and Serf.
+ * Member lists of Loki, Tempo and Mimir (called rings, after their hash rings) and of Alertmanager, for the runbooks: the
+ * guided procedures that separate two merged gossip pools. `observation.ts` uses them in place of the lists of Consul, Nomad
+ * and Serf.
  *
- * These runbooks separate two merged pools by restarting every member. A restart gives a member a new name, and a pod a
- * new address too, so members can't be looked up one by one in the runbook's case, its list of members. Instead, each
+ * These runbooks separate the two pools, the sides, by restarting every member. A restart gives a member a new name, and a
+ * pod a new address too, so members can't be looked up one by one in the runbook's case, its list of members. Instead, each
  * listed member is only assigned to one of the two sides.
  */
 import { formatAddress } from "../../../base/address.ts";
@@ -38,7 +39,10 @@ export function addressCount(members: readonly MemberIdentity[]): number {
   return new Set(members.map((member) => (member.ip === "" ? member.name : formatAddress(member)))).size;
 }
 
-/** The lists of the members that answered. `aheadMs` is how far the pool's clock is ahead of the system's. */
+/**
+ * The lists of a live pool: one for each of the members that were asked (`reporters`) and have answered. `aheadMs` is how
+ * far the pool's clock is ahead of the system's.
+ */
 export function ringListsOfView(
   view: PoolView,
   runbookCase: RunbookCase,

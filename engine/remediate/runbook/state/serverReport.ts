@@ -1,6 +1,7 @@
 /**
- * Parses the reports that `cure.sh save` and `cure.sh check` print on a server, and that the user pastes. `cure.sh` is
- * the script of the short cure (`../shortCure`), which separates two clusters, the sides a and b, that share a Raft.
+ * Parses the reports that `cure.sh save` and `cure.sh check` print on a server, and that the user pastes. `cure.sh`
+ * (`../shortCure`) is the script that separates two clusters, the sides a and b, whose servers have merged into one Raft. A
+ * runbook guides the user through it; its `RunbookCase` lists the members, and a member's id is its index there.
  *
  *     == save report prod_stage_3f2a/0 prod-1               the runbook's id, and the server's id and name
  *     now 3-19105-1718000000000 marks=a servers=ab /PATH    a snapshot: term, index, time, and what it holds
@@ -9,7 +10,7 @@
  *     == end
  *
  * A mark is a KV key or job that only one side had, so it shows whose data a snapshot holds. A report names its server,
- * so several can be pasted at once. The script's output stays English.
+ * so several can be pasted at once. The script's output stays English (it isn't translated), because it is parsed here.
  */
 import { chunks } from "../../../base/collections.ts";
 import { t } from "../../../base/message.ts";
@@ -24,7 +25,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, SIDES, type RunbookCase } from "./case.ts";
 import { memberIdLookup, raftMembers, type RaftMember } from "./observation.ts";
 
-/** The position of an entry in Raft's log. Journals of release 0.1.0 have no term. */
+/** The position of an entry in Raft's log. Positions that release 0.1.0 saved have no term. */
 export interface LogPosition {
   readonly term?: number;
   readonly index: number;
@@ -171,6 +172,7 @@ function readBody(
   const listsItself = (task === "save" ? members.listed : members.alive).includes(agent);
   const isAllRead = [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
   const isWhole = hasPeers && lists.length === listsExpected && listsItself && isAllRead;
+  // An incomplete report is accepted only if it says why: there is no leader, or `save` found its token refused.
   if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
 
   const logEnd = LOG_END.exec(facts);

@@ -13,10 +13,13 @@ import { hasStatement, type Journal, type StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "../../waitTimes.ts";
 
-/** The rounds of restarts that separate rings. */
+/** The rounds of restarts that separate pools of Loki, Tempo or Mimir, by giving each side its own cluster label. */
 export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
 
-/** What the short cure, the runbook for a shared Raft that needs no firewall, has the user run, in this order. */
+/**
+ * The tasks of the short cure, in the order in which the user runs them. The short cure is the runbook that separates a
+ * shared Raft without a firewall, using the script `cure.sh`.
+ */
 export type CureTask =
   | "copy"
   | "copyStray"
@@ -103,11 +106,14 @@ export interface StepCheck {
   readonly confirm?: Message;
   /** Whether that confirmation is all that the step waits for. */
   readonly isManual?: boolean;
-  /** Whether the readings forbid going on, and waiting won't help. */
+  /** Whether the agents' answers forbid going on, and waiting won't help. */
   readonly isStopped?: boolean;
   /** If set, the user may switch from the short cure to the runbook with firewall rules. The text says why. */
   readonly firewallReason?: Message;
-  /** If set, the user is asked whether a stray server's data is unwanted, in which case that server is simply removed. */
+  /**
+   * If set, the user is asked whether the data of a side that is one stray server is unwanted, in which case that server is
+   * simply removed.
+   */
   readonly strayQuestion?: Message;
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
@@ -133,7 +139,10 @@ export interface Relapse {
    */
   readonly backTo: StepId | undefined;
   readonly reason: Message;
-  /** Set if the problem may be temporary, like an election. The runbook then goes back only if a second reading shows it. */
+  /**
+   * Set if the problem may be temporary, like an election. The runbook then goes back only if the next observation shows it
+   * too.
+   */
   readonly mayPass?: boolean;
   /** Actions that fix the problem, besides undoing the rules. */
   readonly mend?: readonly Action[];
@@ -153,7 +162,7 @@ export interface RunbookStep {
    * collapsed.
    */
   readonly outage?: (journal: Journal) => Message | undefined;
-  /** What to do while `actions` is empty, if that is more than to wait for the next reading. */
+  /** What to do while `actions` is empty, if that is more than to wait until the agents are read again. */
   readonly meanwhile?: RunbookStep["instruction"];
   /** Why the step is needed. Screens may collapse this and the three texts below. */
   readonly why: Message;
@@ -188,8 +197,8 @@ export interface Remaining {
 }
 
 /**
- * Two actions have the same key if they run the same kind of command on the same side. Journals store it, so
- * it stays English.
+ * Two actions have the same key if they run the same kind of command on the same side. It stays English (isn't translated),
+ * because journals store it.
  */
 export function actionKey(action: Action): string {
   switch (action.kind) {
@@ -217,8 +226,8 @@ export function instructionOf({ instruction }: Pick<RunbookStep, "instruction">,
 }
 
 /**
- * The instruction of the open step. While none of its actions is allowed, returns what to do meanwhile, so that the
- * user is never told to act without the commands.
+ * The instruction of the current step. While none of its actions is allowed, returns what to do meanwhile, so that the user
+ * is never told to act without the commands.
  */
 export function currentInstruction(step: RunbookStep, journal: Journal, actions: readonly Action[]): Message {
   if (step.actions === undefined || actions.length > 0) return instructionOf(step, journal);

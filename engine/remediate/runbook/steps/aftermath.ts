@@ -1,10 +1,11 @@
 /**
- * Notes and commands for a runbook's last screen, about what separating two clusters (the sides) doesn't repair: foreign
- * or missing data, secrets that the other side has seen, and a gossip key that both still share. For example: "The data
- * of stage froze at the merge. Its later writes are only in prod."
+ * Warnings and commands for the last screen of a runbook, the guided procedure that separates two merged clusters (the
+ * sides). They are about what the separation doesn't repair: foreign or missing data, secrets that the other side has seen,
+ * and a gossip key that both still share. For example: "The data of stage froze at the merge. Its later writes are only in
+ * prod."
  *
- * What each side holds comes from the journal's `data`, which `../shortCure/sideData.ts` has judged. A mark is a KV key
- * or job that only one side had, and a clean snapshot is one from before the merge.
+ * What each side holds comes from `data` in the runbook's saved state (`Journal`), which `../shortCure/sideData.ts` has
+ * judged. A mark is a KV key or job that only one side had, and a clean snapshot is one from before the merge.
  */
 import { joinMessages, msg, t, type Message } from "../../../base/message.ts";
 import { PRODUCTS, raftProductOf } from "../../../base/products.ts";
